@@ -3,6 +3,7 @@ package com.babelqueue.connect.contract;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.harness.Administrator;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TestBroker;
@@ -19,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
@@ -98,7 +100,8 @@ final class Chaos implements AutoCloseable {
     this.broker = broker;
     this.ordered = ordered;
     this.warnedBefore = stage.worker().warnings().size();
-    this.proxy = TcpProxy.to(broker.address().getHostString(), broker.address().getPort());
+    this.proxy =
+        TcpProxy.to(administrator().flatMap(Administrator::front).orElse(broker.address()));
   }
 
   /** Where the connector reaches its broker. */
@@ -172,7 +175,7 @@ final class Chaos implements AutoCloseable {
       case RESTART -> stage.rest().restart(NAME, true);
       case KAFKA -> stage.kafka().restart();
       case BROKER, THROTTLE -> {
-        if (!strikeBroker(fault)) {
+        if (!strikeBroker(fault, way)) {
           return;
         }
       }
@@ -195,13 +198,31 @@ final class Chaos implements AutoCloseable {
     }
   }
 
-  private boolean strikeBroker(Fault fault) throws Exception {
-    try {
-      return fault == Fault.BROKER
-          ? broker.administrator().restart()
-          : broker.administrator().throttle(NAME);
-    } catch (UnsupportedOperationException e) {
+  /** Messages wait behind the link until it begins, so that it surely meets some. */
+  private boolean strikeBroker(Fault fault, Way way) throws Exception {
+    Optional<Administrator> administrator = administrator();
+    if (administrator.isEmpty()) {
       return false;
+    }
+    healLink();
+    proxy.stall();
+    way.feed(fed.next(random));
+    if (fault == Fault.BROKER) {
+      proxy.unstall();
+      return administrator.get().restart();
+    }
+    try (AutoCloseable throttling = administrator.get().throttle(NAME).orElse(null)) {
+      proxy.unstall();
+      Thread.sleep(2_000L + random.nextInt(3_000));
+      return throttling != null;
+    }
+  }
+
+  private Optional<Administrator> administrator() {
+    try {
+      return Optional.of(broker.administrator());
+    } catch (UnsupportedOperationException e) {
+      return Optional.empty();
     }
   }
 

@@ -1,7 +1,9 @@
 package com.babelqueue.connect.harness;
 
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Whoever gives connectors their rights at a broker. Called by the test's thread. */
 public interface Administrator {
@@ -32,16 +34,17 @@ public interface Administrator {
    *
    * @return false where a test cannot do that
    */
-  default boolean restart() throws Exception {
-    return false;
-  }
+  boolean restart() throws Exception;
 
   /**
-   * Has the broker hold up its clients in its own way, which passes by itself within seconds.
+   * Has the broker hold up the clients of a queue in its own way, perhaps the test's client too.
    *
-   * @return false where a test cannot do that
+   * @return what ends that; empty where a test cannot do it
    */
-  default boolean throttle(String queue) throws Exception {
-    return false;
+  Optional<AutoCloseable> throttle(String queue) throws Exception;
+
+  /** Where a connector must go to meet restarts and throttling; empty for the broker's address. */
+  default Optional<InetSocketAddress> front() {
+    return Optional.empty();
   }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import jakarta.jms.JMSException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Gives permissions: a right is one and an address. One test thread. */
 record ArtemisAdministrator(ArtemisTestBroker broker, ArtemisManagement management)
@@ -68,5 +69,18 @@ record ArtemisAdministrator(ArtemisTestBroker broker, ArtemisManagement manageme
   @Override
   public boolean restart() throws Exception {
     return broker.restart();
+  }
+
+  /** Senders get no more credit, as when the address is full, and consumers no messages. */
+  @Override
+  public Optional<AutoCloseable> throttle(String queue) throws JMSException {
+    String address = "address." + queue;
+    management.callOn(address, "block");
+    management.callOn(address, "pause");
+    return Optional.of(
+        () -> {
+          management.callOn(address, "resume");
+          management.callOn(address, "unblock");
+        });
   }
 }

@@ -114,9 +114,15 @@ public final class PulsarAdmin {
     send("POST", "namespaces/public/default/schemaValidationEnforced", "true");
   }
 
-  /** Has the broker close all topics and send their clients away, as one does that stops. */
-  void unload() throws IOException, InterruptedException {
-    send("PUT", "namespaces/public/default/unload", "");
+  /** Lets each topic take and deliver so many messages a second; -1 for no limit. */
+  void limitRates(int messages) throws IOException, InterruptedException {
+    for (String way : List.of("publish", "dispatch")) {
+      send(
+          "POST",
+          "namespaces/public/default/" + way + "Rate",
+          json.writeValueAsString(
+              Map.of(way + "ThrottlingRateInMsg", messages, way + "ThrottlingRateInByte", -1)));
+    }
   }
 
   /** Deletes the topic, whoever produces or consumes. */

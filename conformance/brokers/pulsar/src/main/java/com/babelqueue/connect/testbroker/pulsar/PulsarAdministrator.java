@@ -4,6 +4,7 @@ import com.babelqueue.connect.harness.Administrator;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Grants roles actions: a right is an action and a topic or namespace. One test thread. */
 record PulsarAdministrator(PulsarTestBroker broker) implements Administrator {
@@ -31,10 +32,14 @@ record PulsarAdministrator(PulsarTestBroker broker) implements Administrator {
     return "pulsar.auth.token";
   }
 
-  /** The process stays, since it has its metadata in memory. */
   @Override
-  public boolean restart() throws IOException, InterruptedException {
-    broker.admin().unload();
-    return true;
+  public boolean restart() {
+    return broker.server.restart();
+  }
+
+  @Override
+  public Optional<AutoCloseable> throttle(String queue) throws IOException, InterruptedException {
+    broker.admin().limitRates(5);
+    return Optional.of(() -> broker.admin().limitRates(-1));
   }
 }

@@ -20,8 +20,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A broker and its bookie in a JVM of their own, on loopback, with metadata in memory and messages
- * in a private directory.
+ * A broker and its bookie in a JVM of their own, on loopback, with metadata and messages in a
+ * private directory.
  */
 final class PulsarProcess {
   /** Written by the build of the module {@code server}. */
@@ -30,7 +30,27 @@ final class PulsarProcess {
   private static final String SETTINGS = "standalone.conf";
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
-  private PulsarProcess() {}
+  private final TempDirectory directory;
+
+  /** Owned by the test's thread. */
+  private ChildProcess broker;
+
+  private PulsarProcess(TempDirectory directory) {
+    this.directory = directory;
+    launch();
+  }
+
+  private void launch() {
+    broker =
+        ChildProcess.start(
+            "Pulsar broker", command(directory), directory.path().resolve("broker.out"));
+  }
+
+  /** Ends the JVM and starts another on the same directory and ports. */
+  void restart() {
+    broker.stop(STOP_LIMIT);
+    launch();
+  }
 
   /**
    * Starts one.
@@ -61,9 +81,7 @@ final class PulsarProcess {
       tls = Optional.of(listenWithTls(directory, settings));
     }
     directory.write(SETTINGS, settings.toString());
-    ChildProcess broker =
-        ChildProcess.start(
-            "Pulsar broker", command(directory), directory.path().resolve("broker.out"));
+    PulsarProcess process = new PulsarProcess(directory);
     try {
       return PulsarServer.answering(
           URI.create("pulsar://127.0.0.1:" + port),
@@ -73,10 +91,11 @@ final class PulsarProcess {
           "JVM of its own",
           tokens,
           tls,
-          () -> stop(broker, directory));
+          process,
+          process::stop);
     } catch (HarnessException e) {
-      broker.stop(STOP_LIMIT);
-      throw new HarnessException(e.getMessage() + "\n" + broker.outputTail(), e);
+      process.broker.stop(STOP_LIMIT);
+      throw new HarnessException(e.getMessage() + "\n" + process.broker.outputTail(), e);
     }
   }
 
@@ -94,8 +113,8 @@ final class PulsarProcess {
             StandaloneMain.class.getName(),
             "--config",
             SETTINGS,
-            "--metadata-url",
-            "memory:babelqueue",
+            "--metadata-dir",
+            "metadata",
             "--bookkeeper-dir",
             "bookkeeper",
             "--no-functions-worker",
@@ -135,7 +154,7 @@ final class PulsarProcess {
     return material.endpoint(port);
   }
 
-  private static void stop(ChildProcess broker, TempDirectory directory) {
+  private void stop() {
     try {
       broker.stop(STOP_LIMIT);
     } finally {

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param description product, version and how it was come by
  * @param tokens makes tokens that it takes; null where nobody needs one
  * @param tls the TLS listener, where there is one
+ * @param process the JVM that it runs in; null where it is not ours
  * @param stop stops it, or leaves it alone where somebody else runs it
  */
 record PulsarServer(
@@ -26,6 +27,7 @@ record PulsarServer(
     String description,
     TestTokens tokens,
     Optional<TlsEndpoint> tls,
+    PulsarProcess process,
     Runnable stop) {
   private static final String IMAGE = "apachepulsar/pulsar:4.0.7";
   private static final int IMAGE_PORT = 6650;
@@ -73,7 +75,7 @@ record PulsarServer(
   }
 
   private static PulsarServer open(URI url, URI webUrl, String kind, Runnable stop) {
-    return answering(url, new PulsarAdmin(webUrl, null), kind, null, Optional.empty(), stop);
+    return answering(url, new PulsarAdmin(webUrl, null), kind, null, Optional.empty(), null, stop);
   }
 
   /**
@@ -87,9 +89,20 @@ record PulsarServer(
       String kind,
       TestTokens tokens,
       Optional<TlsEndpoint> tls,
+      PulsarProcess process,
       Runnable stop) {
     String version =
         Await.value("Pulsar broker on " + url + " answers", ANSWER_LIMIT, admin::version);
-    return new PulsarServer(url, admin, "Pulsar " + version + " (" + kind + ")", tokens, tls, stop);
+    return new PulsarServer(
+        url, admin, "Pulsar " + version + " (" + kind + ")", tokens, tls, process, stop);
+  }
+
+  /** Returns false where somebody else runs it. */
+  boolean restart() {
+    if (process != null) {
+      process.restart();
+      Await.value("Pulsar broker on " + url + " answers again", ANSWER_LIMIT, admin::version);
+    }
+    return process != null;
   }
 }

@@ -67,7 +67,7 @@ public final class PulsarTestBroker implements TestBroker {
   private static final String PROPERTIES = "properties";
   private static final int ANSWER_SECONDS = 60;
 
-  private final PulsarServer server;
+  final PulsarServer server;
   private final boolean batches;
   private final PulsarClient client;
   private final OtherConsumers consumers;

@@ -4,6 +4,7 @@ import com.babelqueue.connect.harness.Administrator;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -84,15 +85,12 @@ record RabbitMqAdministrator(RabbitMqTestBroker broker) implements Administrator
 
   /** A memory alarm, which blocks whoever publishes. */
   @Override
-  public boolean throttle(String queue) {
+  public Optional<AutoCloseable> throttle(String queue) {
     if (broker.server.shell().isEmpty()) {
-      return false;
+      return Optional.empty();
     }
-    broker.evaluate(
-        """
-        Alarm = {resource_limit, memory, node()},
-        rabbit_alarm:set_alarm({Alarm, []}),
-        timer:apply_after(4000, rabbit_alarm, clear_alarm, [Alarm])""");
-    return true;
+    String alarm = "{resource_limit, memory, node()}";
+    broker.evaluate("rabbit_alarm:set_alarm({" + alarm + ", []})");
+    return Optional.of(() -> broker.evaluate("rabbit_alarm:clear_alarm(" + alarm + ")"));
   }
 }

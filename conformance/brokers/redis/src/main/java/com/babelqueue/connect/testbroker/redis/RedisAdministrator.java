@@ -53,8 +53,8 @@ record RedisAdministrator(RedisTestBroker broker, TestBroker queues, String sect
 
   /** As during a failover. */
   @Override
-  public boolean throttle(String queue) {
-    broker.run(Command.CLIENT, "PAUSE", "1000", "WRITE");
-    return true;
+  public Optional<AutoCloseable> throttle(String queue) {
+    broker.run(Command.CLIENT, "PAUSE", "60000", "WRITE");
+    return Optional.of(() -> broker.run(Command.CLIENT, "UNPAUSE"));
   }
 }

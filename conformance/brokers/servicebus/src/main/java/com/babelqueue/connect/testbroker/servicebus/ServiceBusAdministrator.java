@@ -1,10 +1,12 @@
 package com.babelqueue.connect.testbroker.servicebus;
 
+import com.babelqueue.connect.emulator.servicebus.SendRefusal;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusServer;
 import com.babelqueue.connect.harness.Administrator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Hands out access keys of the emulator with one claim, or with none. One test thread. */
@@ -41,10 +43,18 @@ record ServiceBusAdministrator(ServiceBusTestBroker broker) implements Administr
     return onEmulator(ServiceBusEmulator::dropConnections);
   }
 
-  /** Settlements and renewals, which a sink has none of. */
+  /** Sends, settlements and renewals are answered with "server busy". */
   @Override
-  public boolean throttle(String queue) {
-    return onEmulator(emulator -> emulator.throttle(queue, 50));
+  public Optional<AutoCloseable> throttle(String queue) {
+    return setBusy(queue, true) ? Optional.of(() -> setBusy(queue, false)) : Optional.empty();
+  }
+
+  private boolean setBusy(String queue, boolean busy) {
+    return onEmulator(
+        emulator -> {
+          emulator.throttle(queue, busy ? Integer.MAX_VALUE : 0);
+          emulator.refuseSends(queue, busy ? SendRefusal.ofAll("com.microsoft:server-busy") : null);
+        });
   }
 
   private boolean onEmulator(Consumer<ServiceBusEmulator> action) {

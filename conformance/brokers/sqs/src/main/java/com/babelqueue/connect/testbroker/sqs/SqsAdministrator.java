@@ -1,9 +1,12 @@
 package com.babelqueue.connect.testbroker.sqs;
 
 import com.babelqueue.connect.harness.Administrator;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -40,5 +43,25 @@ record SqsAdministrator(SqsTestBroker broker) implements Administrator {
   @Override
   public String userSetting() {
     return "sqs.access.key.id";
+  }
+
+  @Override
+  public Optional<InetSocketAddress> front() {
+    return Optional.of(broker.front().address());
+  }
+
+  /** Nobody restarts SQS: this is what a client sees while its servers are replaced. */
+  @Override
+  public boolean restart() throws InterruptedException {
+    broker.front().refuseEverything(503, "ServiceUnavailable");
+    TimeUnit.SECONDS.sleep(5);
+    broker.front().refuseNoMore();
+    return true;
+  }
+
+  @Override
+  public Optional<AutoCloseable> throttle(String queue) {
+    broker.front().refuseEverything(400, "RequestThrottled");
+    return Optional.of(broker.front()::refuseNoMore);
   }
 }

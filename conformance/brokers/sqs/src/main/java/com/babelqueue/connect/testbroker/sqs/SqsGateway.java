@@ -57,6 +57,9 @@ public final class SqsGateway {
   /** What is refused until further notice; null for nothing. Written by the test's thread. */
   private volatile QueueRefusal refused;
 
+  /** The answer to every call; null while they pass. Written by the test's thread. */
+  private volatile Answer outage;
+
   /** By what is in a body; written by the test's thread. */
   private volatile Map<String, Duration> lateness = Map.of();
 
@@ -65,6 +68,8 @@ public final class SqsGateway {
 
   SqsGateway(URI broker) {
     this.broker = broker;
+    // Else each answer waits 40 ms for the acknowledgement of its headers.
+    System.setProperty("sun.net.httpserver.nodelay", "true");
     try {
       server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     } catch (IOException e) {
@@ -73,6 +78,10 @@ public final class SqsGateway {
     server.setExecutor(threads);
     server.createContext("/", this::handle);
     server.start();
+  }
+
+  InetSocketAddress address() {
+    return server.getAddress();
   }
 
   /** Its address as {@code sqs.endpoint} takes it. */
@@ -99,8 +108,14 @@ public final class SqsGateway {
     refused = new QueueRefusal(ACTION + action, "/" + queue + "\"", code);
   }
 
-  /** Ends {@link #refuseAll}. */
+  /** Answers every call with this error, whatever it is about. */
+  void refuseEverything(int status, String code) {
+    outage = new Answer(status, error(code).body());
+  }
+
+  /** Ends {@link #refuseAll} and {@link #refuseEverything}. */
   public void refuseNoMore() {
+    outage = null;
     refused = null;
   }
 
@@ -141,7 +156,8 @@ public final class SqsGateway {
     try (exchange) {
       byte[] request = exchange.getRequestBody().readAllBytes();
       String target = String.valueOf(exchange.getRequestHeaders().getFirst("X-Amz-Target"));
-      Answer answer = answer(target, request);
+      Answer always = outage;
+      Answer answer = always == null ? answer(target, request) : always;
       exchange.getResponseHeaders().add("Content-Type", "application/x-amz-json-1.0");
       byte[] body = answer.body().getBytes(UTF_8);
       exchange.sendResponseHeaders(answer.status(), body.length);

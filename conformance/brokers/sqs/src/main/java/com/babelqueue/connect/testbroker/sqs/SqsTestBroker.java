@@ -56,6 +56,7 @@ public final class SqsTestBroker implements TestBroker {
   private final boolean fifo;
   private final SqsClient client;
   private final List<SqsGateway> gateways = new ArrayList<>();
+  private SqsGateway front;
 
   private SqsTestBroker(SqsServer server, boolean fifo) {
     this.server = server;
@@ -139,6 +140,14 @@ public final class SqsTestBroker implements TestBroker {
     SqsGateway gateway = new SqsGateway(URI.create(endpoint(address())));
     gateways.add(gateway);
     return gateway;
+  }
+
+  /** The one gateway of {@link Administrator#front}. */
+  SqsGateway front() {
+    if (front == null) {
+      front = gateway();
+    }
+    return front;
   }
 
   @Override
