@@ -60,8 +60,11 @@ public abstract class BridgeSourceTask extends SourceTask {
   /** Owned by the task's thread. */
   private SourceOffsets offsets;
 
-  /** Whether Connect surely sends each record; a transaction without any cannot be aborted. */
-  private boolean everyRecordIsSent;
+  /** Owned by the task's thread. */
+  private Map<String, String> settings;
+
+  /** The latest record in Kafka, with exactly once; owned by the task's thread. */
+  private @Nullable SourceRecord committed;
 
   /** Null where Connect itself ends transactions, or has none; owned by the task's thread. */
   private @Nullable TransactionContext transactions;
@@ -133,7 +136,7 @@ public abstract class BridgeSourceTask extends SourceTask {
     } else {
       offsets.read(config);
     }
-    everyRecordIsSent = props.getOrDefault("transforms", "").isBlank();
+    settings = props;
     engine =
         EngineThread.start(
             config,
@@ -193,11 +196,11 @@ public abstract class BridgeSourceTask extends SourceTask {
         wait = TRANSACTION;
       }
       List<SourceRecord> records = recordQueue.take(maxBatch, wait);
-      List<SourceRecord> updates = records == null ? offsets.updates() : List.of();
+      List<SourceRecord> updates = records == null ? offsetUpdates() : List.of();
       if (!updates.isEmpty()) {
-        if (transactions != null && everyRecordIsSent) {
+        if (transactions != null) {
           transactions.abortTransaction();
-          return updates;
+          return new AbortedBatch(updates, settings);
         }
         warnOfCopies();
       }
@@ -214,13 +217,28 @@ public abstract class BridgeSourceTask extends SourceTask {
     }
   }
 
+  /**
+   * Only a record that is sent has its offset stored. An empty one may not get through transforms,
+   * nor into a compacted topic; the latest one did.
+   */
+  private List<SourceRecord> offsetUpdates() {
+    if (committed == null) {
+      return List.of();
+    }
+    boolean hasTransforms = !settings.getOrDefault("transforms", "").isBlank();
+    return offsets.updates(
+        hasTransforms || committed.key() != null
+            ? committed
+            : new SourceRecord(null, null, committed.topic(), null, null));
+  }
+
   private void warnOfCopies() {
     if (!warnedOfCopies) {
       warnedOfCopies = true;
       LOG.warn(
           "The broker does not number messages, and the last offset goes on naming settled ones: a copy of one, byte"
-              + " for byte, would be lost if the worker died while it crosses. {}=connector, without transforms,"
-              + " prevents that",
+              + " for byte, would be lost if the worker died while it crosses. With {}=connector the offset"
+              + " is corrected when the queue is quiet",
           ExactlyOnce.BOUNDARY);
     }
   }
@@ -234,6 +252,9 @@ public abstract class BridgeSourceTask extends SourceTask {
       return;
     }
     if (current != null && record instanceof BridgeSourceRecord own) {
+      if (exactlyOnce && metadata != null) {
+        committed = own;
+      }
       current.outcome(own.delivery(), metadata != null);
     }
   }

@@ -70,9 +70,6 @@ final class QueueOffset {
   /** Whether it names a message by its content that is settled since then. */
   private boolean outdated;
 
-  /** Where the latest record went; null before the first. */
-  private @Nullable String topic;
-
   /** When to look for what is too old, in epoch ms. */
   private long lookAt;
 
@@ -117,6 +114,7 @@ final class QueueOffset {
     for (String identity : stored.messages()) {
       RecordedMessage message =
           new RecordedMessage(this, identity, stored.start(), new RecordProgress());
+      message.stored = true;
       message.decided = true;
       message.inDoubtSince = message.isNumbered() ? stored.written().toEpochMilli() : now;
       leftOver.add(message);
@@ -167,7 +165,7 @@ final class QueueOffset {
   synchronized Map.Entry<Map<String, String>, Map<String, Object>> handOver(
       RecordedMessage message, boolean whole) {
     message.position = ++positions;
-    topic = message.topic();
+
     if (whole) {
       unsettled.add(message);
     }
@@ -178,6 +176,16 @@ final class QueueOffset {
   synchronized List<Delivery> decided(RecordedMessage message) {
     message.decided = true;
     return message.takeWaiting();
+  }
+
+  /** See {@link RecordedMessage#waitsForCopy}. */
+  synchronized boolean waitsForCopy(RecordedMessage message, Delivery delivery) {
+    RecordedMessage copy = message.newer;
+    if (copy == null || copy.decided || !message.stored || message.forgotten) {
+      return false;
+    }
+    copy.await(delivery);
+    return true;
   }
 
   /** See {@link RecordedMessage#settled}. */
@@ -192,7 +200,7 @@ final class QueueOffset {
       batches.computeIfAbsent(by.batch(), any -> new ArrayList<>()).add(message);
       return;
     }
-    outdated |= !message.isNumbered() && message.isNamed() && message.position <= stored;
+    outdated |= !message.isNumbered() && message.isNamed() && message.stored;
     letGo(message);
     List<RecordedMessage> others = batches.isEmpty() ? null : batches.remove(by.batch());
     if (others != null) {
@@ -211,9 +219,19 @@ final class QueueOffset {
    *
    * @return null when the last offset names nothing that another message could be taken for
    */
-  synchronized @Nullable SourceRecord update() {
-    return outdated && topic != null
-        ? new SourceRecord(partition, new UpTo(stored), topic, null, null)
+  synchronized @Nullable SourceRecord update(SourceRecord like) {
+    return outdated
+        ? new SourceRecord(
+            partition,
+            new UpTo(stored),
+            like.topic(),
+            null,
+            like.keySchema(),
+            like.key(),
+            like.valueSchema(),
+            like.value(),
+            like.timestamp(),
+            like.headers().duplicate())
         : null;
   }
 
@@ -278,6 +296,7 @@ final class QueueOffset {
       if (message.position > position) {
         break;
       }
+      message.stored = true;
       messages.add(message.identity);
     }
     long since = leftOver.isEmpty() ? start : leftOver.getFirst().start;

@@ -33,6 +33,9 @@ final class RecordedMessage {
   /** Whether Connect is done with its record: in Kafka, or dropped on purpose. */
   boolean decided;
 
+  /** Whether an offset that Connect stored has named it. */
+  boolean stored;
+
   /** Whether the broker has certainly let go of it. */
   boolean settled;
 
@@ -51,7 +54,7 @@ final class RecordedMessage {
   /** Since when, in epoch ms, it may come again; meaningless while {@link #latest} is there. */
   long inDoubtSince;
 
-  /** Redeliveries that wait until it is decided. */
+  /** Its redeliveries, and the message that it is a copy of, which wait until it is decided. */
   private List<Delivery> waiting = List.of();
 
   RecordedMessage(
@@ -60,11 +63,6 @@ final class RecordedMessage {
     this.identity = identity;
     this.start = start;
     this.progress = progress;
-  }
-
-  /** Where its latest record goes. */
-  String topic() {
-    return progress.topic();
   }
 
   /** Whether its broker numbers messages, so that no other one can have its identity. */
@@ -105,10 +103,19 @@ final class RecordedMessage {
   /**
    * Connect is done with the record. Engine's thread.
    *
-   * @return redeliveries of the message, which are to be settled as well
+   * @return deliveries that waited for it, which are to be settled as well
    */
   List<Delivery> decided() {
     return offset == null ? List.of() : offset.decided(this);
+  }
+
+  /**
+   * Whether a delivery must stay unsettled until a copy of it, which is on its way, is {@link
+   * #decided}. After a crash both come again and one is skipped; the copy alone would be taken for
+   * the message that the offset names. Engine's thread.
+   */
+  boolean waitsForCopy(Delivery delivery) {
+    return offset != null && offset.waitsForCopy(this, delivery);
   }
 
   /**

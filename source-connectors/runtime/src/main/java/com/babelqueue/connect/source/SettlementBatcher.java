@@ -89,7 +89,9 @@ final class SettlementBatcher {
   /** The message had its effect already, and its record goes nowhere. */
   void duplicate(Delivery delivery) {
     delivery.recorded().decided().forEach(this::duplicate);
-    accept(delivery);
+    if (!delivery.recorded().waitsForCopy(delivery)) {
+      accept(delivery);
+    }
   }
 
   private void accept(Delivery delivery) {

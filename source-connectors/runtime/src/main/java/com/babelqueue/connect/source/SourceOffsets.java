@@ -112,15 +112,16 @@ final class SourceOffsets {
    * byte for byte, and the task dies before it is in Kafka, its next delivery would be taken for
    * theirs. Task's thread.
    *
+   * @param like what they hold beside their offsets
    * @return empty when there is no need, or there were too many lately
    */
-  List<SourceRecord> updates() {
+  List<SourceRecord> updates(SourceRecord like) {
     long now = clock.millis();
     if (now < nextUpdate) {
       return List.of();
     }
     List<SourceRecord> updates =
-        queues.values().stream().map(QueueOffset::update).filter(Objects::nonNull).toList();
+        queues.values().stream().map(queue -> queue.update(like)).filter(Objects::nonNull).toList();
     if (!updates.isEmpty()) {
       nextUpdate =
           Math.max(nextUpdate, now - UPDATES_SAVED.toMillis()) + BETWEEN_UPDATES.toMillis();

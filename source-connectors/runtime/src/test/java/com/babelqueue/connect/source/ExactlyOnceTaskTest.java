@@ -81,17 +81,18 @@ class ExactlyOnceTaskTest {
     }
   }
 
-  /** CONNECT-23. Connect could not abort a transaction whose only record a transform dropped. */
+  /** CONNECT-23. A transform may fail on an empty record, and a compacted topic needs a key. */
   @ParameterizedTest
-  @CsvSource({"'',1", "some,0"})
-  void theOffsetOfAQuietQueueIsStoredAnewInAnAbortedTransaction(String transforms, int expected)
-      throws Exception {
+  @CsvSource({"'',none,true", "some,none,false", "'',id,false"})
+  void theOffsetOfAQuietQueueIsStoredAnewInAnAbortedTransaction(
+      String transforms, String key, boolean empty) throws Exception {
     broker.numberNothing();
     broker.sendMany(1);
     AtomicInteger aborts = new AtomicInteger();
     task.initialize(worker(Map.of("abortTransaction", aborts::incrementAndGet)));
     task.start(
-        TestSourceConfig.settings("exactly.once.support", "required", "transforms", transforms));
+        TestSourceConfig.settings(
+            "exactly.once.support", "required", "transforms", transforms, "kafka.key", key));
     SourceRecord record = task.pollSome().get(0);
     assertThat(record.sourceOffset().get("messages")).isNotEqualTo("");
     task.commitRecord(record, IN_KAFKA);
@@ -100,16 +101,18 @@ class ExactlyOnceTaskTest {
     while (broker.settledBodies().isEmpty()) {
       updates.addAll(task.pollOnce());
     }
-    for (int left = expected == 0 ? 5 : PATIENCE; left > 0 && updates.isEmpty(); left--) {
+    for (int left = PATIENCE; left > 0 && updates.isEmpty(); left--) {
       updates.addAll(task.pollOnce());
     }
 
-    assertThat(aborts).hasValue(expected);
-    assertThat(updates).hasSize(expected);
+    assertThat(aborts).hasValue(1);
+    assertThat(updates).hasSize(1);
     updates.forEach(
         update -> {
           assertThat(update.sourceOffset().get("messages")).isEqualTo("");
           assertThat(update.topic()).isEqualTo(record.topic());
+          assertThat(update.key()).isEqualTo(record.key());
+          assertThat(update.value()).isEqualTo(empty ? null : record.value());
           task.commitRecord(update, IN_KAFKA);
         });
   }

@@ -66,6 +66,26 @@ class ExactlyOnceWalkTest {
     }
   }
 
+  /** It comes when the offset that names the first is stored, and the first is not settled yet. */
+  @Test
+  void aCopyThatComesDuringTheCommitSurvivesACrash() throws Exception {
+    History history = new History(0, false, false);
+    String body = TestEnvelopes.numbered(0);
+    history.send(body);
+    List<SourceRecord> first = history.walk.poll();
+    history.kafka.commit(first);
+    history.send(body);
+    assertThat(history.walk.poll()).hasSize(1);
+    history.walk.acknowledge(first);
+    history.walk.settleDue();
+
+    history.broker.loseSession();
+    history.start();
+    history.drain();
+
+    assertThat(history.kafka.records).containsExactly(body, body);
+  }
+
   private static final class History {
     private final int seed;
     private final boolean numbered;
@@ -98,14 +118,7 @@ class ExactlyOnceWalkTest {
       for (int step = 0; step < STEPS; step++) {
         live(random.nextInt(12));
       }
-      answerAll();
-      walk.answersAtOnce = true;
-      for (int i = 0; i < DRAINING && broker.readyCount() + broker.unackedCount() > 0; i++) {
-        transfer(walk.poll());
-        walk.pass(Duration.ofSeconds(20), Duration.ofSeconds(1));
-      }
-
-      assertThat(broker.readyCount() + broker.unackedCount()).as("left, %s", this).isZero();
+      drain();
       Map<String, Long> expected = counts(sent.stream().filter(body -> !isFiltered(body)).toList());
       Map<String, Long> found = counts(kafka.records);
       if (!numbered) {
@@ -116,6 +129,16 @@ class ExactlyOnceWalkTest {
                 body -> body.getValue() > 1 && found.remove(body.getKey()) >= body.getValue());
       }
       assertThat(found).as("records of each message, %s", this).isEqualTo(expected);
+    }
+
+    void drain() throws Exception {
+      answerAll();
+      walk.answersAtOnce = true;
+      for (int i = 0; i < DRAINING && broker.readyCount() + broker.unackedCount() > 0; i++) {
+        transfer(walk.poll());
+        walk.pass(Duration.ofSeconds(20), Duration.ofSeconds(1));
+      }
+      assertThat(broker.readyCount() + broker.unackedCount()).as("left, %s", this).isZero();
     }
 
     private static Map<String, Long> counts(List<String> bodies) {
@@ -185,7 +208,7 @@ class ExactlyOnceWalkTest {
     /** A worker sends a batch, commits it, and reports what it sent and what was filtered. */
     private void transfer(List<SourceRecord> records) throws InterruptedException {
       if (records.isEmpty()) {
-        kafka.abort(walk.offsets.updates());
+        kafka.abort(walk.offsets.updates(QueueOffsetTest.ANY));
       }
       kafka.commit(unfiltered(records));
       for (SourceRecord record : records) {

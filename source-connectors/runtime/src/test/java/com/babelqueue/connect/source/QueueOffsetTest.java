@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /** What an offset names, and which deliveries are recognised by it; see also the random walks. */
 class QueueOffsetTest {
+  static final SourceRecord ANY = new SourceRecord(null, null, "orders", null, null);
+
   private final SourceMetrics metrics = new SourceMetrics(() -> 0);
   private final TestTicker ticker = new TestTicker();
   private final List<StoredOffset> stored = new ArrayList<>();
@@ -72,13 +74,13 @@ class QueueOffsetTest {
   void anOffsetThatNamesASettledMessageByItsContentIsStoredAnew() {
     Delivery one = commit(deliverAlike(false));
     assertThat(named()).as("stored").isNotEqualTo("[]");
-    assertThat(offset.update()).as("while it may come again").isNull();
+    assertThat(offset.update(ANY)).as("while it may come again").isNull();
 
     one.recorded().settled(one, true);
-    last = new HashMap<>(offset.update().sourceOffset());
+    last = new HashMap<>(offset.update(ANY).sourceOffset());
 
     assertThat(named()).isEqualTo("[]");
-    assertThat(offset.update()).as("once it is stored").isNull();
+    assertThat(offset.update(ANY)).as("once it is stored").isNull();
     restart();
     assertThat(offset.admit(deliverAlike(true))).isEqualTo(Verdict.RUN);
   }
@@ -102,7 +104,7 @@ class QueueOffsetTest {
         offsets.record(delivery);
         new HashMap<>(delivery.recorded().handOver().getValue());
         delivery.recorded().settled(delivery, true);
-        for (SourceRecord update : offsets.updates()) {
+        for (SourceRecord update : offsets.updates(ANY)) {
           new HashMap<>(update.sourceOffset());
           updates.set(minute, updates.get(minute) + 1);
         }
@@ -133,7 +135,7 @@ class QueueOffsetTest {
     Delivery one = commit(deliverAlike(false));
     named();
     one.recorded().settled(one, true);
-    Map<String, ?> update = offset.update().sourceOffset();
+    Map<String, ?> update = offset.update(ANY).sourceOffset();
     commit(deliver("2"));
 
     assertThat(update.get("messages")).isEqualTo("");
