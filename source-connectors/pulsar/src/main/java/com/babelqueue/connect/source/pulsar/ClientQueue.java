@@ -99,7 +99,8 @@ final class ClientQueue {
       sizes = next;
       share = wanted;
       partitions = parts.size();
-      setSize(consumer, Math.max(next.size(), partitions));
+      setSize(
+          consumer, parts.isEmpty() ? next.size() : ReceiverQueues.common(next.size(), partitions));
       parts.forEach(part -> setSize(part, next.size()));
     }
   }

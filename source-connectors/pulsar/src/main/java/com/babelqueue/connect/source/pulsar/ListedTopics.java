@@ -68,21 +68,34 @@ final class ListedTopics {
     config
         .queues()
         .forEach(topic -> awaited.put(topic, client.getPartitionsForTopic(topic, creates)));
+    Map<String, Integer> found = answers(limit, missing == Missing.FAIL || creates);
+    requireRoom(found.values());
+    return found;
+  }
+
+  /**
+   * Takes the topics that are there out of the awaited ones. Only a missing topic is waited for; a
+   * missing right or cluster is thrown.
+   *
+   * @param limit zero for the answers that have come
+   */
+  private Map<String, Integer> answers(Duration limit, boolean mustExist) throws BrokerException {
     Map<String, Integer> found = new LinkedHashMap<>();
     for (Map.Entry<String, CompletableFuture<List<String>>> topic : awaited.entrySet()) {
       try {
-        found.put(
-            topic.getKey(),
-            partitions(
-                clients.await(topic.getValue(), limit, "looking for topic " + topic.getKey())));
+        if (!limit.isZero() || topic.getValue().isDone()) {
+          found.put(
+              topic.getKey(),
+              partitions(
+                  clients.await(topic.getValue(), limit, "looking for topic " + topic.getKey())));
+        }
       } catch (BrokerException e) {
-        if (missing == Missing.FAIL || creates || !config.queuesSetting().equals(e.setting())) {
+        if (mustExist || !config.queuesSetting().equals(e.setting())) {
           throw e;
         }
       }
     }
     awaited.keySet().removeAll(found.keySet());
-    requireRoom(found.values());
     return found;
   }
 
@@ -101,7 +114,7 @@ final class ListedTopics {
   }
 
   /** As {@link #find}, those that were found since the last call; never waits. */
-  Map<String, Integer> appeared(long now) {
+  Map<String, Integer> appeared(long now) throws BrokerException {
     if (awaited.isEmpty() || (askedAt != null && now - askedAt < LOOK_AGAIN.toNanos())) {
       return Map.of();
     }
@@ -109,15 +122,8 @@ final class ListedTopics {
       LOG.warn("Topics {} do not exist and are awaited", awaited.keySet());
     }
     askedAt = now;
-    Map<String, Integer> found = new LinkedHashMap<>();
-    awaited.forEach(
-        (topic, answer) -> {
-          if (answer.isDone() && !answer.isCompletedExceptionally()) {
-            LOG.info("Topic {} exists now and is read", topic);
-            found.put(topic, partitions(answer.join()));
-          }
-        });
-    awaited.keySet().removeAll(found.keySet());
+    Map<String, Integer> found = answers(Duration.ZERO, false);
+    found.keySet().forEach(topic -> LOG.info("Topic {} exists now and is read", topic));
     awaited.replaceAll(
         (topic, answer) ->
             answer.isCompletedExceptionally()

@@ -41,13 +41,17 @@ record ReceiverQueues(int size, int reserve) {
     return reserve(1, partitions);
   }
 
+  /** The size of the common queue. */
+  static int common(int size, int partitions) {
+    return Math.max(LEAST_COMMON, Math.max(size, partitions));
+  }
+
   private static int reserve(int size, int partitions) {
     if (partitions == 0) {
       return size;
     }
     // No partition is asked while the common queue is full, but all of them while it is not, each
     // for half its queue, whose place it fills again.
-    int common = Math.max(LEAST_COMMON, Math.max(size, partitions));
-    return common - 1 + partitions * (Math.max(1, size / 2) + size);
+    return common(size, partitions) - 1 + partitions * (Math.max(1, size / 2) + size);
   }
 }
