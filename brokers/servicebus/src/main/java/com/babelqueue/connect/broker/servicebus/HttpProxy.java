@@ -49,8 +49,10 @@ final class HttpProxy {
     String address = ADDRESS.of(config);
     Password secret = PASSWORD.of(config);
     this.url = address == null || address.isBlank() ? null : URI.create(address);
-    this.username = USERNAME.of(config);
-    this.password = secret == null ? null : secret.value();
+    // A form leaves its fields empty.
+    String user = USERNAME.of(config);
+    this.username = user == null || user.isEmpty() ? null : user;
+    this.password = secret == null || secret.value().isEmpty() ? null : secret.value();
   }
 
   static void define(ConfigSection section, Setting<?> transport) {

@@ -19,7 +19,10 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -43,6 +46,25 @@ public final class ServiceBusClients {
 
   /** No application's session has this name. */
   private static final String CHECK_SESSION = "babelqueue-connection-check";
+
+  /** They only put messages into a buffer. */
+  private static final int PUMP_THREADS = 2;
+
+  static {
+    // The SDK would keep a thread for each link, up to twenty for each core. Its own setting for
+    // that is a system property, which other plugins see too; Reactor is this plugin's own.
+    Schedulers.setFactoryWithSnapshot(
+        new Schedulers.Factory() {
+          @Override
+          public Scheduler newBoundedElastic(
+              int most, int queued, ThreadFactory threads, int idleSeconds) {
+            boolean pumps =
+                threads instanceof Supplier<?> name && "receiverPump".equals(name.get());
+            return Schedulers.Factory.super.newBoundedElastic(
+                pumps ? PUMP_THREADS : most, queued, threads, idleSeconds);
+          }
+        });
+  }
 
   private final ServiceBusClientBuilder builder;
 
