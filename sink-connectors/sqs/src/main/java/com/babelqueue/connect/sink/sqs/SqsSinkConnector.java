@@ -48,6 +48,14 @@ public final class SqsSinkConnector extends BridgeSinkConnector {
               + SqsSinkConfig.QUEUE
               + " must end with .fifo");
     }
+    if (config.delivery() == SinkConfig.Delivery.EFFECTIVELY_ONCE
+        && SqsSinkConfig.CONTENT_DEDUPLICATION.of(config)) {
+      problems.add(
+          SqsSinkConfig.CONTENT_DEDUPLICATION.key(),
+          "cannot stand beside "
+              + SinkConfig.DELIVERY
+              + ": of two records with the same body one would be dropped");
+    }
     config.settings().checkConnections(SqsSinkConfig.SEND_THREADS.of(config), problems::add);
     if (config.settings().requestTimeout().compareTo(SinkConfig.SEND_TIMEOUT.of(config)) >= 0) {
       problems.add(

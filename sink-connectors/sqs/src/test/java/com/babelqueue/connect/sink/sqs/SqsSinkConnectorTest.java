@@ -132,6 +132,21 @@ class SqsSinkConnectorTest {
   }
 
   @Test
+  void effectivelyOnceDoesNotGoByTheBody() {
+    assertThat(
+            errors(
+                "sqs.queue",
+                "orders.fifo",
+                "delivery.guarantee",
+                "effectively-once",
+                "consumer.override.isolation.level",
+                "read_committed",
+                "sqs.content.based.deduplication",
+                "true"))
+        .containsOnlyKeys("sqs.content.based.deduplication");
+  }
+
+  @Test
   void validationLooksForTheQueueAtTheBroker() {
     broker.createQueue("validated");
 

@@ -69,7 +69,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
           SideBySide.ask(config.references(), "sqs-look-up", clients::resolve);
       Map<String, ResolvedQueue> queues = new HashMap<>();
       for (int i = 0; i < found.size(); i++) {
-        queues.put(config.queues().get(i), withTimeout(found.get(i)));
+        queues.put(config.queues().get(i), config.withTimeout(found.get(i)));
       }
       PollWaits waits = new PollWaits(SqsSourceConfig.WAIT.of(config));
       session =
@@ -85,21 +85,6 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
       clients.close();
       throw e;
     }
-  }
-
-  /** Applies the setting over the queue's own attribute, and refuses a queue that has neither. */
-  private ResolvedQueue withTimeout(ResolvedQueue queue) throws BrokerException {
-    Duration timeout =
-        SqsSourceConfig.VISIBILITY_TIMEOUT.of(config).isZero()
-            ? queue.visibilityTimeout()
-            : SqsSourceConfig.VISIBILITY_TIMEOUT.of(config);
-    if (timeout.isZero()) {
-      throw BrokerException.misconfigured(
-          SqsSourceConfig.VISIBILITY_TIMEOUT.key(),
-          "queue " + queue.name() + " makes messages visible again at once; set a timeout here",
-          null);
-    }
-    return queue.withVisibilityTimeout(timeout);
   }
 
   @Override

@@ -2,7 +2,9 @@ package com.babelqueue.connect.source.sqs;
 
 import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 
+import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsQueue;
 import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.config.Setting;
@@ -128,5 +130,20 @@ public final class SqsSourceConfig extends SourceConfig {
   /** How many receive calls of a task may be under way beyond one for each of its queues. */
   int extraReceives() {
     return Math.min(EXTRA_RECEIVES, settings.maxConnections() - connectionsFor(queues().size()));
+  }
+
+  /** Applies the setting over the queue's own attribute, and refuses a queue that has neither. */
+  ResolvedQueue withTimeout(ResolvedQueue queue) throws BrokerException {
+    Duration timeout =
+        VISIBILITY_TIMEOUT.of(this).isZero()
+            ? queue.visibilityTimeout()
+            : VISIBILITY_TIMEOUT.of(this);
+    if (timeout.isZero()) {
+      throw BrokerException.misconfigured(
+          VISIBILITY_TIMEOUT.key(),
+          "queue " + queue.name() + " makes messages visible again at once; set a timeout here",
+          null);
+    }
+    return queue.withVisibilityTimeout(timeout);
   }
 }

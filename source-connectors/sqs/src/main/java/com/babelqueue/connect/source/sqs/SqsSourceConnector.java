@@ -83,7 +83,7 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
         throw clients.failure("deleting from queue " + queue.name(), e);
       }
     }
-    return queue;
+    return config.withTimeout(queue);
   }
 
   @Override
