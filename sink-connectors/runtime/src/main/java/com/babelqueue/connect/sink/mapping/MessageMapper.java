@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * only then what a message needs beside its body. Used by the task's thread alone.
  */
 public final class MessageMapper {
+  /** A name that outgrows a frame ends the connection, and with it the sends of others. */
+  private static final int LONGEST_NAME = 1_024;
+
   /** The longest delay text that surely fits a long. */
   private static final int MAX_DELAY_DIGITS = 18;
 
@@ -164,7 +167,7 @@ public final class MessageMapper {
               "the record has no value for a variable of " + destinationSetting);
       return new MessageMappingResult.Errant(error, envelope, attempts);
     }
-    if (!destination.isFixed() && !allowed.allow(target)) {
+    if (!destination.isFixed() && (target.length() > LONGEST_NAME || !allowed.allow(target))) {
       RecordError error =
           new RecordError(
               RecordError.NOT_ALLOWED,
