@@ -36,8 +36,9 @@ abstract class SinkChaos extends SinkTest {
 
     @Override
     public List<byte[]> arrived() throws Exception {
+      // Not every broker counts right after a restart.
       int ready = Math.toIntExact(broker().ready(Chaos.NAME));
-      return broker().take(Chaos.NAME, Math.max(1, ready), Duration.ofMillis(500)).stream()
+      return broker().take(Chaos.NAME, Math.max(IN_FLIGHT, ready), Duration.ofMillis(500)).stream()
           .map(NativeMessage::body)
           .toList();
     }

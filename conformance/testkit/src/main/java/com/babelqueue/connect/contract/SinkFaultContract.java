@@ -153,6 +153,28 @@ abstract class SinkFaultContract extends SinkChaos {
     rest().delete("quiet");
   }
 
+  /** The broker gets what is sent, and the sink none of its answers. */
+  @Test
+  void noMoreIsInFlightThanTheSettingAllows() throws Exception {
+    create("bounded");
+    Set<Integer> arrived = new LinkedHashSet<>();
+    try (TcpProxy proxy = proxy()) {
+      rest().put("bounded", settings("bounded", through(proxy)));
+      int confirmed = feed("bounded", 0, 1);
+      stage().awaitCommitted("bounded", "bounded", confirmed);
+
+      proxy.delayAnswers(Stage.LIMIT);
+      feed("bounded", confirmed, PART);
+      awaitDepth("bounded", confirmed + 1);
+      rest().stop("bounded");
+      rest().awaitState("bounded", "STOPPED", 0, Stage.LIMIT);
+
+      drain("bounded", arrived);
+      assertThat(arrived).hasSizeLessThanOrEqualTo(confirmed + IN_FLIGHT);
+    }
+    rest().delete("bounded");
+  }
+
   private TcpProxy proxy() {
     return TcpProxy.to(broker().address().getHostString(), broker().address().getPort());
   }

@@ -4,6 +4,7 @@ import static com.babelqueue.connect.harness.RecordText.header;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.harness.NativeMessage;
+import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.harness.TopicReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,8 +105,41 @@ abstract class SinkOddityContract extends SinkFaultContract {
     rest().delete("refused-letter");
   }
 
-  /** The places that exist go on taking messages. A test of the brokers that call it. */
-  protected final void assertRecordsReachOnlyWhatTheSettingsName() throws Exception {
+  /** Creates a queue on which this sink would lose or repeat messages, or get none through. */
+  protected abstract UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception;
+
+  @Test
+  void aQueueThatCannotKeepThePromiseIsRefused() throws Exception {
+    UnfitQueue unfit = createUnfitQueue(broker(), "unfit");
+    Map<String, String> settings = settings("unfit", broker().address());
+    settings.put("kafka.bootstrap.servers", stage().kafka().bootstrapServers());
+
+    unfit.assertRefused(rest(), settings);
+  }
+
+  @Test
+  void theTopicInATemplateIsTheOneAfterTransforms() throws Exception {
+    create("before");
+    broker().createQueue("after");
+    stage().feed(Stage.numbered("before", 0, 3));
+    Map<String, String> settings = settings("before", broker().address());
+    settings.putAll(sink("${topic}", broker().address()));
+    settings.put("transforms", "rename");
+    settings.put("transforms.rename.type", "org.apache.kafka.connect.transforms.RegexRouter");
+    settings.put("transforms.rename.regex", "before");
+    settings.put("transforms.rename.replacement", "after");
+
+    rest().put("before", settings);
+    stage().awaitCommitted("before", "before", 3);
+
+    assertThat(broker().ready("before")).isZero();
+    take("after", 3);
+    rest().delete("before");
+  }
+
+  /** The places that exist go on taking messages. */
+  @Test
+  void aRecordReachesOnlyWhatTheSettingsName() throws Exception {
     create("chosen");
     broker().createQueue("chosen-open");
     broker().createQueue("other");

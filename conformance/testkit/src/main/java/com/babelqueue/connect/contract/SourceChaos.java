@@ -3,6 +3,7 @@ package com.babelqueue.connect.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.TopicReader;
 import java.time.Duration;
 import java.util.List;
@@ -17,12 +18,26 @@ abstract class SourceChaos extends SourceExactlyOnce {
   private static final Set<Chaos.Fault> WITHOUT_DUPLICATES =
       Set.of(Chaos.Fault.PAUSE, Chaos.Fault.RESTART);
 
+  /**
+   * A short run takes the worker with transactions that is there; a long one starts one as most
+   * people have it.
+   */
   @Test
   void nothingIsLostInChaos() throws Exception {
+    if (System.getProperty(Chaos.MINUTES) == null) {
+      run(stage());
+    } else {
+      try (Stage own = Stage.start(PluginJar.underTest())) {
+        run(own);
+      }
+    }
+  }
+
+  private void run(Stage stage) throws Exception {
     createOrderedQueue(broker, Chaos.NAME);
-    stage().createTopic(Chaos.NAME);
-    try (Chaos chaos = new Chaos(stage(), broker, keepsOrder());
-        TopicReader reader = stage().kafka().reader(Chaos.NAME)) {
+    stage.createTopic(Chaos.NAME);
+    try (Chaos chaos = new Chaos(stage, broker, keepsOrder());
+        TopicReader reader = stage.kafka().reader(Chaos.NAME)) {
       Map<String, String> settings = settings(Chaos.NAME, chaos.address());
       settings.putAll(ordered());
       settings.put("reconnect.backoff.max.ms", "1000");
@@ -30,16 +45,18 @@ abstract class SourceChaos extends SourceExactlyOnce {
       settings.put("producer.override.linger.ms", "300");
       settings.put("producer.override.batch.size", "1000000");
       chaos.connect(settings);
-      chaos.run(new FromQueue(reader));
+      chaos.run(new FromQueue(stage, reader));
     }
-    stage().rest().delete(Chaos.NAME);
+    stage.rest().delete(Chaos.NAME);
   }
 
   private final class FromQueue implements Chaos.Way {
+    private final Stage stage;
     private final TopicReader reader;
     private int seen;
 
-    private FromQueue(TopicReader reader) {
+    private FromQueue(Stage stage, TopicReader reader) {
+      this.stage = stage;
       this.reader = reader;
     }
 
@@ -71,8 +88,8 @@ abstract class SourceChaos extends SourceExactlyOnce {
     public void settled(int fed) throws Exception {
       Await.until("the queue is empty", LIMIT, () -> broker.unsettled(Chaos.NAME) == 0);
       reader.readUntil(records -> false, Duration.ofSeconds(3));
-      stage().rest().stop(Chaos.NAME);
-      stage().rest().awaitState(Chaos.NAME, "STOPPED", 0, LIMIT);
+      stage.rest().stop(Chaos.NAME);
+      stage.rest().awaitState(Chaos.NAME, "STOPPED", 0, LIMIT);
       assertThat(broker.ready(Chaos.NAME)).as("messages that were not settled").isZero();
     }
   }

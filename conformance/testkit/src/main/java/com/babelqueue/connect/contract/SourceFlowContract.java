@@ -23,7 +23,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 
 /** How every source begins, is held up, pauses and stops; a part of {@link SourceContract}. */
-abstract class SourceFlowContract extends SourceChaos {
+abstract class SourceFlowContract extends SourceQueueContract {
   /**
    * Below the locks of the brokers under test (a minute), so that only a hand-back can meet it, and
    * far above what one takes on a busy machine.

@@ -2,6 +2,7 @@ package com.babelqueue.connect.sink.artemis;
 
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SinkContract;
+import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
 import java.util.Map;
@@ -24,5 +25,12 @@ class ArtemisSinkContractIT extends SinkContract {
   @Override
   protected Untakable untakable() {
     return new Untakable(Envelopes.of(99), Map.of("large", "x".repeat(LARGE_HEADER)), "too_large");
+  }
+
+  /** A topic, which accepts messages and keeps none. */
+  @Override
+  protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {
+    ((ArtemisTestBroker) at).createTopic(name);
+    return new UnfitQueue("artemis.queue");
   }
 }

@@ -2,6 +2,7 @@ package com.babelqueue.connect.sink.pulsar;
 
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SinkContract;
+import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 import java.util.Map;
@@ -31,5 +32,12 @@ class PulsarSinkContractIT extends SinkContract {
         ? null
         : new Untakable(
             Envelopes.of(1).replace("ğ", "x".repeat(maxMessageBytes)), Map.of(), "too_large");
+  }
+
+  /** It keeps nothing for a consumer that is away. */
+  @Override
+  protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {
+    return new UnfitQueue(
+        "pulsar.topic", Map.of("pulsar.topic", "non-persistent://public/default/" + name));
   }
 }

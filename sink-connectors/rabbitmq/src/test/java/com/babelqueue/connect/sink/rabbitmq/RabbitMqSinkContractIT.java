@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink.rabbitmq;
 
 import com.babelqueue.connect.contract.SinkContract;
+import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
 import java.net.InetSocketAddress;
@@ -32,5 +33,11 @@ class RabbitMqSinkContractIT extends SinkContract {
   @Override
   protected Untakable untakable() {
     return Untakable.largerThan(MAX_MESSAGE_BYTES);
+  }
+
+  /** None at all: the default exchange confirms what it drops. */
+  @Override
+  protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {
+    return new UnfitQueue("rabbitmq.queue");
   }
 }

@@ -1,11 +1,11 @@
 package com.babelqueue.connect.sink.redis;
 
 import com.babelqueue.connect.contract.SinkContract;
+import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import java.net.InetSocketAddress;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 
 /** The promises of every sink, with a real Redis server. */
 class RedisSinkContractIT extends SinkContract {
@@ -24,13 +24,15 @@ class RedisSinkContractIT extends SinkContract {
     return settings;
   }
 
-  @Test
-  void aRecordReachesOnlyWhatTheSettingsName() throws Exception {
-    assertRecordsReachOnlyWhatTheSettingsName();
-  }
-
   @Override
   protected Untakable untakable() {
     return Untakable.largerThan(MAX_ELEMENT_BYTES);
+  }
+
+  /** A key of another type. */
+  @Override
+  protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {
+    ((RedisTestBroker) at).client().set(name, "text");
+    return new UnfitQueue("redis.queue");
   }
 }

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.sink.redis;
 
+import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.redis.RedisStreamBroker;
 
@@ -8,5 +9,11 @@ class RedisStreamSinkContractIT extends RedisSinkContractIT {
   @Override
   protected TestBroker startBroker() {
     return RedisStreamBroker.start();
+  }
+
+  /** The same. */
+  @Override
+  protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {
+    return super.createUnfitQueue(((RedisStreamBroker) at).redis(), name);
   }
 }

@@ -2,6 +2,8 @@ package com.babelqueue.connect.sink.servicebus;
 
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SinkContract;
+import com.babelqueue.connect.contract.UnfitQueue;
+import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
 import java.util.Map;
@@ -24,5 +26,12 @@ class ServiceBusSinkContractIT extends SinkContract {
   @Override
   protected Untakable untakable() {
     return new Untakable(Envelopes.of(1).replace("ğ ☕", "x".repeat(BYTES)), Map.of(), "too_large");
+  }
+
+  /** It takes no message without a session. */
+  @Override
+  protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {
+    ((ServiceBusTestBroker) at).createQueue(name, EntityOptions.standard().withSessions());
+    return new UnfitQueue("servicebus.session.id");
   }
 }

@@ -2,6 +2,7 @@ package com.babelqueue.connect.sink.sqs;
 
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SinkContract;
+import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import java.util.Map;
@@ -22,5 +23,18 @@ class SqsSinkContractIT extends SinkContract {
   @Override
   protected Untakable untakable() {
     return new Untakable(Envelopes.of(1).replace('ğ', '\uffff'), Map.of(), "illegal_characters");
+  }
+
+  /** It keeps duplicates. */
+  @Override
+  protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {
+    at.createQueue(name);
+    return new UnfitQueue(
+        "delivery.guarantee",
+        Map.of(
+            "delivery.guarantee",
+            "effectively-once",
+            "consumer.override.isolation.level",
+            "read_committed"));
   }
 }

@@ -1,8 +1,10 @@
 package com.babelqueue.connect.source.artemis;
 
 import com.babelqueue.connect.contract.SourceContract;
+import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
+import java.util.Map;
 
 /** The promises of every source, with Artemis below. */
 class ArtemisSourceContractIT extends SourceContract {
@@ -25,5 +27,12 @@ class ArtemisSourceContractIT extends SourceContract {
   @Override
   protected int surelyInFlight() {
     return 3 * super.surelyInFlight() / 4;
+  }
+
+  /** A topic, read without a subscription. */
+  @Override
+  protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {
+    ((ArtemisTestBroker) at).createTopic(name);
+    return new UnfitQueue("artemis.subscription", Map.of("artemis.subscription", ""));
   }
 }

@@ -1,8 +1,10 @@
 package com.babelqueue.connect.source.artemis;
 
 import com.babelqueue.connect.contract.SourceContract;
+import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.artemis.ClassicTestBroker;
+import java.util.Map;
 
 /** The promises of every source, with ActiveMQ Classic below. */
 class ClassicSourceContractIT extends SourceContract {
@@ -20,5 +22,12 @@ class ClassicSourceContractIT extends SourceContract {
   @Override
   protected int surelyInFlight() {
     return 3 * super.surelyInFlight() / 4;
+  }
+
+  /** It has no shared subscriptions. */
+  @Override
+  protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {
+    at.createQueue(name);
+    return new UnfitQueue("artemis.subscription", Map.of("artemis.subscription", "readers"));
   }
 }

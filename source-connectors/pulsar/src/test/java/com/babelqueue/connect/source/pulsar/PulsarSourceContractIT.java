@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.pulsar;
 
 import com.babelqueue.connect.contract.SourceContract;
+import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 import java.util.Map;
@@ -27,5 +28,12 @@ class PulsarSourceContractIT extends SourceContract {
   @Override
   protected int surelyInFlight() {
     return super.surelyInFlight() * 4 / 5;
+  }
+
+  /** It keeps nothing for a consumer that is away. */
+  @Override
+  protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {
+    return new UnfitQueue(
+        "pulsar.topics", Map.of("pulsar.topics", "non-persistent://public/default/" + name));
   }
 }

@@ -1,8 +1,10 @@
 package com.babelqueue.connect.source.rabbitmq;
 
 import com.babelqueue.connect.contract.SourceContract;
+import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
+import com.rabbitmq.client.Channel;
 import java.net.InetSocketAddress;
 import java.util.Map;
 
@@ -38,5 +40,14 @@ class RabbitMqSourceContractIT extends SourceContract {
   @Override
   protected String versionHeader() {
     return "x-schema-version";
+  }
+
+  /** It goes with its last consumer, and takes its messages along. */
+  @Override
+  protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {
+    try (Channel channel = ((RabbitMqTestBroker) at).channel()) {
+      channel.queueDeclare(name, true, false, true, Map.of());
+    }
+    return new UnfitQueue("rabbitmq.queues");
   }
 }

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.rabbitmq;
 
 import com.babelqueue.connect.contract.ConnectorExample;
+import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqStreamBroker;
 import java.net.InetSocketAddress;
@@ -37,5 +38,12 @@ class RabbitMqStreamContractIT extends RabbitMqSourceContractIT {
     Map<String, String> settings = new HashMap<>(super.listing(from));
     settings.put("rabbitmq.stream.offset", "first");
     return settings;
+  }
+
+  /** Read as a queue, it would skip what came while the connector was away. */
+  @Override
+  protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {
+    at.createQueue(name);
+    return new UnfitQueue("rabbitmq.stream.offset", Map.of("rabbitmq.stream.offset", ""));
   }
 }

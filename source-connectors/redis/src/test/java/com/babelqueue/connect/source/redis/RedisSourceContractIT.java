@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.redis;
 
 import com.babelqueue.connect.contract.SourceContract;
+import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 
@@ -14,5 +15,12 @@ class RedisSourceContractIT extends SourceContract {
   @Override
   protected boolean takesPatterns() {
     return true;
+  }
+
+  /** A key of another type. */
+  @Override
+  protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {
+    ((RedisTestBroker) at).client().set(name, "text");
+    return new UnfitQueue("redis.queues");
   }
 }

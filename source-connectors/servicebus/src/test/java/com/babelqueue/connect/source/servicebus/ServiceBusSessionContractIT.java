@@ -2,15 +2,14 @@ package com.babelqueue.connect.source.servicebus;
 
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.harness.TestBroker;
-import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
 import java.util.HashMap;
 import java.util.Map;
 
 /** The same with sessions, each of which keeps its order over a lost connection. */
 class ServiceBusSessionContractIT extends ServiceBusSourceContractIT {
   @Override
-  protected TestBroker startBroker() {
-    return ServiceBusTestBroker.start(EntityOptions.standard().withSessions());
+  EntityOptions queues() {
+    return super.queues().withSessions();
   }
 
   @Override

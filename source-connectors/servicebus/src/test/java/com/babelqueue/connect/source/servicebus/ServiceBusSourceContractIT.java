@@ -1,15 +1,23 @@
 package com.babelqueue.connect.source.servicebus;
 
 import com.babelqueue.connect.contract.SourceContract;
+import com.babelqueue.connect.contract.UnfitQueue;
+import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /** The promises of every source, with queues without sessions. */
 class ServiceBusSourceContractIT extends SourceContract {
   @Override
   protected TestBroker startBroker() {
-    return ServiceBusTestBroker.start();
+    return ServiceBusTestBroker.start(queues());
+  }
+
+  EntityOptions queues() {
+    return EntityOptions.standard();
   }
 
   @Override
@@ -31,5 +39,21 @@ class ServiceBusSourceContractIT extends SourceContract {
   @Override
   protected boolean keepsOrder() {
     return false;
+  }
+
+  /** It has sessions, or none, against the setting. */
+  @Override
+  protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {
+    at.createQueue(name);
+    return new UnfitQueue(
+        "servicebus.sessions.enabled",
+        Map.of("servicebus.sessions.enabled", Boolean.toString(!queues().sessions())));
+  }
+
+  @Override
+  protected Optional<Map<String, String>> createLockingQueue(
+      TestBroker at, String name, Duration lock) throws Exception {
+    ((ServiceBusTestBroker) at).createQueue(name, queues().withLockDuration(lock));
+    return Optional.of(Map.of());
   }
 }

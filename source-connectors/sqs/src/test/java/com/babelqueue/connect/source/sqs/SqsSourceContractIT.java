@@ -1,9 +1,12 @@
 package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.contract.SourceContract;
+import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /** The promises of every source, on standard queues; SqsSourceOrderIT has those of FIFO queues. */
 class SqsSourceContractIT extends SourceContract {
@@ -25,5 +28,19 @@ class SqsSourceContractIT extends SourceContract {
   @Override
   protected Map<String, String> shortLocks() {
     return Map.of("sqs.visibility.timeout.seconds", "10");
+  }
+
+  /** Its messages are visible again at once. */
+  @Override
+  protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {
+    ((SqsTestBroker) at).createQueue(name, 0);
+    return new UnfitQueue("sqs.visibility.timeout.seconds");
+  }
+
+  @Override
+  protected Optional<Map<String, String>> createLockingQueue(
+      TestBroker at, String name, Duration lock) throws Exception {
+    ((SqsTestBroker) at).createQueue(name, (int) lock.toSeconds());
+    return Optional.of(Map.of());
   }
 }

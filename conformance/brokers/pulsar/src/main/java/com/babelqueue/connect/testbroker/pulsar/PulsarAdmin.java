@@ -114,6 +114,11 @@ public final class PulsarAdmin {
     send("POST", "namespaces/public/default/schemaValidationEnforced", "true");
   }
 
+  /** Has the broker close all topics and store what was acknowledged, as one does that stops. */
+  void unload() throws IOException, InterruptedException {
+    send("PUT", "namespaces/public/default/unload", "");
+  }
+
   /** Lets each topic take and deliver so many messages a second; -1 for no limit. */
   void limitRates(int messages) throws IOException, InterruptedException {
     for (String way : List.of("publish", "dispatch")) {

@@ -5,6 +5,7 @@ import com.babelqueue.connect.harness.BrokerChoice;
 import com.babelqueue.connect.harness.BrokerChoice.Kind;
 import com.babelqueue.connect.harness.BrokerContainer;
 import com.babelqueue.connect.harness.TlsEndpoint;
+import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -98,8 +99,9 @@ record PulsarServer(
   }
 
   /** Returns false where somebody else runs it. */
-  boolean restart() {
+  boolean restart() throws IOException, InterruptedException {
     if (process != null) {
+      admin.unload();
       process.restart();
       Await.value("Pulsar broker on " + url + " answers again", ANSWER_LIMIT, admin::version);
     }

@@ -89,8 +89,7 @@ record RabbitMqAdministrator(RabbitMqTestBroker broker) implements Administrator
     if (broker.server.shell().isEmpty()) {
       return Optional.empty();
     }
-    String alarm = "{resource_limit, memory, node()}";
-    broker.evaluate("rabbit_alarm:set_alarm({" + alarm + ", []})");
-    return Optional.of(() -> broker.evaluate("rabbit_alarm:clear_alarm(" + alarm + ")"));
+    broker.setMemoryAlarm(true);
+    return Optional.of(() -> broker.setMemoryAlarm(false));
   }
 }
