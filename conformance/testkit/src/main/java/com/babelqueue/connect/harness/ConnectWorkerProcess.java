@@ -1,5 +1,6 @@
 package com.babelqueue.connect.harness;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
@@ -9,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A distributed Connect worker in a JVM of its own, which a test can {@link #kill} as a crash would
@@ -18,11 +21,19 @@ import java.util.Properties;
 public final class ConnectWorkerProcess implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofMinutes(10);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
-  private static final List<String> FRUGAL = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+  private static final List<String> FRUGAL =
+      List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=256m");
+
+  /** Connect and what it is made of. */
+  private static final Pattern WORKER_JARS =
+      Pattern.compile(
+          "apache.kafka.|eclipse.jetty.|glassfish.(jersey|hk2)|jackson.(core|jakarta)|classgraph"
+              + "|jakarta.(ws|servlet|inject|validation)|slf4j-api|reload4j");
 
   private final TempDirectory directory;
   private final PluginFolder plugins;
-  private final List<String> command;
+  private final ClassArchive classes;
+  private final List<String> arguments;
   private final ConnectRest rest;
   // Owned by the test thread; null while no process runs.
   private ChildProcess process;
@@ -34,7 +45,17 @@ public final class ConnectWorkerProcess implements AutoCloseable {
     rest = ConnectRest.at(port);
     Properties properties = new Properties();
     properties.putAll(settings.workerProperties(port, plugins.path()));
-    command = command(maxHeap, options, properties);
+    // Sorted, so that modules which name them in another order share an archive.
+    String classPath = System.getProperty("java.class.path");
+    classes =
+        new ClassArchive(
+            directory,
+            classPath,
+            Stream.of(classPath.split(File.pathSeparator, -1))
+                .filter(WORKER_JARS.asPredicate())
+                .sorted()
+                .toList());
+    arguments = arguments(maxHeap, options, properties);
   }
 
   /**
@@ -64,23 +85,19 @@ public final class ConnectWorkerProcess implements AutoCloseable {
     }
   }
 
-  private List<String> command(String maxHeap, List<String> options, Properties properties) {
+  private List<String> arguments(String maxHeap, List<String> options, Properties properties) {
     Path file = directory.path().resolve("worker.properties");
     try (Writer out = Files.newBufferedWriter(file)) {
       properties.store(out, null);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    // A class path is longer than a command line may be, so it goes through an argument file.
-    String classPath = System.getProperty("java.class.path").replace("\\", "\\\\");
-    Path arguments = directory.write("worker.args", "-cp\n\"" + classPath + "\"\n");
     List<String> line = new ArrayList<>();
-    line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     line.add("-Xmx" + maxHeap);
     // What the log configuration silences of a test's own clients counts where it is a connector's.
     line.add("-Dclients=INHERITED");
     line.addAll(options);
-    line.addAll(List.of("@" + arguments, ConnectWorkerMain.class.getName(), file.toString()));
+    line.addAll(List.of(ConnectWorkerMain.class.getName(), file.toString()));
     return line;
   }
 
@@ -113,6 +130,8 @@ public final class ConnectWorkerProcess implements AutoCloseable {
   /** Starts the worker again, after stopping it in good order where it runs. */
   public void restart() {
     stop();
+    List<String> command = classes.java();
+    command.addAll(arguments);
     ChildProcess starting =
         ChildProcess.start(
             "Connect worker",
@@ -157,6 +176,7 @@ public final class ConnectWorkerProcess implements AutoCloseable {
   public void close() {
     try {
       stop();
+      classes.keep();
     } finally {
       plugins.close();
       directory.close();

@@ -3,6 +3,7 @@ package com.babelqueue.connect.testbroker.pulsar;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.harness.ChildProcess;
+import com.babelqueue.connect.harness.ClassArchive;
 import com.babelqueue.connect.harness.FreePorts;
 import com.babelqueue.connect.harness.HarnessException;
 import com.babelqueue.connect.harness.TempDirectory;
@@ -17,6 +18,8 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -31,19 +34,23 @@ final class PulsarProcess {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
   private final TempDirectory directory;
+  private final ClassArchive classes;
 
   /** Owned by the test's thread. */
   private ChildProcess broker;
 
   private PulsarProcess(TempDirectory directory) {
     this.directory = directory;
+    this.classes =
+        new ClassArchive(
+            directory,
+            ownClasses(),
+            List.of(read(CLASS_PATH).strip().split(File.pathSeparator, -1)));
     launch();
   }
 
   private void launch() {
-    broker =
-        ChildProcess.start(
-            "Pulsar broker", command(directory), directory.path().resolve("broker.out"));
+    broker = ChildProcess.start("Pulsar broker", command(), directory.path().resolve("broker.out"));
   }
 
   /** Ends the JVM and starts another on the same directory and ports. */
@@ -99,34 +106,34 @@ final class PulsarProcess {
     }
   }
 
-  private static ProcessBuilder command(TempDirectory directory) {
-    directory.write("class-path", "-cp \"" + classPath() + "\"\n");
-    return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx384m",
-            "-XX:MaxDirectMemorySize=256m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "--add-opens=java.base/jdk.internal.platform=ALL-UNNAMED",
-            "--add-opens=java.management/sun.management=ALL-UNNAMED",
-            "@class-path",
-            StandaloneMain.class.getName(),
-            "--config",
-            SETTINGS,
-            "--metadata-dir",
-            "metadata",
-            "--bookkeeper-dir",
-            "bookkeeper",
-            "--no-functions-worker",
-            "--no-stream-storage")
-        .directory(directory.path().toFile());
+  private ProcessBuilder command() {
+    List<String> line = classes.java();
+    Collections.addAll(
+        line,
+        "-Xmx384m",
+        "-XX:MaxDirectMemorySize=256m",
+        "-XX:+UseSerialGC",
+        "-XX:TieredStopAtLevel=1",
+        "--add-opens=java.base/jdk.internal.platform=ALL-UNNAMED",
+        "--add-opens=java.management/sun.management=ALL-UNNAMED",
+        "-XX:MetaspaceSize=256m",
+        StandaloneMain.class.getName(),
+        "--config",
+        SETTINGS,
+        "--metadata-dir",
+        "metadata",
+        "--bookkeeper-dir",
+        "bookkeeper",
+        "--no-functions-worker",
+        "--no-stream-storage");
+    return new ProcessBuilder(line).directory(directory.path().toFile());
   }
 
-  private static String classPath() {
+  private static String ownClasses() {
     try {
       Path own =
           Path.of(PulsarProcess.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-      return own + File.pathSeparator + read(CLASS_PATH).strip();
+      return own.toString();
     } catch (URISyntaxException e) {
       throw new IllegalStateException(e);
     }
@@ -157,6 +164,7 @@ final class PulsarProcess {
   private void stop() {
     try {
       broker.stop(STOP_LIMIT);
+      classes.keep();
     } finally {
       directory.close();
     }
