@@ -140,6 +140,12 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
     return handOver(received);
   }
 
+  /** Each pull is answered, or fails. */
+  @Override
+  public final boolean mayBeStalled() {
+    return false;
+  }
+
   @Override
   public final void wakeup() {
     pulled.wakeup();

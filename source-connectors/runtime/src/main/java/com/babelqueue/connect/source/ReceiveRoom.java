@@ -14,6 +14,9 @@ final class ReceiveRoom {
   /** Several round trips to a broker that is far away. */
   private static final long AHEAD_NANOS = Duration.ofMillis(200).toNanos();
 
+  /** So long without a message, although there was room, has the broker looked at. */
+  static final Duration SILENCE = Duration.ofMinutes(5);
+
   private final Receiver receiver;
   private final ReceiverConnection connection;
   private final DeliveryProcessor processor;
@@ -30,6 +33,9 @@ final class ReceiveRoom {
 
   /** Ticker value since which deliveries may have come in that nobody has taken. */
   private long lateSince;
+
+  /** Ticker value since which there was room, and nothing in flight. */
+  private long silentSince;
 
   /** Ticker value at which Connect had taken {@link #counted} records. */
   private long countedAt;
@@ -68,6 +74,7 @@ final class ReceiveRoom {
 
   /** There is a new connection, over which nothing has been asked for. */
   void connected() {
+    silentSince = ticker.getAsLong();
     suspended = false;
   }
 
@@ -81,12 +88,17 @@ final class ReceiveRoom {
   boolean receive(Supplier<Duration> wait) throws BrokerException, InterruptedException {
     int messages = messages();
     long now = ticker.getAsLong();
+
     if (messages > 0) {
       suspended = false;
       lateSince = now;
       processor.take(receiver.receive(messages, inFlight.freeBytes(), wait.get()), now);
+      if (inFlight.size() > 0) {
+        silentSince = now;
+      }
       return true;
     }
+    silentSince = now;
     if (!suspended && !isOpen()) {
       receiver.suspend();
       suspended = true;
@@ -94,6 +106,15 @@ final class ReceiveRoom {
     processor.take(receiver.late(), lateSince);
     lateSince = now;
     return false;
+  }
+
+  /** Whether only a new connection may bring messages again (SOURCE-13). */
+  boolean isStalled() throws BrokerException {
+    if (ticker.getAsLong() - silentSince < SILENCE.toNanos()) {
+      return false;
+    }
+    silentSince = ticker.getAsLong();
+    return receiver.mayBeStalled();
   }
 
   private int messages() {

@@ -174,6 +174,17 @@ public interface Receiver extends AutoCloseable {
   }
 
   /**
+   * Whether a queue may hold messages that should have come by now, as when a client has swallowed
+   * its credit or a broker has forgotten a consumer. Asked after minutes without any; a yes has the
+   * engine connect anew. Yes, by default, where the broker does not tell.
+   *
+   * @throws BrokerException on an outage
+   */
+  default boolean mayBeStalled() throws BrokerException {
+    return true;
+  }
+
+  /**
    * How many messages wait in the queues, as the broker last said without being asked. -1, by
    * default, where it does not say. Any thread.
    */

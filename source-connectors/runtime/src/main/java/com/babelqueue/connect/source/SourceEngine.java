@@ -148,16 +148,14 @@ final class SourceEngine {
       callbacks.wakeAt(settlements.missing());
       inFlight.now(ticker.getAsLong());
       // Something may have come in since it was drained; then this is only a look.
-      if (room.receive(this::pause)) {
-        return Duration.ZERO;
-      }
-      if (connection.isOutdated() && watch.isOver()) {
+      boolean hadRoom = room.receive(this::pause);
+      if (hadRoom ? room.isStalled() : connection.isOutdated() && watch.isOver()) {
         endSession();
         connection.close();
         deduplication.dropClosed();
         return Duration.ZERO;
       }
-      return pause();
+      return hadRoom ? Duration.ZERO : pause();
     } catch (BrokerException e) {
       disconnect(e);
       return Duration.ZERO;

@@ -39,6 +39,10 @@ final class ScriptedBroker implements Receiver {
   final List<Integer> receiveSizes = new ArrayList<>();
   final List<String> refusedSettlements = new ArrayList<>();
   String nameEnd = "";
+
+  /** Whether nothing comes any more over this connection. */
+  boolean swallows;
+
   int acceptCalls;
   int receiveCalls;
   int opens;
@@ -158,6 +162,7 @@ final class ScriptedBroker implements Receiver {
   @Override
   public synchronized void open() throws BrokerException {
     opens++;
+    swallows = false;
     BrokerException failure = openFailures.poll();
     if (failure != null) {
       throw failure;
@@ -175,7 +180,7 @@ final class ScriptedBroker implements Receiver {
     receiveSizes.add(max);
     whileReceiving.run();
     checkSession();
-    return take(max);
+    return swallows ? List.of() : take(max);
   }
 
   @Override

@@ -127,4 +127,23 @@ class SourceEngineSignalsTest {
       assertThat(log.lines()).singleElement().asString().doesNotContain("IllegalState");
     }
   }
+
+  @Test
+  void aConnectionOverWhichNothingComesAnyMoreIsReplaced() throws Exception {
+    EngineWalk walk = EngineWalk.over();
+    for (int i = 0; i < 3; i++) {
+      walk.broker.sendMany(1);
+      walk.acknowledge(walk.poll());
+      walk.pollActivity.pollBegins();
+      walk.pass(ReceiveRoom.SILENCE.dividedBy(2), Duration.ofSeconds(1));
+    }
+    assertThat(walk.broker.opens).as("while messages come").isOne();
+
+    walk.broker.swallows = true;
+    walk.broker.sendMany(1);
+    walk.pass(ReceiveRoom.SILENCE, Duration.ofSeconds(1));
+
+    assertThat(walk.poll()).hasSize(1);
+    assertThat(walk.metrics.getConnectionsLost()).isZero();
+  }
 }

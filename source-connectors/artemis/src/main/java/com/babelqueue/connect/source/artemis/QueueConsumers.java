@@ -103,10 +103,12 @@ final class QueueConsumers {
     if (links.isEmpty() && openFrom - now <= 0) {
       open(prefetch.wanted());
     }
-    List<QueueLink> due =
-        links.stream().filter(link -> link.consumer == null && link.openFrom - now <= 0).toList();
-    if (!due.isEmpty()) {
-      consume(due);
+    if (byConsumer.size() < links.size()) {
+      List<QueueLink> due =
+          links.stream().filter(link -> link.consumer == null && link.openFrom - now <= 0).toList();
+      if (!due.isEmpty()) {
+        consume(due);
+      }
     }
     return !links.isEmpty();
   }

@@ -122,6 +122,10 @@ final class ChannelSession {
     }
   }
 
+  Connection connection() {
+    return connection;
+  }
+
   void wakeup() {
     buffer.wakeup();
   }

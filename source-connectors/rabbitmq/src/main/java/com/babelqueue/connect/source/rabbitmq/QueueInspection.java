@@ -72,6 +72,19 @@ final class QueueInspection {
     }
   }
 
+  /** Whether any queue has messages ready. */
+  boolean findsMessages() throws BrokerException {
+    return SideBySide.ask(config.queues(), "rabbitmq-look", this::hasMessages).contains(true);
+  }
+
+  private boolean hasMessages(String queue) throws BrokerException {
+    try (Channel channel = connection.createChannel()) {
+      return channel == null || channel.messageCount(queue) > 0;
+    } catch (IOException | TimeoutException | ShutdownSignalException e) {
+      throw failures.queue(queue, RabbitMqSourceConfig.QUEUES.key(), e);
+    }
+  }
+
   /**
    * Makes sure that streams are still the ones that were read. One that was made anew numbers its
    * messages from 0, and the broker would pass over all of them up to the number to go on with.

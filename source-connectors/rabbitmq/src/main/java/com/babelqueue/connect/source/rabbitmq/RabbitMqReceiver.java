@@ -110,6 +110,12 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   }
 
   @Override
+  public boolean mayBeStalled() throws BrokerException {
+    return new QueueInspection(config, connections.failures(), connected(session).connection())
+        .findsMessages();
+  }
+
+  @Override
   public long epoch() {
     return epoch;
   }

@@ -138,4 +138,15 @@ class OddQueuesTest extends ReceiverFixture {
       left -= more.size();
     }
   }
+
+  @Test
+  void silenceIsSuspiciousOnlyWhileMessagesAreReady() throws Exception {
+    declare("classic");
+    open(Map.of());
+    assertThat(receiver.mayBeStalled()).isFalse();
+
+    publishNumbers(1);
+
+    assertThat(receiver.mayBeStalled()).isTrue();
+  }
 }
