@@ -20,6 +20,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.retry.Retry;
 
 /**
  * Tells Service Bus what became of messages: one call for each, since the SDK has no batches, many
@@ -131,7 +132,25 @@ final class ServiceBusSettlement {
       outcomes.keySet().removeAll(throttled);
       outcomes.putAll(send(throttled, call, true));
     }
+    for (Delivery delivery : deliveries) {
+      if (LockedMessage.of(delivery).ofSession() && isThrottled(outcomes.get(delivery))) {
+        awaitEndOfThrottling(LockedMessage.of(delivery).stream().client());
+        break;
+      }
+    }
     return gather(deliveries, outcomes, verb);
+  }
+
+  /** Keeps the slots meanwhile: each message that took one would fare the same, and come twice. */
+  private void awaitEndOfThrottling(ServiceBusReceiverAsyncClient session) throws BrokerException {
+    await(
+        Mono.defer(session::renewSessionLock)
+            .delaySubscription(THROTTLED_PAUSE)
+            .retryWhen(Retry.max(THROTTLED_REPEATS).filter(ServiceBusFailures::isThrottling))
+            .onErrorComplete()
+            .then()
+            .toFuture(),
+        THROTTLED_PAUSE.multipliedBy(1 + THROTTLED_REPEATS));
   }
 
   /**
@@ -144,12 +163,12 @@ final class ServiceBusSettlement {
       boolean again)
       throws BrokerException {
     Map<Delivery, Outcome> outcomes = new ConcurrentHashMap<>();
-    await(calls(deliveries, call, outcomes, again));
+    await(calls(deliveries, call, outcomes, again), limit);
     List<Delivery> silent =
         deliveries.stream().filter(delivery -> !outcomes.containsKey(delivery)).toList();
     if (!silent.isEmpty()) {
       // Calls made while the SDK loses their link are never answered; these go another way.
-      await(calls(silent, call, outcomes, true));
+      await(calls(silent, call, outcomes, true), limit);
     }
     return outcomes;
   }
@@ -199,9 +218,9 @@ final class ServiceBusSettlement {
         : settlementClients.of(stream.source().entity());
   }
 
-  private void await(CompletableFuture<Void> all) throws BrokerException {
+  private static void await(CompletableFuture<Void> all, Duration longest) throws BrokerException {
     try {
-      all.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      all.get(longest.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       // Those that have not answered are told apart by what is missing.
       all.cancel(true);

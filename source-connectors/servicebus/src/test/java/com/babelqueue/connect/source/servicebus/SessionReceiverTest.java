@@ -67,6 +67,19 @@ class SessionReceiverTest {
   }
 
   @Test
+  void whatFollowsAThrottledSettlementWaitsUntilItCanBeSettled() throws Exception {
+    broker.createQueue("busy", EntityOptions.standard().withSessions());
+    broker.send("busy", List.of("first", "second"));
+    try (OpenReceiver receiver = open("busy", 1)) {
+      List<Delivery> both = receiver.receiveWithRoom(2);
+      emulator.throttle("busy", 3);
+
+      assertThat(receiver.get().accept(both.subList(0, 1))).hasSize(1);
+      assertThat(receiver.get().accept(both.subList(1, 2))).isEmpty();
+    }
+  }
+
+  @Test
   void aSessionWithUnsettledMessagesIsKept() throws Exception {
     send("kept", 2, 2);
     try (OpenReceiver receiver = open("kept", 1)) {
