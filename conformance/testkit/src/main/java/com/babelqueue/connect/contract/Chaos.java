@@ -209,7 +209,7 @@ final class Chaos implements AutoCloseable {
     way.feed(fed.next(random));
     if (fault == Fault.BROKER) {
       proxy.unstall();
-      return administrator.get().restart();
+      return administrator.get().restart(NAME);
     }
     try (AutoCloseable throttling = administrator.get().throttle(NAME).orElse(null)) {
       proxy.unstall();

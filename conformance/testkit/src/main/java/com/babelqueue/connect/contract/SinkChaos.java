@@ -38,7 +38,9 @@ abstract class SinkChaos extends SinkTest {
     public List<byte[]> arrived() throws Exception {
       // Not every broker counts right after a restart.
       int ready = Math.toIntExact(broker().ready(Chaos.NAME));
-      return broker().take(Chaos.NAME, Math.max(IN_FLIGHT, ready), Duration.ofMillis(500)).stream()
+      return broker()
+          .takeAlone(Chaos.NAME, Math.max(IN_FLIGHT, ready), Duration.ofMillis(500))
+          .stream()
           .map(NativeMessage::body)
           .toList();
     }

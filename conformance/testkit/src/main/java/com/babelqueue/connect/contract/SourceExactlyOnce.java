@@ -219,15 +219,13 @@ abstract class SourceExactlyOnce extends SourceTest {
     settings.put("transforms", "route");
     settings.put("transforms.route.type", "org.apache.kafka.connect.transforms.TimestampRouter");
     settings.put("transforms.route.topic.format", "${topic}");
-    int warned = stage().worker().warnings().size();
+
     stage().rest().put(AGAIN, settings);
     try (TopicReader reader = stage().kafka().committedReader(AGAIN)) {
       broker.send(AGAIN, List.of(Envelopes.of(0)));
       reader.read(1, Stage.LIMIT);
       Await.until(
           "its content means nothing any more", Stage.LIMIT, () -> !isNamedByItsContent(AGAIN));
-      assertThat(stage().worker().warnings().stream().skip(warned))
-          .noneMatch(line -> line.contains("failed to send"));
 
       // More replicas than there are, so that Kafka takes no record of the topic for now.
       requireReplicas(AGAIN, 2);

@@ -30,11 +30,12 @@ public interface Administrator {
   String userSetting();
 
   /**
-   * Restarts the broker in good order, which keeps its messages, and returns when it answers again.
+   * Restarts the broker in good order, which keeps its messages, and returns when this queue takes
+   * messages again.
    *
    * @return false where a test cannot do that
    */
-  boolean restart() throws Exception;
+  boolean restart(String queue) throws Exception;
 
   /**
    * Has the broker hold up the clients of a queue in its own way, perhaps the test's client too.

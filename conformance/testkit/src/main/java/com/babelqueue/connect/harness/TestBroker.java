@@ -97,6 +97,11 @@ public interface TestBroker extends AutoCloseable {
    */
   List<NativeMessage> take(String queue, int count, Duration limit) throws Exception;
 
+  /** The same as the queue's only consumer, where one of several is promised no order. */
+  default List<NativeMessage> takeAlone(String queue, int count, Duration limit) throws Exception {
+    return take(queue, count, limit);
+  }
+
   /**
    * What a consumer does that fails: it receives a message and gives it back, and the broker counts
    * that.

@@ -67,7 +67,7 @@ record ArtemisAdministrator(ArtemisTestBroker broker, ArtemisManagement manageme
   }
 
   @Override
-  public boolean restart() throws Exception {
+  public boolean restart(String queue) throws Exception {
     return broker.restart();
   }
 

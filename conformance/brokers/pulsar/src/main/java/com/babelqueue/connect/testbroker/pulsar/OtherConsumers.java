@@ -60,12 +60,14 @@ final class OtherConsumers {
   }
 
   /** Receives and settles as {@link PulsarTestBroker#take} says. */
-  List<Message<byte[]>> take(String queue, int count, Duration limit) throws Exception {
+  List<Message<byte[]>> take(String queue, int count, Duration limit, SubscriptionType type)
+      throws Exception {
     Set<MessageId> known = taken.computeIfAbsent(queue, any -> new HashSet<>());
     List<Message<byte[]>> messages = new ArrayList<>();
     List<CompletableFuture<Void>> acknowledged = new ArrayList<>();
     int queueSize = Math.max(1, Math.min(count, RECEIVER_QUEUE));
-    try (Consumer<byte[]> consumer = of(queue).receiverQueueSize(queueSize).subscribe()) {
+    try (Consumer<byte[]> consumer =
+        of(queue).subscriptionType(type).receiverQueueSize(queueSize).subscribe()) {
       long deadline = System.nanoTime() + limit.toNanos();
       while (messages.size() < count) {
         long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());

@@ -33,7 +33,7 @@ record PulsarAdministrator(PulsarTestBroker broker) implements Administrator {
   }
 
   @Override
-  public boolean restart() throws IOException, InterruptedException {
+  public boolean restart(String queue) throws IOException, InterruptedException {
     return broker.server.restart();
   }
 

@@ -28,6 +28,7 @@ import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
+import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.TypedMessageBuilder;
 
 /**
@@ -254,7 +255,7 @@ public final class PulsarTestBroker implements TestBroker {
   /** {@link #take} with all that the client says of a message. */
   public List<Message<byte[]>> takeMessages(String queue, int count, Duration limit)
       throws Exception {
-    return consumers.take(queue, count, limit);
+    return consumers.take(queue, count, limit, SubscriptionType.Shared);
   }
 
   private static NativeMessage apart(Message<byte[]> message) {
@@ -272,6 +273,13 @@ public final class PulsarTestBroker implements TestBroker {
       fields.put("ordering_key", message.getOrderingKey());
     }
     return new NativeMessage(message.getData(), fields, headers);
+  }
+
+  @Override
+  public List<NativeMessage> takeAlone(String queue, int count, Duration limit) throws Exception {
+    return consumers.take(queue, count, limit, SubscriptionType.Exclusive).stream()
+        .map(PulsarTestBroker::apart)
+        .toList();
   }
 
   /** {@inheritDoc} The message must not be in a batch. */

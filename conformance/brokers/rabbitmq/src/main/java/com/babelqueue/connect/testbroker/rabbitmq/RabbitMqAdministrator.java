@@ -1,7 +1,9 @@
 package com.babelqueue.connect.testbroker.rabbitmq;
 
 import com.babelqueue.connect.harness.Administrator;
+import com.babelqueue.connect.harness.Await;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,13 +75,19 @@ record RabbitMqAdministrator(RabbitMqTestBroker broker) implements Administrator
   }
 
   @Override
-  public boolean restart() throws Exception {
+  public boolean restart(String queue) throws Exception {
     if (broker.server.shell().isEmpty()) {
       return false;
     }
     broker.connection.abort();
     broker.evaluate("rabbit:stop(), rabbit:start()");
+
     broker.connection = RabbitMqServer.connect(broker.server.uri());
+    // A stream comes up later, and what is published to it until then is confirmed and dropped.
+    Await.until(
+        "queue " + queue + " is up",
+        Duration.ofMinutes(1),
+        () -> broker.channel().messageCount(queue) >= 0);
     return true;
   }
 

@@ -38,7 +38,7 @@ record RedisAdministrator(RedisTestBroker broker, TestBroker queues, String sect
   }
 
   @Override
-  public boolean restart() {
+  public boolean restart(String queue) {
     Optional<Runnable> startAgain = broker.server.startAgain();
     if (startAgain.isPresent()) {
       try (Jedis client = new Jedis(broker.host(), broker.port())) {

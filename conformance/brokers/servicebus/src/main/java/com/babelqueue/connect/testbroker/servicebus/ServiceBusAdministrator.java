@@ -39,7 +39,7 @@ record ServiceBusAdministrator(ServiceBusTestBroker broker) implements Administr
 
   /** All that a client sees of an upgrade of the service. */
   @Override
-  public boolean restart() {
+  public boolean restart(String queue) {
     return onEmulator(ServiceBusEmulator::dropConnections);
   }
 

@@ -52,7 +52,7 @@ record SqsAdministrator(SqsTestBroker broker) implements Administrator {
 
   /** Nobody restarts SQS: this is what a client sees while its servers are replaced. */
   @Override
-  public boolean restart() throws InterruptedException {
+  public boolean restart(String queue) throws InterruptedException {
     broker.front().refuseEverything(503, "ServiceUnavailable");
     TimeUnit.SECONDS.sleep(5);
     broker.front().refuseNoMore();
