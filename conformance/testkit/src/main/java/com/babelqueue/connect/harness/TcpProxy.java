@@ -7,9 +7,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
@@ -22,6 +25,7 @@ public final class TcpProxy implements AutoCloseable {
 
   private static final int CONNECT_TIMEOUT_MS = 5000;
   private static final int JOIN_TIMEOUT_MS = 10_000;
+  private static final byte[] POST = "POST /".getBytes(StandardCharsets.US_ASCII);
   private static final long NO_CUT = Long.MAX_VALUE;
 
   private final InetSocketAddress target;
@@ -36,6 +40,8 @@ public final class TcpProxy implements AutoCloseable {
   private boolean closed;
   private long bytesUntilCut = NO_CUT;
   private long connections;
+
+  private final LongAdder posts = new LongAdder();
 
   /** Written by the test thread, read by the pumps. */
   private volatile Duration delay = Duration.ZERO;
@@ -71,6 +77,11 @@ public final class TcpProxy implements AutoCloseable {
     synchronized (lock) {
       return connections;
     }
+  }
+
+  /** Returns how many HTTP posts have passed, each of which a service may charge for. */
+  public long posts() {
+    return posts.sum();
   }
 
   /** Resets all connections; new ones are still accepted. */
@@ -232,6 +243,7 @@ public final class TcpProxy implements AutoCloseable {
     OutputStream out = to.getOutputStream();
     for (byte[] bytes = in.next(); bytes != null; bytes = in.next()) {
       awaitSound(number);
+      posts.add(Arrays.mismatch(bytes, POST) == POST.length ? 1 : 0);
       int allowed = allowed(bytes.length);
       out.write(bytes, 0, allowed);
       if (allowed < bytes.length) {

@@ -21,6 +21,7 @@ public final class BridgeBenchmark {
   private static final double WANTED = 0.9;
   private static final double MOST_START_SECONDS = 5;
   private static final double MOST_THREADS = 40;
+  private static final double MOST_REQUESTS = 0.3;
   private static final int MOST_TASKS = 4;
   private static final int DEFAULT_IN_FLIGHT = 2_000;
   private static final int LARGE_MESSAGES = 5_000;
@@ -173,21 +174,25 @@ public final class BridgeBenchmark {
     Pace pace = pace();
     pace.find(alone, name + "-alone", warm.contains("source") ? 0 : options.warmUp());
     warm.add("source");
-    compare(
-        "source",
-        "one busy of " + count + at,
-        "alone",
+    Alternation one =
         Alternation.of(
-            stage.connectorSource(count - 1), alone, options.rounds(), pace.messages(), name),
-        WANTED,
-        Map.of());
+            stage.connectorSource(count - 1), alone, options.rounds(), pace.messages(), name);
+    compare("source", "one busy of " + count + at, "alone", one, WANTED, Map.of());
+    // Enough for each queue to be busy for longer than it takes to find it.
+    int messages = Math.max(pace.messages(), 100 * count);
+    long before = stage.requests();
+    Move all = Alternation.run(stage.connectorSource(count, 1), name + "-all", messages);
+    double requests = (double) (stage.requests() - before) / messages;
     compare(
         "source",
         "all busy of " + count + at,
         "one alone",
-        Alternation.of(stage.connectorSource(count, 1), alone, 1, pace.messages(), name + "-all"),
+        new Alternation(List.of(all), one.reference()),
         0,
         Map.of());
+    if (requests > 0) {
+      limit("requests", "all busy of " + count + at, requests, "per message", MOST_REQUESTS);
+    }
     Idleness idle = stage.idleness(name + "-idle", count);
     limit("started", "with " + count + at, idle.seconds(), "s", MOST_START_SECONDS);
     limit("threads", "with " + count + at, (double) idle.threads(), "threads", MOST_THREADS);

@@ -78,6 +78,11 @@ final class Stage implements AutoCloseable {
     address = roundTripMillis == 0 ? broker.address() : proxy.address();
   }
 
+  /** The requests so far to a broker that speaks HTTP and is not near. */
+  long requests() {
+    return proxy.posts();
+  }
+
   /** Begins a part whose heap is to be reported. */
   void markHeap() {
     heapLog.mark();
