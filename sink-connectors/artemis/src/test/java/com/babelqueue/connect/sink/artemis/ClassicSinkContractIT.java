@@ -2,11 +2,13 @@ package com.babelqueue.connect.sink.artemis;
 
 import com.babelqueue.connect.contract.SinkContract;
 import com.babelqueue.connect.contract.UnfitQueue;
+import com.babelqueue.connect.contract.Variant;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.artemis.ClassicTestBroker;
 import java.util.Map;
 
 /** Every promise of a sink, on ActiveMQ Classic. */
+@Variant
 class ClassicSinkContractIT extends SinkContract {
   @Override
   protected TestBroker startBroker() {

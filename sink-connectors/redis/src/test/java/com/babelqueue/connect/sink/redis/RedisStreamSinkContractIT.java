@@ -1,10 +1,12 @@
 package com.babelqueue.connect.sink.redis;
 
 import com.babelqueue.connect.contract.UnfitQueue;
+import com.babelqueue.connect.contract.Variant;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.redis.RedisStreamBroker;
 
 /** The promises of every sink, with streams of a real Redis server. */
+@Variant
 class RedisStreamSinkContractIT extends RedisSinkContractIT {
   @Override
   protected TestBroker startBroker() {

@@ -2,11 +2,13 @@ package com.babelqueue.connect.source.artemis;
 
 import com.babelqueue.connect.contract.SourceContract;
 import com.babelqueue.connect.contract.UnfitQueue;
+import com.babelqueue.connect.contract.Variant;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.artemis.ClassicTestBroker;
 import java.util.Map;
 
 /** The promises of every source, with ActiveMQ Classic below. */
+@Variant
 class ClassicSourceContractIT extends SourceContract {
   @Override
   protected TestBroker startBroker() {

@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.rabbitmq;
 
 import com.babelqueue.connect.contract.ConnectorExample;
 import com.babelqueue.connect.contract.UnfitQueue;
+import com.babelqueue.connect.contract.Variant;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqStreamBroker;
 import java.net.InetSocketAddress;
@@ -12,6 +13,7 @@ import java.util.Map;
  * The promises of every source, with streams and their example: Connect stores how far they were
  * read (SOURCE-12).
  */
+@Variant
 class RabbitMqStreamContractIT extends RabbitMqSourceContractIT {
   private Map<String, String> example;
 

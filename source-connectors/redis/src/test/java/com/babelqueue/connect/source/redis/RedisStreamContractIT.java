@@ -2,11 +2,13 @@ package com.babelqueue.connect.source.redis;
 
 import com.babelqueue.connect.contract.SourceContract;
 import com.babelqueue.connect.contract.UnfitQueue;
+import com.babelqueue.connect.contract.Variant;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.redis.RedisStreamBroker;
 import java.util.Map;
 
 /** The promises of every source, with streams of a real Redis server. */
+@Variant
 class RedisStreamContractIT extends SourceContract {
   @Override
   protected TestBroker startBroker() {

@@ -1,0 +1,16 @@
+package com.babelqueue.connect.contract;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/**
+ * Marks a contract that a connector passes a second time, on streams, topics or another product.
+ * These take minutes each, so they run with {@code -Dvariants} only, as in CI.
+ */
+@Target(ElementType.TYPE)
+@Retention(RetentionPolicy.RUNTIME)
+@EnabledIfSystemProperty(named = "variants", matches = "true", disabledReason = "needs -Dvariants")
+public @interface Variant {}
