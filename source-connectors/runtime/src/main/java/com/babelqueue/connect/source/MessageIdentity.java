@@ -59,11 +59,15 @@ final class MessageIdentity {
   }
 
   private static boolean isPlain(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) <= ' ' || text.charAt(i) > '~') {
+        return false;
+      }
+    }
     return !text.isEmpty()
         && text.length() <= MAX_LENGTH
         && text.charAt(0) != CONTENT
-        && text.charAt(0) != DIGESTED
-        && text.chars().allMatch(c -> c > ' ' && c <= '~');
+        && text.charAt(0) != DIGESTED;
   }
 
   private static String digest(byte[]... parts) {

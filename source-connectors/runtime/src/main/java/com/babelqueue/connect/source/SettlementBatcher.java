@@ -25,6 +25,12 @@ final class SettlementBatcher {
   /** So many incomplete batches may go at once when none of them can grow. */
   private static final int FEW = 4;
 
+  /**
+   * How many full batches one of several calls takes. A whole transaction would keep the others
+   * idle, and outlast its time.
+   */
+  private static final int MOST_FULL = 8;
+
   private final Receiver receiver;
   private final InFlightDeliveries inFlight;
   private final HeldDeliveries held;
@@ -98,7 +104,11 @@ final class SettlementBatcher {
     if (isCurrent(delivery)) {
       Duration linger = receiver.queueLinger(delivery);
       if (linger.isZero()) {
-        add(Kind.ACCEPT, "", LINGER, delivery);
+        SettlementBatch batch = add(Kind.ACCEPT, "", LINGER, delivery);
+        if (receiver.settlementThreads() > 1
+            && batch.deliveries().size() >= MOST_FULL * receiver.settlementBatch()) {
+          growing.remove(batch.key());
+        }
       } else {
         SettlementBatch batch = add(Kind.ACCEPT, delivery.queue(), linger, delivery);
         if (isFull(batch)) {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
@@ -15,6 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -160,8 +162,9 @@ final class SettlementCalls {
   private void settled(List<Delivery> told, List<Unsettled> unsettled) {
     long now = metrics.now();
     long nanos = 0;
+    Set<Delivery> refused = unsettled.stream().map(Unsettled::delivery).collect(Collectors.toSet());
     for (Delivery delivery : told) {
-      if (unsettled.stream().noneMatch(one -> one.delivery() == delivery)) {
+      if (!refused.contains(delivery)) {
         nanos += now - delivery.receivedAt();
         delivery.recorded().settled(delivery, receiver.isGoneForGood(delivery));
       }

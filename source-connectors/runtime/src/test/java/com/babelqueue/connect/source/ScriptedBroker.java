@@ -39,10 +39,6 @@ final class ScriptedBroker implements Receiver {
   final List<Integer> receiveSizes = new ArrayList<>();
   final List<String> refusedSettlements = new ArrayList<>();
   String nameEnd = "";
-
-  /** Whether nothing comes any more over this connection. */
-  boolean swallows;
-
   int acceptCalls;
   int receiveCalls;
   int opens;
@@ -162,7 +158,6 @@ final class ScriptedBroker implements Receiver {
   @Override
   public synchronized void open() throws BrokerException {
     opens++;
-    swallows = false;
     BrokerException failure = openFailures.poll();
     if (failure != null) {
       throw failure;
@@ -180,7 +175,7 @@ final class ScriptedBroker implements Receiver {
     receiveSizes.add(max);
     whileReceiving.run();
     checkSession();
-    return swallows ? List.of() : take(max);
+    return take(max);
   }
 
   @Override

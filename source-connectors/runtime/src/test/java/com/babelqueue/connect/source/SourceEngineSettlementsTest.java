@@ -61,7 +61,7 @@ class SourceEngineSettlementsTest {
     answerAll(walk);
 
     assertThat(broker.settled).hasSize(30);
-    assertThat(broker.acceptCalls).isEqualTo(3);
+    assertThat(broker.acceptCalls).as("two, then eight full batches in each").isEqualTo(2 + 4);
   }
 
   @Test
