@@ -21,6 +21,8 @@ import org.apache.qpid.proton.engine.Delivery;
  * numbers, their locks, and those who receive. Owned by the server's thread.
  */
 final class Entity {
+  private static final long TICK_MILLIS = 50;
+
   private final EntityOptions options;
   private final Clock clock;
 
@@ -35,6 +37,7 @@ final class Entity {
   private final Sessions sessions = new Sessions();
   private final Set<Object> ids = new HashSet<>();
   private long lastSequence;
+  private long tickedAt;
 
   /** Whether it lets no receiver in. */
   private boolean disabled;
@@ -269,7 +272,12 @@ final class Entity {
 
   /** Lets time pass: expired locks go back, scheduled messages come in. */
   void tick() {
-    tick(clock.instant());
+    // Each looks at all locks; with every frame, that would make a client slower the more it holds.
+    Instant now = clock.instant();
+    if (Math.abs(now.toEpochMilli() - tickedAt) >= TICK_MILLIS) {
+      tickedAt = now.toEpochMilli();
+      tick(now);
+    }
   }
 
   /**
