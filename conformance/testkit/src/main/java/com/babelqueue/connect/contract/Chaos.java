@@ -8,7 +8,6 @@ import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.harness.TopicReader;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +15,6 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -82,7 +80,7 @@ final class Chaos implements AutoCloseable {
   }
 
   private final Stage stage;
-  private final TestBroker broker;
+  private final Optional<Administrator> administrator;
   private final TcpProxy proxy;
   private final int warnedBefore;
   private final boolean ordered;
@@ -90,23 +88,21 @@ final class Chaos implements AutoCloseable {
   private final Random random = new Random(seed);
   private final Map<Fault, Integer> struck = new EnumMap<>(Fault.class);
   private final ChaosMessages fed = new ChaosMessages();
-  private final Set<Integer> firsts = new LinkedHashSet<>();
 
   private long repeated;
   private long mayRepeat;
 
   Chaos(Stage stage, TestBroker broker, boolean ordered) {
     this.stage = stage;
-    this.broker = broker;
+    this.administrator = administrator(broker);
     this.ordered = ordered;
     this.warnedBefore = stage.worker().warnings().size();
-    this.proxy =
-        TcpProxy.to(administrator().flatMap(Administrator::front).orElse(broker.address()));
+    this.proxy = TcpProxy.to(administrator.flatMap(Administrator::front).orElse(broker.address()));
   }
 
   /** Where the connector reaches its broker. */
   InetSocketAddress address() {
-    return new InetSocketAddress(InetAddress.getLoopbackAddress(), proxy.port());
+    return proxy.address();
   }
 
   /**
@@ -200,7 +196,7 @@ final class Chaos implements AutoCloseable {
 
   /** Messages wait behind the link until it begins, so that it surely meets some. */
   private boolean strikeBroker(Fault fault, Way way) throws Exception {
-    Optional<Administrator> administrator = administrator();
+
     if (administrator.isEmpty()) {
       return false;
     }
@@ -218,7 +214,7 @@ final class Chaos implements AutoCloseable {
     }
   }
 
-  private Optional<Administrator> administrator() {
+  private static Optional<Administrator> administrator(TestBroker broker) {
     try {
       return Optional.of(broker.administrator());
     } catch (UnsupportedOperationException e) {
@@ -232,14 +228,14 @@ final class Chaos implements AutoCloseable {
   }
 
   private void await(Way way, int count) {
-    while (firsts.size() < count) {
-      int known = firsts.size();
+    while (fed.arrived.size() < count) {
+      int known = fed.arrived.size();
       Await.until(
           "more than " + known + " of " + count + " messages have arrived, -Dchaos.seed=" + seed,
           STUCK,
           () -> {
             collect(way);
-            return firsts.size() > known;
+            return fed.arrived.size() > known;
           });
     }
   }
@@ -253,7 +249,7 @@ final class Chaos implements AutoCloseable {
           .as("message %s, %s", number, this)
           .asString(UTF_8)
           .isEqualTo(Envelopes.of(number));
-      if (!firsts.add(number)) {
+      if (!fed.arrived.add(number)) {
         repeated++;
       }
     }
@@ -278,17 +274,9 @@ final class Chaos implements AutoCloseable {
   }
 
   private void check() {
-    assertThat(firsts).as("messages that arrived, %s", this).hasSize(fed.numbers);
+    assertThat(fed.arrived).as("messages that arrived, %s", this).hasSize(fed.numbers);
     if (ordered) {
-      List<Integer> overtaken = new ArrayList<>();
-      int last = -1;
-      for (int number : firsts) {
-        if (number < last) {
-          overtaken.add(number);
-        }
-        last = Math.max(last, number);
-      }
-      assertThat(overtaken).as("first came after later ones, %s", this).isEmpty();
+      assertThat(fed.overtaken()).as("first came after later ones, %s", this).isEmpty();
     }
     assertThat(repeated).as("duplicates, %s", this).isLessThanOrEqualTo(mayRepeat);
     assertThat(warnings())
@@ -318,7 +306,7 @@ final class Chaos implements AutoCloseable {
         seed,
         fed.numbers,
         fed.odd.size(),
-        firsts.size(),
+        fed.arrived.size(),
         repeated,
         mayRepeat,
         warnings().size(),

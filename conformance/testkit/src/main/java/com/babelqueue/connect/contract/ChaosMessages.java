@@ -2,6 +2,7 @@ package com.babelqueue.connect.contract;
 
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -20,6 +21,9 @@ final class ChaosMessages {
 
   final Set<String> odd = new HashSet<>();
 
+  /** The numbers of envelopes, in the order of their first arrival. */
+  final Set<Integer> arrived = new LinkedHashSet<>();
+
   /** How many envelopes there were. */
   int numbers;
 
@@ -36,5 +40,18 @@ final class ChaosMessages {
       }
     }
     return bodies;
+  }
+
+  /** Those that first came after later ones. */
+  List<Integer> overtaken() {
+    List<Integer> overtaken = new ArrayList<>();
+    int last = -1;
+    for (int number : arrived) {
+      if (number < last) {
+        overtaken.add(number);
+      }
+      last = Math.max(last, number);
+    }
+    return overtaken;
   }
 }

@@ -86,9 +86,7 @@ public final class TcpProxy implements AutoCloseable {
 
   /** Resets all connections; new ones are still accepted. */
   public void dropConnections() {
-    for (Socket socket : sockets) {
-      reset(socket);
-    }
+    sockets.forEach(this::reset);
   }
 
   /** Refuses new connections from the moment it returns; open ones stay. */

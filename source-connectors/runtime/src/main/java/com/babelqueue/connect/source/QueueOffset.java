@@ -12,7 +12,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -217,22 +216,11 @@ final class QueueOffset {
   /**
    * See {@link SourceOffsets#updates}.
    *
-   * @return null when the last offset names nothing that another message could be taken for
+   * @return partition and offset; null when the last offset names nothing that another message
+   *     could be taken for
    */
-  synchronized @Nullable SourceRecord update(SourceRecord like) {
-    return outdated
-        ? new SourceRecord(
-            partition,
-            new UpTo(stored),
-            like.topic(),
-            null,
-            like.keySchema(),
-            like.key(),
-            like.valueSchema(),
-            like.value(),
-            like.timestamp(),
-            like.headers().duplicate())
-        : null;
+  synchronized Map.@Nullable Entry<Map<String, String>, Map<String, Object>> update() {
+    return outdated ? Map.entry(partition, new UpTo(stored)) : null;
   }
 
   /**

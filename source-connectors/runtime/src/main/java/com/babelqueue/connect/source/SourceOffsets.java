@@ -121,7 +121,23 @@ final class SourceOffsets {
       return List.of();
     }
     List<SourceRecord> updates =
-        queues.values().stream().map(queue -> queue.update(like)).filter(Objects::nonNull).toList();
+        queues.values().stream()
+            .map(QueueOffset::update)
+            .filter(Objects::nonNull)
+            .map(
+                place ->
+                    new SourceRecord(
+                        place.getKey(),
+                        place.getValue(),
+                        like.topic(),
+                        null,
+                        like.keySchema(),
+                        like.key(),
+                        like.valueSchema(),
+                        like.value(),
+                        like.timestamp(),
+                        like.headers().duplicate()))
+            .toList();
     if (!updates.isEmpty()) {
       nextUpdate =
           Math.max(nextUpdate, now - UPDATES_SAVED.toMillis()) + BETWEEN_UPDATES.toMillis();

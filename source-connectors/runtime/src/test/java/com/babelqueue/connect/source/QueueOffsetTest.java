@@ -74,13 +74,13 @@ class QueueOffsetTest {
   void anOffsetThatNamesASettledMessageByItsContentIsStoredAnew() {
     Delivery one = commit(deliverAlike(false));
     assertThat(named()).as("stored").isNotEqualTo("[]");
-    assertThat(offset.update(ANY)).as("while it may come again").isNull();
+    assertThat(offset.update()).as("while it may come again").isNull();
 
     one.recorded().settled(one, true);
-    last = new HashMap<>(offset.update(ANY).sourceOffset());
+    last = new HashMap<>(offset.update().getValue());
 
     assertThat(named()).isEqualTo("[]");
-    assertThat(offset.update(ANY)).as("once it is stored").isNull();
+    assertThat(offset.update()).as("once it is stored").isNull();
     restart();
     assertThat(offset.admit(deliverAlike(true))).isEqualTo(Verdict.RUN);
   }
@@ -135,7 +135,7 @@ class QueueOffsetTest {
     Delivery one = commit(deliverAlike(false));
     named();
     one.recorded().settled(one, true);
-    Map<String, ?> update = offset.update(ANY).sourceOffset();
+    Map<String, ?> update = offset.update().getValue();
     commit(deliver("2"));
 
     assertThat(update.get("messages")).isEqualTo("");

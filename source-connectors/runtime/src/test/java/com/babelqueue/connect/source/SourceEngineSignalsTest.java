@@ -139,10 +139,10 @@ class SourceEngineSignalsTest {
     }
     assertThat(walk.broker.opens).as("while messages come").isOne();
 
-    walk.broker.swallows = true;
-    walk.broker.sendMany(1);
     walk.pass(ReceiveRoom.SILENCE, Duration.ofSeconds(1));
 
+    assertThat(walk.broker.opens).isEqualTo(2);
+    walk.broker.sendMany(1);
     assertThat(walk.poll()).hasSize(1);
     assertThat(walk.metrics.getConnectionsLost()).isZero();
   }

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.testbroker.pulsar;
 
+import com.babelqueue.connect.harness.NativeMessage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -111,5 +112,24 @@ final class OtherConsumers {
     if (consumer != null) {
       consumer.close();
     }
+  }
+
+  static NativeMessage apart(Message<byte[]> message) {
+    Map<String, Object> projected = new HashMap<>();
+    Map<String, Object> headers = new HashMap<>();
+    message
+        .getProperties()
+        .forEach(
+            (name, value) ->
+                (PulsarTestBroker.CONTRACT.contains(name) ? projected : headers).put(name, value));
+    Map<String, Object> fields = new HashMap<>();
+    fields.put(PulsarTestBroker.PROPERTIES, projected);
+    if (message.getEventTime() != 0) {
+      fields.put("event_time", message.getEventTime());
+    }
+    if (message.hasOrderingKey()) {
+      fields.put("ordering_key", message.getOrderingKey());
+    }
+    return new NativeMessage(message.getData(), fields, headers);
   }
 }

@@ -53,7 +53,7 @@ public final class PulsarTestBroker implements TestBroker {
   public static final String SUBSCRIPTION = "babelqueue";
 
   /** What the contract's binding writes (PRJ-5, DLY-2). */
-  private static final Set<String> CONTRACT =
+  static final Set<String> CONTRACT =
       Set.of(
           "bq-job",
           "bq-trace-id",
@@ -65,7 +65,7 @@ public final class PulsarTestBroker implements TestBroker {
 
   private static final String URL = "pulsar.service.url";
   private static final String TOKEN = "pulsar.auth.token";
-  private static final String PROPERTIES = "properties";
+  static final String PROPERTIES = "properties";
   private static final int ANSWER_SECONDS = 60;
 
   final PulsarServer server;
@@ -249,7 +249,7 @@ public final class PulsarTestBroker implements TestBroker {
 
   @Override
   public List<NativeMessage> take(String queue, int count, Duration limit) throws Exception {
-    return takeMessages(queue, count, limit).stream().map(PulsarTestBroker::apart).toList();
+    return takeMessages(queue, count, limit).stream().map(OtherConsumers::apart).toList();
   }
 
   /** {@link #take} with all that the client says of a message. */
@@ -258,27 +258,10 @@ public final class PulsarTestBroker implements TestBroker {
     return consumers.take(queue, count, limit, SubscriptionType.Shared);
   }
 
-  private static NativeMessage apart(Message<byte[]> message) {
-    Map<String, Object> projected = new HashMap<>();
-    Map<String, Object> headers = new HashMap<>();
-    message
-        .getProperties()
-        .forEach((name, value) -> (CONTRACT.contains(name) ? projected : headers).put(name, value));
-    Map<String, Object> fields = new HashMap<>();
-    fields.put(PROPERTIES, projected);
-    if (message.getEventTime() != 0) {
-      fields.put("event_time", message.getEventTime());
-    }
-    if (message.hasOrderingKey()) {
-      fields.put("ordering_key", message.getOrderingKey());
-    }
-    return new NativeMessage(message.getData(), fields, headers);
-  }
-
   @Override
   public List<NativeMessage> takeAlone(String queue, int count, Duration limit) throws Exception {
     return consumers.take(queue, count, limit, SubscriptionType.Exclusive).stream()
-        .map(PulsarTestBroker::apart)
+        .map(OtherConsumers::apart)
         .toList();
   }
 

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * Stands in for IAM, which no server of the tests has: each user comes through a gateway of its
  * own, which lets through the actions that the user may call. One test thread.
  */
-record SqsAdministrator(SqsTestBroker broker) implements Administrator {
+record SqsAdministrator(SqsTestBroker broker, SqsGateway shared) implements Administrator {
   private static final String PREFIX = "sqs:";
 
   @Override
@@ -47,21 +47,21 @@ record SqsAdministrator(SqsTestBroker broker) implements Administrator {
 
   @Override
   public Optional<InetSocketAddress> front() {
-    return Optional.of(broker.front().address());
+    return Optional.of(shared.address());
   }
 
   /** Nobody restarts SQS: this is what a client sees while its servers are replaced. */
   @Override
   public boolean restart(String queue) throws InterruptedException {
-    broker.front().refuseEverything(503, "ServiceUnavailable");
+    shared.refuseEverything(503, "ServiceUnavailable");
     TimeUnit.SECONDS.sleep(5);
-    broker.front().refuseNoMore();
+    shared.refuseNoMore();
     return true;
   }
 
   @Override
   public Optional<AutoCloseable> throttle(String queue) {
-    broker.front().refuseEverything(400, "RequestThrottled");
-    return Optional.of(broker.front()::refuseNoMore);
+    shared.refuseEverything(400, "RequestThrottled");
+    return Optional.of(shared::refuseNoMore);
   }
 }

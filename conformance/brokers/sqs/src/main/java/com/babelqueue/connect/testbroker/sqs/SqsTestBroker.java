@@ -56,7 +56,6 @@ public final class SqsTestBroker implements TestBroker {
   private final boolean fifo;
   private final SqsClient client;
   private final List<SqsGateway> gateways = new ArrayList<>();
-  private SqsGateway front;
 
   private SqsTestBroker(SqsServer server, boolean fifo) {
     this.server = server;
@@ -124,7 +123,7 @@ public final class SqsTestBroker implements TestBroker {
     good.put("sqs.secret.access.key", CANARY + "-SECRET");
     good.put("sqs.session.token", CANARY + "-TOKEN");
     Map<String, String> denied = new HashMap<>(good);
-    denied.putAll(new SqsAdministrator(this).login(List.of()));
+    denied.putAll(new SqsAdministrator(this, gateway()).login(List.of()));
     Map<String, String> malformed = new HashMap<>(good);
     malformed.put("sqs.endpoint", "http://me:" + CANARY + "@127.0.0.1:1");
     return List.of(good, denied, malformed);
@@ -132,7 +131,7 @@ public final class SqsTestBroker implements TestBroker {
 
   @Override
   public Administrator administrator() {
-    return new SqsAdministrator(this);
+    return new SqsAdministrator(this, gateway());
   }
 
   /** Opens a way to the service that can refuse what passes; it is there until {@link #close}. */
@@ -140,14 +139,6 @@ public final class SqsTestBroker implements TestBroker {
     SqsGateway gateway = new SqsGateway(URI.create(endpoint(address())));
     gateways.add(gateway);
     return gateway;
-  }
-
-  /** The one gateway of {@link Administrator#front}. */
-  SqsGateway front() {
-    if (front == null) {
-      front = gateway();
-    }
-    return front;
   }
 
   @Override
