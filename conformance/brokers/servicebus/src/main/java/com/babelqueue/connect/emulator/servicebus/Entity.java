@@ -21,7 +21,7 @@ import org.apache.qpid.proton.engine.Delivery;
  * numbers, their locks, and those who receive. Owned by the server's thread.
  */
 final class Entity {
-  private static final long TICK_MILLIS = 50;
+  private static final long TICK_NANOS = 50_000_000;
 
   private final EntityOptions options;
   private final Clock clock;
@@ -37,7 +37,7 @@ final class Entity {
   private final Sessions sessions = new Sessions();
   private final Set<Object> ids = new HashSet<>();
   private long lastSequence;
-  private long tickedAt;
+  private long tickedAt = System.nanoTime();
 
   /** Whether it lets no receiver in. */
   private boolean disabled;
@@ -273,10 +273,10 @@ final class Entity {
   /** Lets time pass: expired locks go back, scheduled messages come in. */
   void tick() {
     // Each looks at all locks; with every frame, that would make a client slower the more it holds.
-    Instant now = clock.instant();
-    if (Math.abs(now.toEpochMilli() - tickedAt) >= TICK_MILLIS) {
-      tickedAt = now.toEpochMilli();
-      tick(now);
+    // Paced by real time: a test's clock may move by a millisecond and then stand still.
+    if (System.nanoTime() - tickedAt >= TICK_NANOS) {
+      tickedAt = System.nanoTime();
+      tick(clock.instant());
     }
   }
 
