@@ -129,7 +129,7 @@ public abstract class SinkContract extends SinkOddityContract {
     assertReason(dead.get(1), "schema_version_gate");
     assertThat(numbers("poison", 1)).containsExactly(2);
     stage().awaitCommitted("poison", "poison", 3);
-    assertThat(broker().ready("poison")).isZero();
+    awaitNothingElse("poison");
     rest().delete("poison");
   }
 

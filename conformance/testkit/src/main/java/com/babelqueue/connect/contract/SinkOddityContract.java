@@ -84,7 +84,7 @@ abstract class SinkOddityContract extends SinkFaultContract {
     } else {
       assertThat(arrived).containsExactlyInAnyOrderElementsOf(ordinary);
     }
-    assertThat(broker().ready("odd")).isZero();
+    awaitNothingElse("odd");
     assertThat(rest().status("odd").allIn("RUNNING", 1)).isTrue();
     rest().delete("odd");
   }
@@ -132,7 +132,7 @@ abstract class SinkOddityContract extends SinkFaultContract {
     rest().put("before", settings);
     stage().awaitCommitted("before", "before", 3);
 
-    assertThat(broker().ready("before")).isZero();
+    awaitNothingElse("before");
     take("after", 3);
     rest().delete("before");
   }
@@ -175,7 +175,7 @@ abstract class SinkOddityContract extends SinkFaultContract {
     assertThat(take("chosen-open", names.size()))
         .extracting(message -> Envelopes.number(message.body()) % 2)
         .containsOnly(0);
-    assertThat(broker().ready("chosen-open")).isZero();
+    awaitNothingElse("chosen-open");
     assertThat(broker().ready("other")).isZero();
     assertThat(rest().status("chosen").allIn("RUNNING", 1)).isTrue();
     rest().delete("chosen");

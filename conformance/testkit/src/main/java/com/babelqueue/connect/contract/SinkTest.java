@@ -102,6 +102,11 @@ abstract class SinkTest {
     return taken;
   }
 
+  /** A broker may count what was taken until it has stored the acknowledgement. */
+  final void awaitNothingElse(String queue) {
+    Await.until("queue " + queue + " is empty", Stage.LIMIT, () -> broker.unsettled(queue) == 0);
+  }
+
   final void awaitDepth(String queue, int least) {
     Await.until(
         "queue " + queue + " holds " + least, Stage.LIMIT, () -> broker.ready(queue) >= least);
