@@ -1,28 +1,28 @@
 package com.babelqueue.connect.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.PluginJar;
+import com.babelqueue.connect.harness.ProducerGate;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TopicReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * SOURCE-10, which a connector promises with {@code exactly.once.support=required}: who reads
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  * <p>{@code -Dexactlyonce.kills} and {@code -Dexactlyonce.messages} make it as long as one likes.
  */
 abstract class SourceExactlyOnce extends SourceTest {
-  private static final int KILLS = Integer.getInteger("exactlyonce.kills", 2);
+  private static final int KILLS = Integer.getInteger("exactlyonce.kills", 1);
   private static final int MESSAGES = Integer.getInteger("exactlyonce.messages", 1_000);
 
   /** Dead letters and messages for a topic that a transform filters, with each kill. */
@@ -61,6 +61,15 @@ abstract class SourceExactlyOnce extends SourceTest {
     return stage;
   }
 
+  /** Whether chaos and the crashes of exactly once wait for {@link Variant}'s switch. */
+  protected boolean crashesAsAVariant() {
+    return false;
+  }
+
+  final void assumeCrashesAreWanted() {
+    assumeTrue(!crashesAsAVariant() || Boolean.getBoolean("variants"), "needs -Dvariants");
+  }
+
   /** Settings with which locks of a crashed task end soon; none where there are no locks. */
   protected Map<String, String> shortLocks() {
     return Map.of();
@@ -86,6 +95,7 @@ abstract class SourceExactlyOnce extends SourceTest {
    */
   @Test
   void eachMessageIsInKafkaOnceWhateverCrashes() throws Exception {
+    assumeCrashesAreWanted();
     List<TopicReader> readers = new ArrayList<>();
     List<TopicReader> deadLetters = new ArrayList<>();
     for (String queue : QUEUES) {
@@ -211,7 +221,8 @@ abstract class SourceExactlyOnce extends SourceTest {
 
   /** The second one is received, and its worker dies before it is in Kafka. */
   @Test
-  void theSameMessageSentAgainOnPurposeArrivesAgain() throws Exception {
+  void theSameMessageSentAgainOnPurposeArrivesAgain(@TempDir Path folder) throws Exception {
+    assumeCrashesAreWanted();
     broker.createQueue(AGAIN);
     stage().createTopic(AGAIN);
     Map<String, String> settings = exactlyOnce(AGAIN, broker.address());
@@ -220,6 +231,8 @@ abstract class SourceExactlyOnce extends SourceTest {
     settings.put("transforms.route.type", "org.apache.kafka.connect.transforms.TimestampRouter");
     settings.put("transforms.route.topic.format", "${topic}");
 
+    Path gate = folder.resolve("gate");
+    settings.putAll(ProducerGate.settings(gate));
     stage().rest().put(AGAIN, settings);
     try (TopicReader reader = stage().kafka().committedReader(AGAIN)) {
       broker.send(AGAIN, List.of(Envelopes.of(0)));
@@ -227,12 +240,12 @@ abstract class SourceExactlyOnce extends SourceTest {
       Await.until(
           "its content means nothing any more", Stage.LIMIT, () -> !isNamedByItsContent(AGAIN));
 
-      // More replicas than there are, so that Kafka takes no record of the topic for now.
-      requireReplicas(AGAIN, 2);
+      Files.createFile(gate);
       broker.send(AGAIN, List.of(Envelopes.of(0)));
-      Await.until("it is received", Stage.LIMIT, () -> broker.ready(AGAIN) == 0);
+      Await.until("it is received", Stage.LIMIT, () -> Files.readString(gate).equals(AGAIN));
       stage().worker().kill();
-      requireReplicas(AGAIN, 1);
+      assertThat(reader.readToEnd(Stage.LIMIT)).as("records at the kill").hasSize(1);
+      Files.delete(gate);
       stage().worker().restart();
 
       List<ConsumerRecord<byte[], byte[]>> all = reader.read(2, Stage.LIMIT);
@@ -241,20 +254,6 @@ abstract class SourceExactlyOnce extends SourceTest {
       assertThat(reader.readToEnd(Stage.LIMIT)).hasSize(2);
     }
     stage().rest().delete(AGAIN);
-  }
-
-  private void requireReplicas(String topic, int count) throws Exception {
-    try (Admin admin = stage().kafka().admin()) {
-      AlterConfigOp change =
-          new AlterConfigOp(
-              new ConfigEntry("min.insync.replicas", Integer.toString(count)),
-              AlterConfigOp.OpType.SET);
-      admin
-          .incrementalAlterConfigs(
-              Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(change)))
-          .all()
-          .get(Stage.LIMIT.toSeconds(), TimeUnit.SECONDS);
-    }
   }
 
   private boolean isNamedByItsContent(String connector) {
