@@ -13,6 +13,10 @@
   <packaging>pom</packaging>
   <name>BabelQueue Connect: what all parts of a plugin jar are built with</name>
 
+  <properties>
+    <errorprone.main>${errorprone}</errorprone.main>
+  </properties>
+
   <dependencies>
     <!-- The worker brings these two. -->
     <dependency>

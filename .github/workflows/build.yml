@@ -40,6 +40,6 @@ jobs:
       - name: Install what the tests need
         run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends rabbitmq-server prometheus
       - name: Build
-        run: JAVA_HOME="${!JDK}" mvn -B -ntp -T 2 -DskipTests -Derrorprone=-g -Derrorprone.tests=-g -Dspotless.check.skip install
+        run: JAVA_HOME="${!JDK}" mvn -B -ntp -T 2 -DskipTests -Derrorprone=-g -Dspotless.check.skip install
       - name: Make a release and try it
-        run: JAVA_HOME="${!JDK}" mvn -B -ntp -Prelease -Derrorprone=-g -Derrorprone.tests=-g -Dspotless.check.skip -pl conformance/release verify
+        run: JAVA_HOME="${!JDK}" mvn -B -ntp -Prelease -Derrorprone=-g -Dspotless.check.skip -pl conformance/release verify

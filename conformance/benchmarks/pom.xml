@@ -71,8 +71,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- As for tests, which leaves out what JMH generates. -->
-          <compilerArgument>${errorprone.tests}</compilerArgument>
           <annotationProcessorPaths combine.children="append">
             <path>
               <groupId>org.openjdk.jmh</groupId>
