@@ -12,12 +12,6 @@
   <artifactId>babelqueue-connect-sink-sqs</artifactId>
   <name>BabelQueue Connect: SQS sink</name>
 
-  <properties>
-    <!-- The embedded broker computes long over each message of a FIFO queue: with the first compiler only, 20,000 of
-         them take several times as long, and tests give up. -->
-    <test.jvm>-Xmx1g -XX:+UseSerialGC</test.jvm>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.babelqueue</groupId>

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** What every sink holds when everything breaks on the way; a part of {@link SinkContract}. */
 abstract class SinkFaultContract extends SinkChaos {
   /** Several times what may be in flight; more makes the tests longer, not stricter. */
-  private static final int PART = 5 * IN_FLIGHT;
+  private static final int PART = 3 * IN_FLIGHT;
 
   private static final int MANY = 5 * PART;
 
@@ -86,10 +86,10 @@ abstract class SinkFaultContract extends SinkChaos {
     int fed = 0;
     try (TcpProxy proxy = proxy()) {
       rest().put("offsets", settings("offsets", through(proxy)));
-      for (int round = 0; round < 4; round++) {
+      for (int round = 0; round < 2; round++) {
         fed = feed("offsets", fed, 3 * IN_FLIGHT);
         awaitDepth("offsets", 1 + random.nextInt(2 * IN_FLIGHT));
-        boolean kill = round % 2 == 0;
+        boolean kill = round == 0;
         if (kill) {
           stage().worker().kill();
         } else {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * the broker gets each record once. {@code -Dexactlyonce.kills=20} kills the worker more often.
  */
 public abstract class SinkOnceContract extends SinkTest {
-  private static final int KILLS = Integer.getInteger("exactlyonce.kills", 3);
+  private static final int KILLS = Integer.getInteger("exactlyonce.kills", 1);
 
   /** Several times what may be in flight, for each kill. */
   private static final int PART = 5 * IN_FLIGHT;

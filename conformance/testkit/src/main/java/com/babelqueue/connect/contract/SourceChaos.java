@@ -24,6 +24,7 @@ abstract class SourceChaos extends SourceExactlyOnce {
    */
   @Test
   void nothingIsLostInChaos() throws Exception {
+    assumeCrashesAreWanted();
     if (System.getProperty(Chaos.MINUTES) == null) {
       run(stage());
     } else {

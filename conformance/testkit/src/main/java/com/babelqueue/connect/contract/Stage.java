@@ -17,8 +17,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -174,16 +172,8 @@ public final class Stage implements AutoCloseable {
   }
 
   /** The offset that a sink has committed for the one partition of a topic; 0 for none. */
-  public long committed(String connector, String topic) throws Exception {
-    try (Admin admin = kafka.admin()) {
-      OffsetAndMetadata offset =
-          admin
-              .listConsumerGroupOffsets("connect-" + connector)
-              .partitionsToOffsetAndMetadata()
-              .get(LIMIT.toSeconds(), TimeUnit.SECONDS)
-              .get(new TopicPartition(topic, 0));
-      return offset == null ? 0 : offset.offset();
-    }
+  public long committed(String connector, String topic) {
+    return kafka.committed("connect-" + connector, new TopicPartition(topic, 0));
   }
 
   /** Waits until a sink has committed exactly this offset. */

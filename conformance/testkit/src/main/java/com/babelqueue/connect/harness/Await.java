@@ -16,6 +16,9 @@ import java.util.concurrent.locks.LockSupport;
 public final class Await {
   private static final Duration INTERVAL = Duration.ofMillis(50);
 
+  /** A look costs both sides some work, so a long wait has fewer of them. */
+  private static final Duration LONGEST_INTERVAL = Duration.ofMillis(300);
+
   private Await() {}
 
   /**
@@ -39,7 +42,8 @@ public final class Await {
    *     stays set
    */
   public static <T> T value(String what, Duration limit, Callable<Optional<T>> probe) {
-    long deadline = System.nanoTime() + limit.toNanos();
+    long begun = System.nanoTime();
+    long deadline = begun + limit.toNanos();
     Exception last = null;
     while (true) {
       try {
@@ -62,7 +66,9 @@ public final class Await {
             "not within " + limit + ": " + what + (last == null ? "" : "; last seen: " + last),
             last);
       }
-      LockSupport.parkNanos(INTERVAL.toNanos());
+      LockSupport.parkNanos(
+          Math.min(
+              LONGEST_INTERVAL.toNanos(), INTERVAL.toNanos() + (System.nanoTime() - begun) / 20));
     }
   }
 }

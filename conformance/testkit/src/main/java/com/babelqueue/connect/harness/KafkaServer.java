@@ -3,6 +3,7 @@ package com.babelqueue.connect.harness;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -15,7 +16,9 @@ import kafka.server.KafkaRaftServer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.storage.Formatter;
@@ -42,6 +45,7 @@ public final class KafkaServer implements AutoCloseable {
 
   // Owned by the test thread; null while stopped.
   private KafkaRaftServer server;
+  private Admin admin;
 
   private KafkaServer(TempDirectory directory, Properties properties, int port, KafkaUsers users) {
     this.directory = directory;
@@ -159,6 +163,7 @@ public final class KafkaServer implements AutoCloseable {
       throw new HarnessException("Kafka did not start on " + bootstrapServers, e);
     }
     server = starting;
+    admin = admin();
   }
 
   /** Returns host and port for clients; the same before and after an outage. */
@@ -180,17 +185,23 @@ public final class KafkaServer implements AutoCloseable {
    * @param config topic settings such as {@code retention.ms}; empty for the broker's defaults
    */
   public void createTopic(String name, int partitions, Map<String, String> config) {
-    try (Admin admin = admin()) {
-      NewTopic topic = new NewTopic(name, partitions, (short) 1).configs(config);
-      join("topic " + name + " is created", admin.createTopics(List.of(topic)).all());
-    }
+    NewTopic topic = new NewTopic(name, partitions, (short) 1).configs(config);
+    join("topic " + name + " is created", admin.createTopics(List.of(topic)).all());
   }
 
   /** Returns the names of the topics that exist, Kafka's internal ones left out. */
   public Set<String> topics() {
-    try (Admin admin = admin()) {
-      return join("topics are listed", admin.listTopics().names());
-    }
+    return join("topics are listed", admin.listTopics().names());
+  }
+
+  /** Returns the offset that a group has committed for a partition; 0 for none. */
+  public long committed(String group, TopicPartition partition) {
+    OffsetAndMetadata offset =
+        join(
+                "offsets of " + group + " are listed",
+                admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
+            .get(partition);
+    return offset == null ? 0 : offset.offset();
   }
 
   /**
@@ -225,6 +236,7 @@ public final class KafkaServer implements AutoCloseable {
   /** Stops the node and keeps its data, so that clients see an outage; nothing when stopped. */
   public void stop() {
     if (server != null) {
+      admin.close(Duration.ZERO);
       server.shutdown();
       server.awaitShutdown();
       server = null;

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -42,7 +43,10 @@ public final class TopicReader implements AutoCloseable {
                 ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG,
                 false,
                 ConsumerConfig.METADATA_MAX_AGE_CONFIG,
-                1000),
+                1000,
+                // Closing waits for the answer to the last fetch.
+                ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG,
+                (int) POLL.toMillis()),
             new ByteArrayDeserializer(),
             new ByteArrayDeserializer());
   }
@@ -112,6 +116,8 @@ public final class TopicReader implements AutoCloseable {
     }
     if (assigned()) {
       consumer.poll(wait).forEach(records::add);
+    } else {
+      LockSupport.parkNanos(wait.toNanos());
     }
   }
 

@@ -8,6 +8,7 @@ import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
 import com.babelqueue.connect.contract.SendProbe.Outcome;
+import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
@@ -169,7 +170,7 @@ class ArtemisSenderTest extends SenderFixture {
         .isEqualTo("1500");
     assertThat((Long) messages.get(1).headers().get("x-opt-delivery-time"))
         .isBetween(before + 1_500, System.currentTimeMillis());
-    assertThat(broker.unsettled(queue)).as("the one of ten minutes").isEqualTo(1);
+    Await.until("only the one of ten minutes is left", LIMIT, () -> broker.unsettled(queue) == 1);
   }
 
   @Test

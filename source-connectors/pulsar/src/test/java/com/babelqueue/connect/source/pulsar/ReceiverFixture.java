@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,13 +35,9 @@ abstract class ReceiverFixture {
 
   @BeforeAll
   static void startBroker() {
-    broker = PulsarTestBroker.start();
-  }
-
-  @AfterAll
-  static void stopBroker() {
-    if (broker != null) {
-      broker.close();
+    if (broker == null) {
+      broker = PulsarTestBroker.start();
+      Runtime.getRuntime().addShutdownHook(new Thread(broker::close));
     }
   }
 

@@ -20,6 +20,11 @@ class ServiceBusSessionContractIT extends ServiceBusSourceContractIT {
   }
 
   @Override
+  protected boolean crashesAsAVariant() {
+    return true;
+  }
+
+  @Override
   protected boolean keepsOrder() {
     return true;
   }

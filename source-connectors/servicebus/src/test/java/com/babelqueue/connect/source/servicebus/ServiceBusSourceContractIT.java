@@ -41,6 +41,12 @@ class ServiceBusSourceContractIT extends SourceContract {
     return false;
   }
 
+  /** With half the usual lock; tests wait it out after a kill. */
+  @Override
+  protected void createOrderedQueue(TestBroker at, String name) throws Exception {
+    createLockingQueue(at, name, Duration.ofSeconds(30));
+  }
+
   /** It has sessions, or none, against the setting. */
   @Override
   protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {

@@ -30,6 +30,12 @@ class SqsSourceContractIT extends SourceContract {
     return Map.of("sqs.visibility.timeout.seconds", "10");
   }
 
+  /** With the timeout that SQS has by default; tests wait it out after a kill. */
+  @Override
+  protected void createOrderedQueue(TestBroker at, String name) throws Exception {
+    createLockingQueue(at, name, Duration.ofSeconds(30));
+  }
+
   /** Its messages are visible again at once. */
   @Override
   protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {

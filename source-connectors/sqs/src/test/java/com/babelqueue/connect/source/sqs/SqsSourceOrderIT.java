@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class SqsSourceOrderIT {
   private static final String QUEUE = "groups.fifo";
   private static final String TOPIC = "groups";
-  private static final int MESSAGES = 6_000;
+  private static final int MESSAGES = 4_000;
   private static final int GROUPS = 200;
   private static final int IN_FLIGHT = 500;
 

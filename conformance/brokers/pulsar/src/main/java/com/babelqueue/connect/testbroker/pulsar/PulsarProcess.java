@@ -114,6 +114,8 @@ final class PulsarProcess {
         "-XX:MaxDirectMemorySize=256m",
         "-XX:+UseSerialGC",
         "-XX:TieredStopAtLevel=1",
+        "-XX:+UnlockDiagnosticVMOptions",
+        "-XX:-BytecodeVerificationRemote",
         "--add-opens=java.base/jdk.internal.platform=ALL-UNNAMED",
         "--add-opens=java.management/sun.management=ALL-UNNAMED",
         "-XX:MetaspaceSize=256m",
