@@ -13,10 +13,13 @@ import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.TopicReader;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.qpid.proton.amqp.UnsignedInteger;
+import org.apache.qpid.proton.amqp.UnsignedLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -70,6 +73,32 @@ class ServiceBusSourceIT {
             "ratio=0.5",
             "tenant=" + tenant);
     fixture.awaitEmpty("cross");
+  }
+
+  @Test
+  void theGateLooksAtTheTypeOfTheVersion() throws Exception {
+    List<Object> passing =
+        List.of((byte) 1, (short) 1, 1, 1L, UnsignedInteger.ONE, UnsignedLong.valueOf(1), "1", " ");
+    List<Object> refused = List.of(0, 2L, 1.0f, 1.0, true, "01", UnsignedLong.valueOf(-1L));
+    fixture.broker().createQueue("gate");
+    int number = 0;
+    for (Object version : Stream.concat(passing.stream(), refused.stream()).toList()) {
+      fixture
+          .broker()
+          .send(
+              "gate",
+              new NativeMessage(
+                  Envelopes.of(number++).getBytes(UTF_8),
+                  Map.of(),
+                  Map.of("bq-schema-version", version)));
+    }
+
+    fixture.connectSource("gate");
+
+    assertThat(fixture.records("gate", passing.size()))
+        .hasSameSizeAs(passing)
+        .allMatch(record -> Envelopes.number(record) < passing.size());
+    assertThat(fixture.records("gate.dlq", refused.size())).hasSameSizeAs(refused);
   }
 
   @Test
