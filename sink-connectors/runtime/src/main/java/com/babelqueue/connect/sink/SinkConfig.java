@@ -43,12 +43,16 @@ public abstract class SinkConfig extends SinkDefinition {
   /** Those of {@link #VARIABLES} that the connector's topics fill, and no record. */
   private static final Set<String> OWN_VARIABLES = Set.of(VARIABLE_TOPIC);
 
+  /** Senders ask for it with each message, and {@link #originals} copies all settings. */
+  private final String connectorName;
+
   /**
    * @param definition the broker's keys and, through {@link #defineCommon}, the common ones
    * @param props the connector's or the task's settings
    */
   protected SinkConfig(ConfigDef definition, Map<String, String> props) {
     super(definition, props);
+    this.connectorName = props.getOrDefault("name", "unnamed");
   }
 
   /**
@@ -137,7 +141,7 @@ public abstract class SinkConfig extends SinkDefinition {
 
   /** The connector's name; {@code unnamed} where Connect has not said. */
   public final String connectorName() {
-    return originalsStrings().getOrDefault("name", "unnamed");
+    return connectorName;
   }
 
   /** The number of the task; 0 for the connector itself. */

@@ -34,7 +34,10 @@ public enum RedisQueueType {
     section.add(SETTING).addWith(STREAMS, BODY_FIELD);
   }
 
-  /** What a connector's settings say; a list where they say nothing. */
+  /**
+   * What a connector's settings say; a list where they say nothing. Copies them all: not for each
+   * message.
+   */
   public static RedisQueueType of(AbstractConfig config) {
     return config.values().containsKey(SETTING.key()) ? SETTING.of(config) : LIST;
   }

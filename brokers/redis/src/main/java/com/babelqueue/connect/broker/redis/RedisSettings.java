@@ -35,6 +35,7 @@ public final class RedisSettings {
   private final @Nullable RedisUri uri;
   private final TlsClient tls;
   private final RedisTokens tokens;
+  private final RedisQueueType queueType;
 
   /**
    * @param config parsed with a definition that {@link #define(ConfigDef)} added the keys to
@@ -57,6 +58,7 @@ public final class RedisSettings {
     this.uri = address == null ? null : RedisUri.parse(keys.uri.key(), address);
     this.tls = new TlsClient(tls(prefix), config, addressKey(), uri != null && uri.tls());
     this.tokens = new RedisTokens(keys, config, tls, System::nanoTime);
+    this.queueType = RedisQueueType.of(config);
   }
 
   /** Adds the connection's keys to a definition. */
@@ -140,7 +142,7 @@ public final class RedisSettings {
 
   /** What the connector's queues are. */
   public RedisQueueType queueType() {
-    return RedisQueueType.of(config);
+    return queueType;
   }
 
   /** The key that says where Redis is. */

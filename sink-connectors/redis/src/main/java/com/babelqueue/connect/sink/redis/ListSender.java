@@ -37,6 +37,9 @@ import redis.clients.jedis.exceptions.JedisException;
 final class ListSender implements Sender {
   private final RedisSinkConfig config;
   private final RedisConnections connections;
+  private final boolean laravel;
+  private final boolean framed;
+  private final long maxElementBytes;
 
   /** Null while closed. */
   private @Nullable NodeConnections nodes;
@@ -47,6 +50,9 @@ final class ListSender implements Sender {
   /** Does not connect. */
   ListSender(RedisSinkConfig config) {
     this.config = config;
+    this.laravel = config.isLaravel();
+    this.framed = RedisSinkConfig.FRAME_ENABLED.of(config) && !config.writesStreams();
+    this.maxElementBytes = RedisSinkConfig.MAX_ELEMENT_BYTES.of(config);
     this.connections = new RedisConnections(config.redis(), config.clientName());
   }
 
@@ -96,23 +102,23 @@ final class ListSender implements Sender {
     Map<String, ListPush> pushes = new LinkedHashMap<>();
     for (Send send : sends) {
       OutboundMessage message = send.message();
-      if (config.isLaravel() && message.envelope() == null) {
+      if (laravel && message.envelope() == null) {
         send.rejected("no_envelope", "a worker of Laravel's would lose it");
         continue;
       }
       byte[] element = element(message);
-      if (isDelayed(message.delay()) && !config.isLaravel()) {
+      if (isDelayed(message.delay()) && !laravel) {
         send.rejected("delay", "a Redis list or stream cannot keep a message back");
       } else if (config.writesStreams() && message.headers().size() > StreamPush.MOST_HEADERS) {
         send.rejected("too_many_headers", "an entry takes " + StreamPush.MOST_HEADERS);
-      } else if (element.length > RedisSinkConfig.MAX_ELEMENT_BYTES.of(config)) {
+      } else if (element.length > maxElementBytes) {
         send.rejected(
             "too_large",
             element.length
                 + " bytes are more than "
                 + RedisSinkConfig.MAX_ELEMENT_BYTES
                 + " allows ("
-                + RedisSinkConfig.MAX_ELEMENT_BYTES.of(config)
+                + maxElementBytes
                 + ")");
       } else {
         pushes.computeIfAbsent(message.destination(), this::push).add(send, element);
@@ -122,20 +128,18 @@ final class ListSender implements Sender {
   }
 
   private byte[] element(OutboundMessage message) {
-    if (config.isLaravel()) {
+    if (laravel) {
       // Its workers count there, and lose a job in which they cannot.
       return Objects.requireNonNull(message.envelope())
           .edit()
           .attempts(message.attempts())
           .toBytes();
     }
-    return RedisSinkConfig.FRAME_ENABLED.of(config) && !config.writesStreams()
-        ? RedisElement.of(message.body(), message.headers())
-        : message.body();
+    return framed ? RedisElement.of(message.body(), message.headers()) : message.body();
   }
 
   private ListPush push(String list) {
-    if (config.isLaravel()) {
+    if (laravel) {
       return new LaravelPush(list);
     }
     if (config.writesStreams()) {

@@ -60,6 +60,10 @@ final class Suspects {
 
   /** Takes out those that satisfy a condition. */
   List<PendingMessage> remove(Predicate<PendingMessage> condition) {
+    // Asked for each message that was sent.
+    if (aside.isEmpty()) {
+      return List.of();
+    }
     List<PendingMessage> removed = aside.stream().filter(condition).toList();
     aside.removeAll(removed);
     return removed;
