@@ -2,11 +2,15 @@ package com.babelqueue.connect.benchmark;
 
 import com.babelqueue.connect.benchmark.bridge.BridgeBenchmark;
 import com.babelqueue.connect.benchmark.transforms.TransformBenchmarks;
+import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 
@@ -20,6 +24,7 @@ public final class Benchmarks {
       List.of("transforms", "sqs", "rabbitmq", "servicebus", "pulsar", "redis", "artemis");
 
   private static final String ROOT = "babelqueue.root";
+  private static final int REASON_LINES = 6;
 
   private Benchmarks() {}
 
@@ -51,7 +56,8 @@ public final class Benchmarks {
   /**
    * Measures one broker's connectors.
    *
-   * @throws IllegalStateException when that fails; the reason is on the standard error
+   * @throws IllegalStateException when that fails, with the end of what it said on its standard
+   *     error
    */
   public static void measure(String broker, Path folder, List<String> options)
       throws IOException, InterruptedException {
@@ -61,12 +67,23 @@ public final class Benchmarks {
     command.addAll(List.of("-Xmx8g", "-D" + ROOT + "=" + root));
     command.addAll(List.of(BridgeBenchmark.class.getName(), folder.toString()));
     command.addAll(options);
-    ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+    ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(Redirect.INHERIT);
     builder.environment().putAll(Map.of("CLASSPATH", classPath(root, broker)));
     Process process = builder.start();
-    try {
+    try (BufferedReader errors = process.errorReader()) {
+      Deque<String> last = new ArrayDeque<>();
+      for (String line = errors.readLine(); line != null; line = errors.readLine()) {
+        System.err.println(line);
+        if (!line.startsWith("\t")) {
+          last.add(line);
+        }
+        if (last.size() > REASON_LINES) {
+          last.remove();
+        }
+      }
       if (process.waitFor() != 0) {
-        throw new IllegalStateException("the benchmark of " + broker + " failed");
+        throw new IllegalStateException(
+            "the benchmark of " + broker + " failed:\n" + String.join("\n", last));
       }
     } finally {
       process.destroy();

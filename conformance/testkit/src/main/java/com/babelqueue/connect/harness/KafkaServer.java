@@ -180,13 +180,18 @@ public final class KafkaServer implements AutoCloseable {
   }
 
   /**
-   * Creates a topic with one replica.
+   * Creates a topic with one replica, and returns when clients find it.
    *
    * @param config topic settings such as {@code retention.ms}; empty for the broker's defaults
    */
   public void createTopic(String name, int partitions, Map<String, String> config) {
     NewTopic topic = new NewTopic(name, partitions, (short) 1).configs(config);
     join("topic " + name + " is created", admin.createTopics(List.of(topic)).all());
+    // The controller answers before the broker has heard of it.
+    Await.until(
+        "topic " + name + " is known",
+        Duration.ofSeconds(ADMIN_SECONDS),
+        () -> topics().contains(name));
   }
 
   /** Returns the names of the topics that exist, Kafka's internal ones left out. */
