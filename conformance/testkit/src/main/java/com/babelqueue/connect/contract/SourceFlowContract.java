@@ -83,6 +83,9 @@ abstract class SourceFlowContract extends SourceQueueContract {
       Set<Integer> firsts = new LinkedHashSet<>();
       reader.readUntil(
           all -> {
+            if (all.size() < MANY) {
+              return false;
+            }
             all.forEach(record -> firsts.add(Envelopes.number(record)));
             return firsts.size() == MANY;
           },

@@ -52,6 +52,15 @@ public final class ChildProcess {
     }
   }
 
+  /**
+   * The same in a session of its own, where the system has such. Linux shares processors out by
+   * session, and a broker that starts among the threads of a whole build takes four times as long.
+   */
+  public static ChildProcess startApart(String name, ProcessBuilder builder, Path output) {
+    program("setsid").ifPresent(setsid -> builder.command().add(0, setsid.toString()));
+    return start(name, builder, output);
+  }
+
   /** Finds a program on the PATH; empty where there is none. */
   public static Optional<Path> program(String name) {
     String path = System.getenv().getOrDefault("PATH", "");

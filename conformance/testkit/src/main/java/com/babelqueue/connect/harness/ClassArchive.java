@@ -74,7 +74,7 @@ public final class ClassArchive {
     }
     try {
       Path dump = Files.createDirectories(archive.getParent()).resolve(UUID.randomUUID() + ".part");
-      ChildProcess.start(
+      ChildProcess.startApart(
               "class archive",
               new ProcessBuilder(
                   JAVA,

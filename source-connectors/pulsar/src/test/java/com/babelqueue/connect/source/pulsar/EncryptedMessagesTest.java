@@ -35,7 +35,9 @@ class EncryptedMessagesTest extends ReceiverFixture {
 
   @Test
   void whatCannotBeDecryptedHereCanBeElsewhere() throws Exception {
-    KeyPair key = KeyPairGenerator.getInstance("RSA").generateKeyPair();
+    KeyPairGenerator keys = KeyPairGenerator.getInstance("RSA");
+    keys.initialize(2048);
+    KeyPair key = keys.generateKeyPair();
     encrypt("k", new EncryptionKey(key.getPublic()), "hello");
     broker.send(topic, List.of("next"));
     broker.createQueue(topic + ".dlq");
@@ -60,9 +62,9 @@ class EncryptedMessagesTest extends ReceiverFixture {
           DefaultCryptoKeyReader.builder()
               .defaultPublicKey(key.certificatePem().toUri().toString())
               .build();
-      KeyPair other = KeyPairGenerator.getInstance("RSA").generateKeyPair();
+
       encrypt("orders", known, "1", "2", "3");
-      encrypt("orders", new EncryptionKey(other.getPublic()), "4", "5");
+      encrypt("orders", EncryptionKey.unknown(), "4", "5");
       encrypt("unknown", known, "6");
       encrypt("orders", known, "7");
       open(Map.of("pulsar.decryption.keys", "orders=" + key.privateKeyPem()));
@@ -83,8 +85,7 @@ class EncryptedMessagesTest extends ReceiverFixture {
   /** The cluster counts all messages of a batch as delivered, and the client takes it for one. */
   @Test
   void batchesThatNobodyCanOpenDoNotStopTheRest() throws Exception {
-    CryptoKeyReader key =
-        new EncryptionKey(KeyPairGenerator.getInstance("RSA").generateKeyPair().getPublic());
+    CryptoKeyReader key = EncryptionKey.unknown();
     for (int batch = 0; batch < BATCHES; batch++) {
       encrypt("k", key, numbers(1, 50).toArray(String[]::new));
     }

@@ -7,7 +7,6 @@ import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,14 +18,9 @@ class PulsarSourceConnectorTest {
 
   @BeforeAll
   static void start() throws Exception {
-    broker = PulsarTestBroker.start();
+    broker = PulsarTestBroker.shared();
     broker.createQueue("exists");
     broker.admin().createPartitioned("partitioned", 4);
-  }
-
-  @AfterAll
-  static void stop() {
-    broker.close();
   }
 
   @ParameterizedTest

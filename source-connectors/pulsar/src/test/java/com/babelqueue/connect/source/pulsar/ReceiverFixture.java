@@ -35,10 +35,7 @@ abstract class ReceiverFixture {
 
   @BeforeAll
   static void startBroker() {
-    if (broker == null) {
-      broker = PulsarTestBroker.start();
-      Runtime.getRuntime().addShutdownHook(new Thread(broker::close));
-    }
+    broker = PulsarTestBroker.shared();
   }
 
   @BeforeEach

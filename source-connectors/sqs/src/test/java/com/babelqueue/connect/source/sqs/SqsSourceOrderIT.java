@@ -81,6 +81,9 @@ class SqsSourceOrderIT {
         Set<Integer> arrived = new HashSet<>();
         reader.readUntil(
             all -> {
+              if (all.size() < MESSAGES) {
+                return false;
+              }
               all.forEach(record -> arrived.add(Envelopes.number(record)));
               return arrived.size() == MESSAGES;
             },

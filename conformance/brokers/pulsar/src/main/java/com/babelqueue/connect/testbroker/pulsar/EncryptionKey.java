@@ -2,6 +2,8 @@ package com.babelqueue.connect.testbroker.pulsar;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.security.KeyPairGenerator;
+import java.security.NoSuchAlgorithmException;
 import java.security.PublicKey;
 import java.util.Base64;
 import java.util.Map;
@@ -10,6 +12,18 @@ import org.apache.pulsar.client.api.EncryptionKeyInfo;
 
 /** Has a producer encrypt, for whoever has the other half of an RSA key. */
 public record EncryptionKey(PublicKey key) implements CryptoKeyReader {
+  /** One whose other half nobody has. */
+  public static EncryptionKey unknown() {
+    try {
+      KeyPairGenerator keys = KeyPairGenerator.getInstance("RSA");
+      // The default size takes seconds.
+      keys.initialize(1024);
+      return new EncryptionKey(keys.generateKeyPair().getPublic());
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
   @Override
   public EncryptionKeyInfo getPublicKey(String name, Map<String, String> metadata) {
     String pem =

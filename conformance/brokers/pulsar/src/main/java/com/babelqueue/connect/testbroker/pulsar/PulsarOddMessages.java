@@ -3,9 +3,6 @@ package com.babelqueue.connect.testbroker.pulsar;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.harness.OddMessage;
-import java.security.KeyPairGenerator;
-import java.security.NoSuchAlgorithmException;
-import java.security.PublicKey;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -53,7 +50,7 @@ final class PulsarOddMessages {
     producer("compressed", producer -> producer.compressionType(CompressionType.ZSTD));
     producer(
         "encrypted",
-        producer -> producer.addEncryptionKey("k").cryptoKeyReader(new EncryptionKey(newKey())));
+        producer -> producer.addEncryptionKey("k").cryptoKeyReader(EncryptionKey.unknown()));
     messages.put(
         "a schema that puts half of it into the key",
         (queue, envelope) -> {
@@ -67,14 +64,6 @@ final class PulsarOddMessages {
             producer.send(new KeyValue<>("k", envelope));
           }
         });
-  }
-
-  private static PublicKey newKey() {
-    try {
-      return KeyPairGenerator.getInstance("RSA").generateKeyPair().getPublic();
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   private void fields() {

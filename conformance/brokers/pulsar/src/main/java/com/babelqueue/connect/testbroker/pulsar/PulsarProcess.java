@@ -50,7 +50,8 @@ final class PulsarProcess {
   }
 
   private void launch() {
-    broker = ChildProcess.start("Pulsar broker", command(), directory.path().resolve("broker.out"));
+    broker =
+        ChildProcess.startApart("Pulsar broker", command(), directory.path().resolve("broker.out"));
   }
 
   /** Ends the JVM and starts another on the same directory and ports. */

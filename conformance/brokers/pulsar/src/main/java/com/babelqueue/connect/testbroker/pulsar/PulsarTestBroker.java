@@ -68,6 +68,9 @@ public final class PulsarTestBroker implements TestBroker {
   static final String PROPERTIES = "properties";
   private static final int ANSWER_SECONDS = 60;
 
+  /** Null until asked for; guarded by the class. */
+  private static PulsarTestBroker shared;
+
   final PulsarServer server;
   private final boolean batches;
   private final PulsarClient client;
@@ -96,7 +99,16 @@ public final class PulsarTestBroker implements TestBroker {
     return new PulsarTestBroker(PulsarServer.start(), false);
   }
 
-  /** The same, but {@link #send} has the client make batches, as it does by default. */
+  /** One for all tests that change nothing but topics of their own; not to be closed. */
+  public static synchronized PulsarTestBroker shared() {
+    if (shared == null) {
+      shared = start();
+      Runtime.getRuntime().addShutdownHook(new Thread(shared::close));
+    }
+    return shared;
+  }
+
+  /** Starts one whose {@link #send} has the client make batches, as it does by default. */
   public static PulsarTestBroker startWithBatches() {
     return new PulsarTestBroker(PulsarServer.start(), true);
   }

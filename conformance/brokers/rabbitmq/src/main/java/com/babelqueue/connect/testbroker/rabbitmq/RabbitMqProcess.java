@@ -137,7 +137,7 @@ final class RabbitMqProcess {
   }
 
   private ChildProcess start(String name, String... command) {
-    return ChildProcess.start(name, builder(command), directory.path().resolve(name + ".out"));
+    return ChildProcess.startApart(name, builder(command), directory.path().resolve(name + ".out"));
   }
 
   private ProcessBuilder builder(String... command) {
