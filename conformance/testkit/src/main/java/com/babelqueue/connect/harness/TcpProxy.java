@@ -84,9 +84,9 @@ public final class TcpProxy implements AutoCloseable {
     return posts.sum();
   }
 
-  /** Resets all connections; new ones are still accepted. */
+  /** Resets all connections; new ones are still accepted, and spared if they come meanwhile. */
   public void dropConnections() {
-    sockets.forEach(this::reset);
+    Set.copyOf(sockets).forEach(this::reset);
   }
 
   /** Refuses new connections from the moment it returns; open ones stay. */
