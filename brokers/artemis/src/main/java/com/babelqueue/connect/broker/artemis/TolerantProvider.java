@@ -2,9 +2,15 @@ package com.babelqueue.connect.broker.artemis;
 
 import io.netty.buffer.ByteBuf;
 import java.net.URI;
+import org.apache.qpid.jms.message.JmsInboundMessageDispatch;
+import org.apache.qpid.jms.provider.AsyncResult;
+import org.apache.qpid.jms.provider.NoOpAsyncResult;
+import org.apache.qpid.jms.provider.ProviderConstants.ACK_TYPE;
+import org.apache.qpid.jms.provider.ProviderException;
 import org.apache.qpid.jms.provider.ProviderFutureFactory;
 import org.apache.qpid.jms.provider.amqp.AmqpProvider;
 import org.apache.qpid.jms.provider.amqp.message.AmqpCodec;
+import org.apache.qpid.jms.provider.exceptions.ProviderFailedException;
 import org.apache.qpid.jms.transports.Transport;
 
 /**
@@ -13,6 +19,8 @@ import org.apache.qpid.jms.transports.Transport;
  * decoder of that thread's own.
  */
 final class TolerantProvider extends AmqpProvider {
+  private final AsyncResult unheard = new UnheardAcknowledgements();
+
   /** Whether the thread's decoder is set up; owned by that thread. */
   private boolean prepared;
 
@@ -27,5 +35,35 @@ final class TolerantProvider extends AmqpProvider {
       prepared = true;
     }
     super.onData(input);
+  }
+
+  /**
+   * Does not wait for the client's thread, as the client would twice for each message: when it is
+   * taken and when it is settled. The broker answers neither, and that thread does everything in
+   * the order in which it was asked, a close too.
+   */
+  @Override
+  public void acknowledge(JmsInboundMessageDispatch message, ACK_TYPE type, AsyncResult request)
+      throws ProviderException {
+    super.acknowledge(message, type, unheard);
+    request.onSuccess();
+  }
+
+  /**
+   * Ends the connection when an acknowledgement fails, so that the broker delivers the message
+   * again.
+   */
+  private final class UnheardAcknowledgements extends NoOpAsyncResult {
+    /** Owned by the client's thread. */
+    private boolean failed;
+
+    @Override
+    public void onFailure(ProviderException cause) {
+      boolean known = failed || cause instanceof ProviderFailedException;
+      failed = true;
+      if (!known) {
+        onTransportError(cause);
+      }
+    }
   }
 }
