@@ -103,6 +103,9 @@ public final class SqsSettings {
               "Connections",
               "The most connections that one task uses at once; 0 lets it use as many as its queues and threads need.");
 
+  /** So many calls of a kind a limit on connections has to allow for. */
+  private static final int LEAST_CALLS = 16;
+
   private final AbstractConfig config;
   private final CredentialMemory credentialMemory = new CredentialMemory(Clock.systemUTC());
 
@@ -211,6 +214,17 @@ public final class SqsSettings {
   public int maxConnections() {
     int set = MAX_CONNECTIONS.of(config);
     return set == THREADS_DECIDE ? Integer.MAX_VALUE : set;
+  }
+
+  /**
+   * How many calls of one kind may be under way at once.
+   *
+   * @param wanted what their own setting allows
+   * @param connections how many are there for them; a number too small is for {@link
+   *     #checkConnections} to report
+   */
+  public static int calls(int wanted, int connections) {
+    return Math.min(wanted, Math.max(LEAST_CALLS, connections));
   }
 
   /**

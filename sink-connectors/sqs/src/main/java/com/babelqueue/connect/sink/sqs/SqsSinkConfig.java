@@ -69,13 +69,13 @@ public final class SqsSinkConfig extends SinkConfig {
               "The most bytes of one batch of up to ten messages, attributes included; 0 takes the queue's own limit of "
                   + "a single message, which no server exceeds in a batch. A larger message travels alone.");
 
-  /** Hides a call to SQS of about 20 ms well enough for some 8,000 messages a second. */
+  /** Hides a call to SQS of about 20 ms well enough for some 30,000 messages a second. */
   static final Setting<Integer> SEND_THREADS =
-      Setting.integer("sqs.send.threads", 16, Range.between(1, 32))
+      Setting.integer("sqs.send.threads", 64, Range.between(1, 256))
           .low(
               "Send threads",
               "How many batches are sent at the same time, if there are so many. A FIFO message group is never in two of "
-                  + "them.");
+                  + "them. Fewer where sqs.max.connections is short, or they hold 16 MiB together.");
 
   /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
@@ -163,5 +163,10 @@ public final class SqsSinkConfig extends SinkConfig {
   int batchBytes(int maxMessageBytes) {
     int set = BATCH_BYTES.of(this);
     return set == QUEUE_DECIDES ? maxMessageBytes : set;
+  }
+
+  /** How many calls may send at once. */
+  int sendThreads() {
+    return SqsSettings.calls(SEND_THREADS.of(this), settings().maxConnections());
   }
 }

@@ -56,7 +56,7 @@ public final class SqsSinkConnector extends BridgeSinkConnector {
               + SinkConfig.DELIVERY
               + ": of two records with the same body one would be dropped");
     }
-    config.settings().checkConnections(SqsSinkConfig.SEND_THREADS.of(config), problems::add);
+    config.settings().checkConnections(config.sendThreads(), problems::add);
     if (config.settings().requestTimeout().compareTo(SinkConfig.SEND_TIMEOUT.of(config)) >= 0) {
       problems.add(
           SqsSettings.REQUEST_TIMEOUT.key(), "must be less than " + SinkConfig.SEND_TIMEOUT);

@@ -142,7 +142,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
 
   @Override
   public int settlementThreads() {
-    return SqsSourceConfig.SETTLE_THREADS.of(config);
+    return config.settleThreads();
   }
 
   /** Messages of a FIFO queue's group come only when those before them are deleted. */

@@ -42,7 +42,7 @@ final class SqsSettlement implements AutoCloseable {
 
   SqsSettlement(SqsClients clients, SqsSourceConfig config) {
     this.clients = clients;
-    this.threads = SqsSourceConfig.SETTLE_THREADS.of(config);
+    this.threads = config.settleThreads();
     this.callLimit = config.settings().requestTimeout().plusSeconds(1);
     this.pool =
         CallPool.of(threads, "sqs-settle-" + config.connectorName() + "-" + config.taskId());

@@ -61,19 +61,19 @@ public final class SqsSourceConfig extends SourceConfig {
               "Whether a message that came through an SNS topic without raw delivery is taken out of"
                   + " the notification that SNS wrote around it, with its attributes.");
 
-  /** Hides a call to SQS of about 20 ms well enough for some 8,000 messages a second. */
+  /** Hides a call to SQS of about 20 ms well enough for some 30,000 messages a second. */
   static final Setting<Integer> SETTLE_THREADS =
-      Setting.integer("sqs.settle.threads", 16, Range.between(1, 32))
+      Setting.integer("sqs.settle.threads", 64, Range.between(1, 256))
           .low(
               "Settlement threads",
               "How many batches of ten messages are deleted, renewed or handed back at the same"
-                  + " time.");
+                  + " time at the most; fewer where sqs.max.connections is short.");
 
   /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
   /** With one for each queue enough to hide 20 ms for some 8,000 messages a second. */
-  private static final int EXTRA_RECEIVES = 15;
+  private static final int EXTRA_RECEIVES = 63;
 
   /** Calls that receive and settle do not fill the pool; renewals need a connection too. */
   private static final int SPARE_CONNECTIONS = 1;
@@ -124,7 +124,20 @@ public final class SqsSourceConfig extends SourceConfig {
 
   /** How many connections a task needs that reads so many queues. */
   int connectionsFor(int queuesOfTask) {
-    return queuesOfTask + SETTLE_THREADS.of(this) + SPARE_CONNECTIONS;
+    return queuesOfTask + settleThreads(queuesOfTask) + SPARE_CONNECTIONS;
+  }
+
+  /**
+   * How many calls may settle at once; they share what connections the queues leave with further
+   * receives.
+   */
+  int settleThreads() {
+    return settleThreads(queues().size());
+  }
+
+  private int settleThreads(int queuesOfTask) {
+    return SqsSettings.calls(
+        SETTLE_THREADS.of(this), (settings.maxConnections() - queuesOfTask) / 2);
   }
 
   /** How many receive calls of a task may be under way beyond one for each of its queues. */
