@@ -22,6 +22,9 @@ final class Stage implements AutoCloseable {
   /** As long as a long poll of SQS. */
   private static final int IDLE_SECONDS = 20;
 
+  /** Pools keep the threads that a start needed for a minute; they are counted after both. */
+  private static final int REST_SECONDS = 45;
+
   private final TestBroker broker;
   private final BenchmarkOptions options;
   private final BenchedQueues queues;
@@ -242,7 +245,7 @@ final class Stage implements AutoCloseable {
     Watch.until("the message arrived", () -> topics.size(run) > 0);
     double seconds = (System.nanoTime() - begin) / 1e9;
     queues.awaitSettled(last);
-    TimeUnit.SECONDS.sleep(IDLE_SECONDS / 2);
+    TimeUnit.SECONDS.sleep(REST_SECONDS);
     Duration cpu = WorkerFigures.cpu(worker.pid());
     TimeUnit.SECONDS.sleep(IDLE_SECONDS);
     cpu = WorkerFigures.cpu(worker.pid()).minus(cpu);

@@ -92,7 +92,14 @@ public final class SqsLoops implements BareLoops {
       List<Message> messages =
           client
               .receiveMessage(
-                  request -> request.queueUrl(url).maxNumberOfMessages(BATCH).waitTimeSeconds(1))
+                  request ->
+                      request
+                          .queueUrl(url)
+                          .maxNumberOfMessages(BATCH)
+                          .waitTimeSeconds(1)
+                          // Headers and the delivery count come from these.
+                          .messageAttributeNames("All")
+                          .messageSystemAttributeNamesWithStrings("All"))
               .messages();
       for (Message message : messages) {
         topic.send(
