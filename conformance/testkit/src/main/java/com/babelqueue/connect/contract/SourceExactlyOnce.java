@@ -61,6 +61,11 @@ abstract class SourceExactlyOnce extends SourceTest {
     return stage;
   }
 
+  /** Whether the broker gives messages no ids, so that a copy could be taken for the first. */
+  protected boolean knowsMessagesByTheirBytes() {
+    return false;
+  }
+
   /** Whether chaos and the crashes of exactly once wait for {@link Variant}'s switch. */
   protected boolean crashesAsAVariant() {
     return false;
@@ -222,7 +227,7 @@ abstract class SourceExactlyOnce extends SourceTest {
   /** The second one is received, and its worker dies before it is in Kafka. */
   @Test
   void theSameMessageSentAgainOnPurposeArrivesAgain(@TempDir Path folder) throws Exception {
-    assumeCrashesAreWanted();
+    assumeTrue(knowsMessagesByTheirBytes() || Boolean.getBoolean("variants"), "needs -Dvariants");
     broker.createQueue(AGAIN);
     stage().createTopic(AGAIN);
     Map<String, String> settings = exactlyOnce(AGAIN, broker.address());

@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Marks a contract that a connector passes a second time, on streams, topics or another product.
- * These take minutes each, so they run with {@code -Dvariants} only, as in CI.
+ * Marks a promise that is tried a second time: on streams, topics, another product, or in a worker
+ * after a test without one. These take long, so they run with {@code -Dvariants} only, as in CI.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -27,7 +27,8 @@ public final class ConnectWorkerProcess implements AutoCloseable {
   /** Connect and what it is made of. */
   private static final Pattern WORKER_JARS =
       Pattern.compile(
-          "apache.kafka.|eclipse.jetty.|glassfish.(jersey|hk2)|jackson.(core|jakarta)|classgraph"
+          "apache.kafka.|eclipse.jetty.|glassfish.(jersey|hk2)|classgraph"
+              + "|fasterxml.jackson.(core|jakarta)"
               + "|jakarta.(ws|servlet|inject|validation)|slf4j-api|reload4j");
 
   private final TempDirectory directory;

@@ -50,4 +50,9 @@ class RabbitMqSourceContractIT extends SourceContract {
     }
     return new UnfitQueue("rabbitmq.queues");
   }
+
+  @Override
+  protected boolean knowsMessagesByTheirBytes() {
+    return true;
+  }
 }

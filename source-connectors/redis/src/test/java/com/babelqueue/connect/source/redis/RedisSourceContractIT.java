@@ -23,4 +23,9 @@ class RedisSourceContractIT extends SourceContract {
     ((RedisTestBroker) at).client().set(name, "text");
     return new UnfitQueue("redis.queues");
   }
+
+  @Override
+  protected boolean knowsMessagesByTheirBytes() {
+    return true;
+  }
 }
