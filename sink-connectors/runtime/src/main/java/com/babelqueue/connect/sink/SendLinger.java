@@ -1,37 +1,59 @@
 package com.babelqueue.connect.sink;
 
-import java.time.Duration;
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.sink.sending.SendPipeline;
+import com.babelqueue.connect.sink.sending.SenderConnection;
 import java.util.function.LongSupplier;
 
 /**
- * Has records gathered for a sender that waits for the broker's answer, which would otherwise spend
- * a round trip on each list that Connect hands over. They wait for half as long as the last send
- * took, so beside the broker, and after a silence, they do not. Owned by the task's thread.
+ * Puts off reading the answers to a send ({@link Sender#readAnswers}) for as long as they are
+ * probably on their way. Records are gathered for the next send meanwhile, so a round trip costs no
+ * time. Owned by the task's thread.
  */
 final class SendLinger {
-  /** Connect cannot be asked to call again sooner. */
-  private static final long SHORTEST = Duration.ofMillis(1).toNanos();
 
   private static final long LONGEST = NextCall.SOON.toNanos();
 
+  /** Nobody sees how long an answer has been there, so each linger tries to be a little shorter. */
+  private static final double SHORTER = 7.0 / 8;
+
+  private final SenderConnection connection;
+  private final SendPipeline pipeline;
   private final LongSupplier ticker;
 
   /** Ticker value. */
-  private long until;
+  private long sentAt;
 
-  SendLinger(LongSupplier ticker) {
+  private long nanos;
+
+  SendLinger(SenderConnection connection, SendPipeline pipeline, LongSupplier ticker) {
+    this.connection = connection;
+    this.pipeline = pipeline;
     this.ticker = ticker;
-    this.until = ticker.getAsLong();
   }
 
-  /** A send that began at this ticker value has returned with all its answers. */
-  void answered(long begun) {
-    long now = ticker.getAsLong();
-    until = now + Math.min(LONGEST, (now - begun) / 2);
+  /** A send has just returned. */
+  void sent() {
+    sentAt = ticker.getAsLong();
   }
 
-  /** Whether a send that could be larger should wait. */
-  boolean lasts() {
-    return until - ticker.getAsLong() >= SHORTEST;
+  /**
+   * Reads what is unread, unless the time is better spent on more records.
+   *
+   * @param gathers whether there is room for them; an empty list from Connect may be only the gap
+   *     between two fetches
+   * @return whether nothing is unread any more
+   */
+  boolean readAnswers(boolean gathers) throws BrokerException {
+    if (connection.hasUnreadAnswers()) {
+      long begun = ticker.getAsLong();
+      if (gathers && begun - sentAt < nanos) {
+        return false;
+      }
+      pipeline.readAnswers();
+      long roundTrip = Math.min(nanos, begun - sentAt) + ticker.getAsLong() - begun;
+      nanos = Math.min(LONGEST, (long) (roundTrip * SHORTER));
+    }
+    return true;
   }
 }

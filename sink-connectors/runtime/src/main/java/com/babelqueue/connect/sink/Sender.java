@@ -42,6 +42,21 @@ public interface Sender extends AutoCloseable {
   void send(List<Send> sends) throws BrokerException, InterruptedException;
 
   /**
+   * Whether the last {@link #send} has left its outcomes to {@link #readAnswers}, as a client does
+   * that has no thread to receive them. No other send follows until then. False while closed.
+   */
+  default boolean hasUnreadAnswers() {
+    return false;
+  }
+
+  /**
+   * Waits for the answers to the last send and reports its outcomes.
+   *
+   * @throws BrokerException as {@link #send} does
+   */
+  default void readAnswers() throws BrokerException {}
+
+  /**
    * Whether a message that fails keeps back those behind it that must not overtake it, by the
    * broker's doing or the sender's, which then ask to be sent again. Otherwise messages go one by
    * one after a failure.

@@ -88,7 +88,7 @@ final class SinkEngine {
     this.offsets = new OffsetTracker(metrics);
     this.outcomes = outcomes;
     this.ticker = ticker;
-    this.linger = new SendLinger(ticker);
+
     Supplier<Backoff> backoffs = () -> Backoff.of(config, random);
     this.writes = new KafkaWrites(task, kafka, outcomes, backoffs, ticker);
     this.errant =
@@ -108,6 +108,7 @@ final class SinkEngine {
             outcomes,
             metrics,
             ticker);
+    this.linger = new SendLinger(connection, pipeline, ticker);
     this.processor =
         new RecordProcessor(
             task,
@@ -139,6 +140,7 @@ final class SinkEngine {
     processor.take(records);
     try {
       admit();
+      linger.readAnswers(hasRoom());
       outcomes.applyAll();
       pipeline.checkOverdue();
       writes.proceed();
@@ -221,20 +223,21 @@ final class SinkEngine {
    */
   private void send(boolean more) throws BrokerException {
     long begin = ticker.getAsLong();
-    while (!linger.lasts() || !backPressure.isRoomFor(flowing(), pipeline.blocked())) {
+    while (linger.readAnswers(hasRoom())) {
+      outcomes.applyAll();
       List<Send> sends = pipeline.next();
       if (!sends.isEmpty()) {
-        long handed = ticker.getAsLong();
         pipeline.hand(sends);
-        outcomes.applyAll();
-        if (!pipeline.areUnderWay()) {
-          linger.answered(handed);
-        }
-      } else if ((more && backPressure.isRoomFor(flowing(), pipeline.blocked()))
-          || !awaitOutcome(begin, putWait())) {
+        linger.sent();
+      } else if ((more && hasRoom()) || !awaitOutcome(begin, putWait())) {
         return;
       }
     }
+  }
+
+  /** Whether more records may wait. */
+  private boolean hasRoom() {
+    return backPressure.isRoomFor(flowing(), pipeline.blocked());
   }
 
   /** A destination that is careful, or does not answer, is not to keep new records for others. */
@@ -247,6 +250,7 @@ final class SinkEngine {
 
   /** Applies what there is or comes next; false when nothing is open or the time is up. */
   private boolean awaitOpen(long begin) throws BrokerException {
+    linger.readAnswers(false);
     outcomes.applyAll();
     errant.settle();
     if (pipeline.areUnderWay() || writes.areUnderWay()) {
@@ -274,10 +278,6 @@ final class SinkEngine {
     return Duration.ofNanos(Math.max(0, limit.toNanos() - (ticker.getAsLong() - begin)));
   }
 
-  private boolean isLingering() {
-    return connection.isOpen() && !pipeline.areUnderWay() && pipeline.waitForRoom();
-  }
-
   private boolean isAnythingOpen() {
     return pipeline.areUnderWay()
         || (connection.isOpen() && pipeline.waiting().messages() > 0)
@@ -297,7 +297,7 @@ final class SinkEngine {
 
   /** Connect calls by itself only when it has records. */
   private void callAgain() {
-    if (failure.isPresent() || isLingering()) {
+    if (failure.isPresent() || connection.hasUnreadAnswers()) {
       nextCall.atOnce();
     } else if (isAnythingOpen()) {
       nextCall.soon();

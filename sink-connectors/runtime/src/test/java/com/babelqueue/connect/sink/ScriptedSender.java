@@ -1,5 +1,7 @@
 package com.babelqueue.connect.sink;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.babelqueue.connect.broker.BrokerException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -50,6 +52,11 @@ final class ScriptedSender implements Sender {
   /** Sees the labels of every send call before anything happens with them. */
   Consumer<List<String>> onSend = labels -> {};
 
+  /** What reading the answers to a send takes; null where they need not be read. */
+  Runnable reading;
+
+  private final Deque<Send> unread = new ArrayDeque<>();
+
   /** As the engine told it last. */
   int patience;
 
@@ -87,6 +94,28 @@ final class ScriptedSender implements Sender {
     List<String> labels = sends.stream().map(ScriptedSender::label).toList();
     onSend.accept(labels);
     calls.add(labels);
+    if (reading == null) {
+      answer(sends);
+    } else {
+      assertThat(unread).as("unread before another send").isEmpty();
+      unread.addAll(sends);
+    }
+  }
+
+  @Override
+  public boolean hasUnreadAnswers() {
+    return !unread.isEmpty();
+  }
+
+  @Override
+  public void readAnswers() throws BrokerException {
+    List<Send> sends = List.copyOf(unread);
+    unread.clear();
+    reading.run();
+    answer(sends);
+  }
+
+  private void answer(List<Send> sends) throws BrokerException {
     for (Send send : sends) {
       if (breakAfter == 0 || deadly.contains(label(send))) {
         breakAfter = -1;
@@ -134,6 +163,7 @@ final class ScriptedSender implements Sender {
   @Override
   public void close() {
     whileClosing.run();
+    unread.clear();
     closed++;
     connected = false;
   }

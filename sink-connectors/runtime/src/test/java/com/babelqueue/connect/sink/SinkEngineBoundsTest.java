@@ -166,18 +166,42 @@ class SinkEngineBoundsTest {
 
   @Test
   void aSenderThatWaitsForEachAnswerGetsSeveralListsAtOnce() {
-    SinkWalk walk = SinkWalk.over(SinkConfig.MAX_IN_FLIGHT_MESSAGES.key(), "2").open(ORDERS_0);
-    walk.sender.onSend = labels -> walk.pass(Duration.ofMillis(20));
+    SinkWalk walk = farAway("m0", "m1", "m2", "m3", "m4");
 
-    for (int offset = 0; offset < 4; offset++) {
-      walk.put(Records.of(ORDERS_0, offset, "m" + offset));
+    assertThat(walk.sender.calls)
+        .containsExactly(List.of("m0"), List.of("m1"), List.of("m2", "m3"));
+    assertThat(walk.sender.holds).as("gathered while these are on their way").hasSize(2);
+    assertThat(walk.context.timeout).isOne();
+    walk.pass(Duration.ofMillis(20));
+    walk.putAgain();
+    assertThat(walk.committable(ORDERS_0)).isEqualTo(5);
+  }
+
+  @Test
+  void aCommitReadsTheAnswersThatAreOnTheirWay() {
+    assertThat(farAway("m0", "m1", "m2").committable(ORDERS_0)).isEqualTo(2);
+  }
+
+  @Test
+  void whatWasGatheredDoesNotOvertakeARefusalThatWasNotReadYet() {
+    SinkWalk walk = farAway("m0", "m1", "m2");
+    walk.sender.script("m1", send -> send.retry("OOM"));
+
+    for (int i = 0; i < 5; i++) {
+      walk.putAgain();
+      walk.pass(Duration.ofSeconds(1));
     }
 
-    assertThat(walk.sender.calls).containsExactly(List.of("m0"), List.of("m1", "m2"));
-    assertThat(walk.committable(ORDERS_0)).isEqualTo(3);
-    assertThat(walk.context.timeout).isOne();
-    walk.pass(Duration.ofMillis(10));
-    walk.putAgain();
-    assertThat(walk.committable(ORDERS_0)).isEqualTo(4);
+    assertThat(walk.sender.holds).containsExactly("orders:m0", "orders:m1", "orders:m2");
+  }
+
+  /** Puts each by itself, to a sender whose answers take 20 ms and have to be read. */
+  private static SinkWalk farAway(String... labels) {
+    SinkWalk walk = SinkWalk.over(SinkConfig.MAX_IN_FLIGHT_MESSAGES.key(), "2").open(ORDERS_0);
+    walk.sender.reading = () -> walk.pass(Duration.ofMillis(20));
+    for (int offset = 0; offset < labels.length; offset++) {
+      walk.put(Records.of(ORDERS_0, offset, labels[offset]));
+    }
+    return walk;
   }
 }

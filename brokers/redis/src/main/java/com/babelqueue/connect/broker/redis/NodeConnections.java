@@ -70,6 +70,16 @@ public final class NodeConnections implements AutoCloseable {
     return open;
   }
 
+  /**
+   * Sends what was written, without waiting for replies.
+   *
+   * @throws JedisException when a connection is lost
+   */
+  public void flush() {
+    // The client has no other public way to it.
+    nodes.values().forEach(connection -> connection.getMany(0));
+  }
+
   /** Null stands for the only one. */
   private @Nullable HostAndPort node(String key) throws BrokerException {
     if (connections.reachesAllKeys()) {

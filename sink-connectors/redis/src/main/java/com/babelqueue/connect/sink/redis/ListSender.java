@@ -27,7 +27,8 @@ import redis.clients.jedis.exceptions.JedisException;
 
 /**
  * Pushes messages to the tails of lists (RED-1) and streams: the commands for all lists of a call
- * are written before the first reply is read. Used by one thread at a time.
+ * are written at once, and their replies read when the engine has gathered the next call. Used by
+ * one thread at a time.
  *
  * <p>A delay is rejected, since no list can keep one (DLY-2), unless the queue is Laravel's. A
  * server's refusal that passes by itself is a retry, a list that a record named and that is none a
@@ -46,6 +47,9 @@ final class ListSender implements Sender {
 
   /** Null while closed, and where records may arrive more than once. */
   private @Nullable PartitionIds partitions;
+
+  /** Written, and their replies not read yet. */
+  private List<ListPush> unread = List.of();
 
   /** Does not connect. */
   ListSender(RedisSinkConfig config) {
@@ -85,15 +89,36 @@ final class ListSender implements Sender {
   public void send(List<Send> sends) throws BrokerException, InterruptedException {
     Collection<ListPush> pushes = pushes(sends);
     BrokerException failure = write(pushes);
-    for (ListPush push : pushes) {
-      if (push.isWritten()) {
-        BrokerException other = settle(push);
-        failure = failure == null ? other : failure;
-      }
+    unread = pushes.stream().filter(ListPush::isWritten).toList();
+    if (failure != null) {
+      settleUnread();
+      throw failure;
     }
+  }
+
+  @Override
+  public boolean hasUnreadAnswers() {
+    return !unread.isEmpty();
+  }
+
+  @Override
+  public void readAnswers() throws BrokerException {
+    BrokerException failure = settleUnread();
     if (failure != null) {
       throw failure;
     }
+  }
+
+  /** Reads all replies that can be read; returns the first failure, null when there was none. */
+  private @Nullable BrokerException settleUnread() {
+    List<ListPush> pushes = unread;
+    unread = List.of();
+    BrokerException failure = null;
+    for (ListPush push : pushes) {
+      BrokerException other = settle(push);
+      failure = failure == null ? other : failure;
+    }
+    return failure;
   }
 
   /** What is to be pushed to each list; records that none can take get their outcome here. */
@@ -156,16 +181,20 @@ final class ListSender implements Sender {
 
   /** Writes until a connection fails; null when none did. */
   private @Nullable BrokerException write(Collection<ListPush> pushes) {
-    for (ListPush push : pushes) {
-      try {
-        push.write(Objects.requireNonNull(nodes).holding(push.list()));
-      } catch (BrokerException e) {
-        return e;
-      } catch (JedisException e) {
-        return failed("pushing to queue " + push.list(), e);
+    NodeConnections open = Objects.requireNonNull(nodes);
+    String list = "";
+    try {
+      for (ListPush push : pushes) {
+        list = push.list();
+        push.write(open.holding(list));
       }
+      open.flush();
+      return null;
+    } catch (BrokerException e) {
+      return e;
+    } catch (JedisException e) {
+      return failed("pushing to queue " + list, e);
     }
-    return null;
   }
 
   private @Nullable BrokerException settle(ListPush push) {
@@ -202,6 +231,7 @@ final class ListSender implements Sender {
 
   @Override
   public void close() {
+    unread = List.of();
     if (nodes != null) {
       nodes.close();
       nodes = null;

@@ -63,6 +63,7 @@ final class OpenSender implements AutoCloseable {
   /** Sends all in one call. */
   void send(SendProbe... probes) throws BrokerException, InterruptedException {
     sender.send(List.<Send>of(probes));
+    sender.readAnswers();
   }
 
   /** Loses the connection and opens another, as the engine does. */

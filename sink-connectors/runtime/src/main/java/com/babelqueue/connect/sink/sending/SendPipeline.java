@@ -3,12 +3,12 @@ package com.babelqueue.connect.sink.sending;
 import com.babelqueue.connect.broker.Backoff;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.logging.ConnectErrors;
-import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.OffsetTracker;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.OutcomeQueue;
 import com.babelqueue.connect.sink.RecordOrigin;
 import com.babelqueue.connect.sink.Send;
+import com.babelqueue.connect.sink.Sender;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.SinkMetrics;
 import com.babelqueue.connect.sink.errors.ErrantRecord;
@@ -30,7 +30,6 @@ import org.apache.kafka.connect.sink.SinkRecord;
  * by the task's thread, on which outcomes are applied too ({@link OutcomeQueue}).
  */
 public final class SendPipeline {
-  private static final EscapingLogger LOG = EscapingLogger.of(SendPipeline.class);
 
   private final DuplicateDetection duplicates;
   private final DestinationQueues queues;
@@ -160,11 +159,16 @@ public final class SendPipeline {
       Thread.currentThread().interrupt();
       throw ConnectErrors.fatal("The task was interrupted while sending", e);
     } catch (RuntimeException | StackOverflowError e) {
-      // Perhaps for what one message holds, and then the others must not suffer.
-      suspects.clientFailed();
-      LOG.debug("The client failed", e);
-      throw BrokerException.outage(
-          "the client failed unexpectedly (" + e.getClass().getSimpleName() + ")", e);
+      throw suspects.clientFailed(e);
+    }
+  }
+
+  /** See {@link Sender#readAnswers}. */
+  public void readAnswers() throws BrokerException {
+    try {
+      connection.readAnswers();
+    } catch (RuntimeException | StackOverflowError e) {
+      throw suspects.clientFailed(e);
     }
   }
 

@@ -145,8 +145,17 @@ public final class SenderConnection {
     return patience;
   }
 
-  public void send(List<Send> sends) throws BrokerException, InterruptedException {
+  void send(List<Send> sends) throws BrokerException, InterruptedException {
     sender.send(sends);
+  }
+
+  /** See {@link Sender#hasUnreadAnswers}. */
+  public boolean hasUnreadAnswers() {
+    return isOpen() && sender.hasUnreadAnswers();
+  }
+
+  void readAnswers() throws BrokerException {
+    sender.readAnswers();
   }
 
   void revoked(Collection<TopicPartition> partitions) {

@@ -1,5 +1,7 @@
 package com.babelqueue.connect.sink.sending;
 
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.logging.EscapingLogger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -11,6 +13,8 @@ import java.util.function.Predicate;
  * from a message at fault, it has a last chance. Owned by the task's thread.
  */
 final class Suspects {
+  private static final EscapingLogger LOG = EscapingLogger.of(Suspects.class);
+
   private static final int ENDINGS = 2;
 
   private final List<PendingMessage> aside = new ArrayList<>();
@@ -18,8 +22,12 @@ final class Suspects {
   /** Whether no outage, but a client that did not expect what it was given, ends the connection. */
   private boolean clientFailed;
 
-  void clientFailed() {
+  /** Perhaps for what one message holds, and then the others must not suffer. */
+  BrokerException clientFailed(Throwable cause) {
     clientFailed = true;
+    LOG.debug("The client failed", cause);
+    return BrokerException.outage(
+        "the client failed unexpectedly (" + cause.getClass().getSimpleName() + ")", cause);
   }
 
   /**
