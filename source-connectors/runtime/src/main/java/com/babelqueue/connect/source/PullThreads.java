@@ -71,9 +71,11 @@ final class PullThreads {
 
   void start() {
     // Nothing is known of a queue yet, so it begins as an empty one.
-    queues.forEach(queue -> begin(new QueuePulls(queue), 1));
     if (watches()) {
+      emptied.addAll(queues);
       run(forIdle, this::watch);
+    } else {
+      queues.forEach(queue -> begin(new QueuePulls(queue), 1));
     }
   }
 

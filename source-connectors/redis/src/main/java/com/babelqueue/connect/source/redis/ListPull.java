@@ -77,6 +77,11 @@ final class ListPull {
     left.addAll(elements);
   }
 
+  /** Whether some of those have still to be given out. */
+  boolean hasLeft() {
+    return !left.isEmpty();
+  }
+
   /**
    * Moves what is there.
    *

@@ -10,6 +10,7 @@ import com.babelqueue.connect.source.DeliveryBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -89,6 +90,17 @@ final class ListReceiver extends RedisReceiver {
     return due && config.isLaravel()
         ? LaravelQueue.bringDue(queue)
         : new CommandArguments(Command.LLEN).add(queue);
+  }
+
+  /** What recovery has left in a processing list is to be had from an empty queue too. */
+  @Override
+  protected Set<String> filled(List<String> idle) throws BrokerException {
+    Set<String> filled = new HashSet<>(super.filled(idle));
+    Session current = session;
+    if (current != null && !leftBehind.isEmpty()) {
+      idle.stream().filter(current::hasLeft).forEach(filled::add);
+    }
+    return filled;
   }
 
   @Override

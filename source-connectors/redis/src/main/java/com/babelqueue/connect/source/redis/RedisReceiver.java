@@ -68,7 +68,7 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   }
 
   @Override
-  protected final Set<String> filled(List<String> idle) throws BrokerException {
+  protected Set<String> filled(List<String> idle) throws BrokerException {
     OpenConnections current = open;
     boolean due = ++looks % LOOKS_FOR_DUE == 0;
     try {

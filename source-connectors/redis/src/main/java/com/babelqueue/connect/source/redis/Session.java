@@ -52,6 +52,11 @@ final class Session {
     open(queue).pull().giveOutFirst(elements);
   }
 
+  /** See {@link ListPull#hasLeft}. While nobody pulls from the queue. */
+  boolean hasLeft(String queue) {
+    return open(queue).pull().hasLeft();
+  }
+
   /** See {@link ListPull#pull}. */
   List<byte[]> pull(String queue, int max, boolean waits)
       throws BrokerException, InterruptedException {

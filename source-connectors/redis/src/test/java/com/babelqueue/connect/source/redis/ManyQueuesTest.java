@@ -33,6 +33,27 @@ class ManyQueuesTest {
     }
   }
 
+  /** Their queues are empty, and an empty queue has its turn only once in minutes. */
+  @Test
+  void whatACrashLeftWithExactlyOnceComesFirstAndIdleQueuesAreNotPulledFrom() throws Exception {
+    try (RedisTestBroker broker = RedisTestBroker.start()) {
+      List<String> queues = IntStream.range(0, QUEUES).mapToObj(i -> "left-" + i).toList();
+      broker.send(queues.get(QUEUES - 1) + ":processing:left-0", List.of("in flight"));
+
+      try (OpenReceiver receiver =
+          OpenReceiver.of(
+              broker,
+              String.join(",", queues),
+              "name",
+              "left",
+              "exactly.once.support",
+              "required")) {
+        assertThat(bodies(receiver.receive(1))).containsExactly("in flight");
+        assertThat(broker.calls("lmove")).isLessThan(QUEUES / 2);
+      }
+    }
+  }
+
   private static void checkThousand(
       TestBroker broker, RedisTestBroker redis, Map<String, String> settings) throws Exception {
     List<String> queues = IntStream.range(0, QUEUES).mapToObj(i -> "many-" + i).toList();
