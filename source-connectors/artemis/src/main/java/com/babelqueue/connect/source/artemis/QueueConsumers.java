@@ -223,8 +223,13 @@ final class QueueConsumers {
     if (count == max || bytes >= maxBytes) {
       signals.onMessageAvailable(consumer);
     }
-    if (count > 0 && link.hasUsedUp(count, prefetch.of(link.queue), ticker.getAsLong())) {
-      giveMore(link);
+    int doublings =
+        count == 0 ? 0 : link.doublings(count, prefetch.of(link.queue), ticker.getAsLong());
+    for (; doublings > 0; doublings--) {
+      if (!prefetch.doubled(link.queue)) {
+        takeBackFromIdle();
+        break;
+      }
     }
     return bytes;
   }
@@ -238,10 +243,7 @@ final class QueueConsumers {
   }
 
   /** Where nothing is left to give, an idle queue gives its own back. */
-  private void giveMore(QueueLink busy) throws BrokerException {
-    if (prefetch.doubled(busy.queue)) {
-      return;
-    }
+  private void takeBackFromIdle() throws BrokerException {
     long now = ticker.getAsLong();
     for (QueueLink link : links) {
       if (link.isIdle(now) && link.consumer != null && prefetch.takeBack(link.queue)) {

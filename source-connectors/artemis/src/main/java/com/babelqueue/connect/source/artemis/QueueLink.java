@@ -12,6 +12,9 @@ final class QueueLink {
   /** So often within {@link #SPAN} only round trips hold a queue up. */
   private static final int ROUNDS = 4;
 
+  /** From two messages on their way to all that make sense in three steps. */
+  private static final int LEAP = 3;
+
   /** As the settings name it. */
   final String queue;
 
@@ -30,19 +33,26 @@ final class QueueLink {
     this.queue = queue;
   }
 
-  /** Counts messages; returns whether they were many times what may be on its way. */
-  boolean hasUsedUp(int count, int leave, long now) {
+  /**
+   * Counts messages.
+   *
+   * @param leave what may be on its way
+   * @return how often that is to be doubled: not at all unless they were many times as much
+   */
+  int doublings(int count, int leave, long now) {
     if (messages == 0 || now - since > SPAN) {
       messages = 0;
       since = now;
     }
     messages += count;
     if (messages < ROUNDS * leave) {
-      return false;
+      return 0;
     }
+    // The first few may be a burst and no backlog.
+    boolean backlog = leave > 1 && now - since < SPAN / ROUNDS;
     messages = 1;
     since = now;
-    return true;
+    return backlog ? LEAP : 1;
   }
 
   boolean isIdle(long now) {
