@@ -10,8 +10,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
@@ -30,7 +29,7 @@ public final class TcpProxy implements AutoCloseable {
 
   private final InetSocketAddress target;
   private final int port = FreePorts.next();
-  private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private final ProxySockets sockets = new ProxySockets();
   private final Object lock = new Object();
   // Guarded by lock: set by the test thread, read by the pumps.
   private ServerSocket listener;
@@ -86,14 +85,14 @@ public final class TcpProxy implements AutoCloseable {
 
   /** Resets all connections; new ones are still accepted, and spared if they come meanwhile. */
   public void dropConnections() {
-    Set.copyOf(sockets).forEach(this::reset);
+    sockets.resetAll();
   }
 
   /** Refuses new connections from the moment it returns; open ones stay. */
   public void refuse() {
     Thread ending;
     synchronized (lock) {
-      closeQuietly(listener);
+      ProxySockets.closeQuietly(listener);
       listener = null;
       ending = acceptor;
       acceptor = null;
@@ -195,7 +194,7 @@ public final class TcpProxy implements AutoCloseable {
           ends = hangingUp;
         }
         if (ends) {
-          reset(client);
+          sockets.reset(client);
         } else {
           connect(client, number);
         }
@@ -214,15 +213,20 @@ public final class TcpProxy implements AutoCloseable {
       broker.setTcpNoDelay(true);
       client.setTcpNoDelay(true);
     } catch (IOException e) {
-      reset(broker);
-      reset(client);
+      sockets.reset(broker);
+      sockets.reset(client);
       return;
     }
-    daemon("proxy out " + port, () -> pump(client, broker, number, () -> Duration.ZERO));
-    daemon("proxy in " + port, () -> pump(broker, client, number, () -> delay));
+    AtomicInteger ways = new AtomicInteger(2);
+    daemon("proxy out " + port, () -> pump(client, broker, number, () -> Duration.ZERO, ways));
+    daemon("proxy in " + port, () -> pump(broker, client, number, () -> delay, ways));
   }
 
-  private void pump(Socket from, Socket to, long number, Supplier<Duration> lateness) {
+  /**
+   * @param ways how many directions of the connection have not ended
+   */
+  private void pump(
+      Socket from, Socket to, long number, Supplier<Duration> lateness, AtomicInteger ways) {
     try {
       LateInput in = new LateInput(from.getInputStream(), lateness, "proxy read " + port);
       try {
@@ -230,10 +234,14 @@ public final class TcpProxy implements AutoCloseable {
       } finally {
         in.leave();
       }
+      if (ways.decrementAndGet() == 0) {
+        sockets.close(from);
+        sockets.close(to);
+      }
     } catch (IOException | InterruptedException e) {
       awaitSound(number);
-      reset(from);
-      reset(to);
+      sockets.reset(from);
+      sockets.reset(to);
     }
   }
 
@@ -280,26 +288,6 @@ public final class TcpProxy implements AutoCloseable {
       int allowed = (int) bytesUntilCut;
       bytesUntilCut = NO_CUT;
       return allowed;
-    }
-  }
-
-  private void reset(Socket socket) {
-    sockets.remove(socket);
-    try {
-      socket.setSoLinger(true, 0); // close by RST, as a crashed peer's system would
-    } catch (IOException e) {
-      // Closed already.
-    }
-    closeQuietly(socket);
-  }
-
-  private static void closeQuietly(AutoCloseable socket) {
-    if (socket != null) {
-      try {
-        socket.close();
-      } catch (Exception e) {
-        // Nothing is lost: it is closed to make the peer fail.
-      }
     }
   }
 
