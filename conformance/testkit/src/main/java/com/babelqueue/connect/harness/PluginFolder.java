@@ -23,12 +23,22 @@ final class PluginFolder implements AutoCloseable {
       for (int i = 0; i < jars.size(); i++) {
         Path jar = jars.get(i);
         Path plugin = Files.createDirectory(directory.path().resolve("plugin-" + i));
-        Files.copy(jar, plugin.resolve(jar.getFileName()));
+        place(jar, plugin.resolve(jar.getFileName()));
       }
       return new PluginFolder(directory);
     } catch (IOException e) {
       directory.close();
       throw new UncheckedIOException("a plugin jar could not be copied", e);
+    }
+  }
+
+  /** Tests start a hundred workers, and a jar has up to 60 MB. */
+  private static void place(Path jar, Path at) throws IOException {
+    try {
+      Files.createLink(at, jar);
+    } catch (IOException | UnsupportedOperationException e) {
+      // It is on another file system, or one without links.
+      Files.copy(jar, at);
     }
   }
 
