@@ -1,5 +1,6 @@
 package com.babelqueue.connect.benchmark;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Locale;
 
@@ -7,14 +8,17 @@ import java.util.Locale;
 final class BarPlot {
   private static final int ROW = 26;
   private static final int TOP = 40;
-  private static final int LABELS = 330;
+  private static final int LABELS = 430;
   private static final int BARS = 480;
   private static final int WIDTH = LABELS + BARS + 90;
 
   private final String title;
-  private final List<Result> results;
+  private final List<JsonNode> results;
 
-  BarPlot(String title, List<Result> results) {
+  /**
+   * @param results rows of {@code benchmarks.json}
+   */
+  BarPlot(String title, List<JsonNode> results) {
     this.title = title;
     this.results = results;
   }
@@ -34,7 +38,7 @@ final class BarPlot {
             WIDTH,
             height));
     svg.append("<rect width=\"100%\" height=\"100%\" fill=\"#ffffff\"/>\n");
-    text(svg, 12, 24, "start", title + ": ratio to the reference; the line marks the bound");
+    text(svg, 12, 24, "start", title + " Ratio to the reference; the line marks the bound");
     for (int i = 0; i < results.size(); i++) {
       bar(svg, results.get(i), TOP + ROW * i, scale);
     }
@@ -43,25 +47,31 @@ final class BarPlot {
 
   private double largest() {
     double largest = 1;
-    for (Result result : results) {
-      double bound = result.bound() == null ? 0 : result.bound().value();
-      largest = Math.max(largest, Math.max(result.ratio(), bound));
+    for (JsonNode result : results) {
+      largest = Math.max(largest, right(result));
     }
     return largest;
   }
 
-  private static void bar(StringBuilder svg, Result result, int y, double scale) {
-    text(svg, LABELS - 8, y + 16, "end", result.subject() + ", " + result.condition());
+  /** Where the bar or its mark ends. */
+  private static double right(JsonNode result) {
+    return Math.max(result.path("ratio").asDouble(), result.path("boundValue").asDouble());
+  }
+
+  private static void bar(StringBuilder svg, JsonNode result, int y, double scale) {
+    double ratio = result.path("ratio").asDouble();
+    String label = result.path("subject").asText() + ", " + result.path("condition").asText();
+    text(svg, LABELS - 8, y + 16, "end", label);
     svg.append(
         String.format(
             Locale.ROOT,
             "<rect x=\"%d\" y=\"%d\" width=\"%.1f\" height=\"18\" fill=\"%s\"/>%n",
             LABELS,
             y + 3,
-            result.ratio() * scale,
-            result.met() ? "#3b7dd8" : "#c8501e"));
-    if (result.bound() != null) {
-      double x = LABELS + result.bound().value() * scale;
+            ratio * scale,
+            result.path("met").asBoolean(true) ? "#3b7dd8" : "#c8501e"));
+    if (result.has("boundValue")) {
+      double x = LABELS + result.get("boundValue").asDouble() * scale;
       svg.append(
           String.format(
               Locale.ROOT,
@@ -71,13 +81,13 @@ final class BarPlot {
               x,
               y + 24));
     }
-    double right = Math.max(result.ratio(), result.bound() == null ? 0 : result.bound().value());
+
     text(
         svg,
-        LABELS + (int) (right * scale) + 8,
+        LABELS + (int) (right(result) * scale) + 8,
         y + 16,
         "start",
-        String.format(Locale.ROOT, "%.2f", result.ratio()));
+        String.format(Locale.ROOT, "%.2f", ratio));
   }
 
   private static void text(StringBuilder svg, int x, int y, String anchor, String text) {

@@ -23,6 +23,14 @@ public final class Benchmarks {
   static final List<String> ALL =
       List.of("transforms", "sqs", "rabbitmq", "servicebus", "pulsar", "redis", "artemis");
 
+  /**
+   * Brings each JVM sooner to where it would be after an hour. A virtual machine may take seconds
+   * for each GiB that is touched for the first time, and between two runs the compiler would forget
+   * what it has not got round to.
+   */
+  public static final List<String> SOON_WARM =
+      List.of("-XX:+AlwaysPreTouch", "-XX:TieredCompileTaskTimeout=600000");
+
   private static final String ROOT = "babelqueue.root";
   private static final int REASON_LINES = 6;
 
@@ -64,7 +72,8 @@ public final class Benchmarks {
     Path root = Path.of(System.getProperty(ROOT, ""));
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx8g", "-D" + ROOT + "=" + root));
+    command.addAll(List.of("-Xmx8g", "-Xms1g", "-Xmn512m", "-D" + ROOT + "=" + root));
+    command.addAll(SOON_WARM);
     command.addAll(List.of(BridgeBenchmark.class.getName(), folder.toString()));
     command.addAll(options);
     ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(Redirect.INHERIT);

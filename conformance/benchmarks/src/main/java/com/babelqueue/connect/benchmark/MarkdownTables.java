@@ -1,21 +1,22 @@
 package com.babelqueue.connect.benchmark;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Set;
 
-/** A page with one table per chapter. */
+/** A page with one table for each question that was asked, whichever runs have answered it. */
 final class MarkdownTables {
-  private final ObjectNode chapters;
+
+  private final JsonNode questions;
 
   /**
-   * @param chapters what {@code benchmarks.json} holds
+   * @param questions what {@code benchmarks.json} holds
    */
-  MarkdownTables(ObjectNode chapters) {
-    this.chapters = chapters;
+  MarkdownTables(JsonNode questions) {
+    this.questions = questions;
   }
 
   @Override
@@ -23,59 +24,70 @@ final class MarkdownTables {
     StringBuilder page =
         new StringBuilder("# Benchmarks\n\nWritten by the programs, not by hand. ");
     page.append("Each ratio compares two medians of one run on one machine.\n");
-    for (Map.Entry<String, JsonNode> chapter : chapters.properties()) {
-      chapter(page, chapter.getKey(), chapter.getValue());
+    for (Question question : Question.values()) {
+      JsonNode runs = questions.path(question.id());
+      if (!runs.isEmpty()) {
+        page.append("\n## ").append(question.title()).append("\n\n");
+        page.append("![").append(question.id()).append("](").append(question.id());
+        page.append(".svg)\n\n");
+        table(page, runs.findParents("subject"));
+        commands(page, runs);
+      }
     }
     return page.toString();
   }
 
-  private static void chapter(StringBuilder page, String name, JsonNode chapter) {
-    JsonNode machine = chapter.path("machine");
-    page.append("\n## ").append(name).append("\n\n```sh\n");
-    page.append(chapter.path("command").asText()).append("\n```\n\n");
-    page.append("Machine: ")
-        .append(machine.path("cores").asInt())
-        .append(" cores, Java ")
-        .append(machine.path("java").asText())
-        .append(", ")
-        .append(machine.path("os").asText())
-        .append(".\n\n![")
-        .append(name)
-        .append("](")
-        .append(name)
-        .append(".svg)\n\n");
-    page.append(
-        "| subject | condition | value | against | its value | unit | ratio | bound | more |\n");
-    page.append("| --- | --- | ---: | --- | ---: | --- | ---: | --- | --- |\n");
-    for (JsonNode row : chapter.path("results")) {
-      row(page, row);
+  private static void table(StringBuilder page, List<JsonNode> rows) {
+    Set<String> more = new LinkedHashSet<>();
+    rows.forEach(row -> row.path("more").fieldNames().forEachRemaining(more::add));
+    page.append("| subject | condition | value | against | its value | unit | ratio | bound |");
+    more.forEach(name -> page.append(' ').append(name).append(" |"));
+    page.append("\n| --- | --- | ---: | --- | ---: | --- | ---: | --- |");
+    page.append(" ---: |".repeat(more.size())).append('\n');
+    for (JsonNode row : rows) {
+      List<String> cells = new ArrayList<>(cells(row));
+      more.forEach(name -> cells.add(number(row.path("more").path(name))));
+      page.append("| ").append(String.join(" | ", cells)).append(" |\n");
     }
   }
 
-  private static void row(StringBuilder page, JsonNode row) {
-    List<String> more = new ArrayList<>();
-    row.path("more")
-        .properties()
-        .forEach(figure -> more.add(figure.getKey() + " " + number(figure.getValue().asDouble())));
-    String bound =
+  private static List<String> cells(JsonNode row) {
+    return List.of(
+        row.path("subject").asText(),
+        row.path("condition").asText(),
+        number(row.path("value")),
+        row.path("reference").asText(),
+        number(row.path("referenceValue")),
+        row.path("unit").asText(),
+        String.format(Locale.ROOT, "%.2f", row.path("ratio").asDouble()),
         row.has("bound")
             ? row.get("bound").asText() + (row.get("met").asBoolean() ? " met" : " **missed**")
-            : "";
-    List<String> cells =
-        List.of(
-            row.path("subject").asText(),
-            row.path("condition").asText(),
-            number(row.path("value").asDouble()),
-            row.path("reference").asText(),
-            number(row.path("referenceValue").asDouble()),
-            row.path("unit").asText(),
-            String.format(Locale.ROOT, "%.2f", row.path("ratio").asDouble()),
-            bound,
-            String.join(", ", more));
-    page.append("| ").append(String.join(" | ", cells)).append(" |\n");
+            : "");
   }
 
-  private static String number(double value) {
-    return String.format(Locale.ROOT, value < 100 ? "%.2f" : "%.0f", value);
+  private static void commands(StringBuilder page, JsonNode runs) {
+    page.append("\n```sh\n");
+    String last = "";
+    for (JsonNode run : runs) {
+      JsonNode figures = run.path("machine");
+      String machine =
+          String.format(
+              Locale.ROOT,
+              "# %d cores, Java %s, %s\n",
+              figures.path("cores").asInt(),
+              figures.path("java").asText(),
+              figures.path("os").asText());
+      page.append(machine.equals(last) ? "" : machine);
+      page.append(run.path("command").asText()).append('\n');
+      last = machine;
+    }
+    page.append("```\n");
+  }
+
+  private static String number(JsonNode figure) {
+    double value = figure.asDouble();
+    return figure.isMissingNode()
+        ? ""
+        : String.format(Locale.ROOT, value < 100 && value % 1 != 0 ? "%.2f" : "%.0f", value);
   }
 }

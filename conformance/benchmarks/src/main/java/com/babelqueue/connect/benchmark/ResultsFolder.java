@@ -16,8 +16,8 @@ import java.util.TreeMap;
 
 /**
  * The folder that holds what the benchmarks found: {@code benchmarks.json} with every figure, a
- * table and a plot per chapter. A run replaces its own chapter and leaves the others. For one
- * thread.
+ * table and a plot for each {@link Question}. A run replaces its own rows and leaves the others.
+ * For one thread.
  */
 public final class ResultsFolder {
   private static final JsonMapper JSON =
@@ -39,14 +39,14 @@ public final class ResultsFolder {
   }
 
   /**
-   * Writes a chapter anew and renders all of them.
+   * Writes the rows of a run anew and renders all.
    *
-   * @param chapter its name, also that of the plot's file
+   * @param run what tells it from other runs that answer the same question, such as the broker
    * @param words what {@link Benchmarks} was asked for
    * @param results in the order to show them in
    * @return the files that were written
    */
-  public List<Path> write(String chapter, List<String> words, List<Result> results) {
+  public List<Path> write(Question question, String run, List<String> words, List<Result> results) {
     try {
       Files.createDirectories(folder);
       ObjectNode all = read();
@@ -55,11 +55,13 @@ public final class ResultsFolder {
       written.set("machine", JSON.valueToTree(machine()));
       ArrayNode rows = written.putArray("results");
       results.forEach(result -> rows.add(node(result)));
-      all.set(chapter, written);
+      ObjectNode runs = all.withObjectProperty(question.id());
+      runs.set(run, written);
       List<Path> files = new ArrayList<>();
       files.add(put("benchmarks.json", JSON.writeValueAsString(all) + "\n"));
       files.add(put("benchmarks.md", new MarkdownTables(all).toString()));
-      files.add(put(chapter + ".svg", new BarPlot(chapter, results).toString()));
+      BarPlot plot = new BarPlot(question.title(), runs.findParents("subject"));
+      files.add(put(question.id() + ".svg", plot.toString()));
       return files;
     } catch (IOException e) {
       throw new UncheckedIOException("results cannot be written to " + folder, e);
@@ -88,6 +90,7 @@ public final class ResultsFolder {
     node.put("ratio", rounded(result.ratio()));
     if (result.bound() != null) {
       node.put("bound", result.bound().toString());
+      node.put("boundValue", result.bound().value());
       node.put("met", result.met());
     }
     if (!result.more().isEmpty()) {

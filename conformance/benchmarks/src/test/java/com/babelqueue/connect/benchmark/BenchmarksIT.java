@@ -32,22 +32,21 @@ class BenchmarksIT {
             "messages=500",
             "heap=256m"));
 
-    JsonNode chapter =
-        new ObjectMapper().readTree(folder.resolve("benchmarks.json").toFile()).path("redis-256m");
-    assertThat(chapter.path("command").asText())
+    JsonNode all = new ObjectMapper().readTree(folder.resolve("benchmarks.json").toFile());
+    assertThat(all.path("sinks").path("redis-256m").path("command").asText())
         .endsWith(
             "-Dbenchmarks='redis parts=source,sink distances=2 rounds=1 warmup=0 messages=500 heap=256m'");
-    List<JsonNode> results = chapter.path("results").findParents("subject");
+    List<JsonNode> results = all.findParents("subject");
     assertThat(results)
         .extracting(result -> result.path("subject").asText())
-        .containsExactly("redis source", "redis sink");
+        .containsExactly("redis-256m source", "redis-256m sink");
     assertThat(results)
         .allSatisfy(
             result -> {
               assertThat(result.path("value").asDouble()).isPositive();
               assertThat(result.path("referenceValue").asDouble()).isPositive();
-              assertThat(result.path("more").has("worker CPU s per 100,000")).isTrue();
+              assertThat(result.path("more").has("worker's CPU, µs a message")).isTrue();
             });
-    assertThat(folder.resolve("redis-256m.svg")).exists();
+    assertThat(folder.resolve("sources.svg")).exists();
   }
 }

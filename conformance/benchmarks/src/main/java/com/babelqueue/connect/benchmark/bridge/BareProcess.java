@@ -8,6 +8,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -24,13 +25,11 @@ final class BareProcess implements AutoCloseable {
   private final Process process;
   private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
 
-  BareProcess(String heap, String kafka) {
+  BareProcess(List<String> options, String kafka) {
     ProcessBuilder builder =
-        new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx" + heap,
-            BareLoopMain.class.getName(),
-            kafka);
+        new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    builder.command().addAll(options);
+    builder.command().addAll(List.of(BareLoopMain.class.getName(), kafka));
     // Not on the command line, where some systems have no room for it.
     builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
     try {

@@ -14,18 +14,19 @@ import java.util.Optional;
 /** A worker in a JVM of its own that runs one connector at a time. One thread. */
 final class BenchedWorker implements AutoCloseable {
   private final ConnectWorkerProcess process;
-  private int inFlight;
+  private final Map<String, String> asked;
 
   /**
    * Starts it.
    *
-   * @param heap as {@code -Xmx} takes it
-   * @param jvm its other options
+   * @param jvm its options beside the heap
    */
-  BenchedWorker(WorkerSettings settings, String heap, List<String> jvm) {
+  BenchedWorker(WorkerSettings settings, BenchmarkOptions run, List<String> jvm) {
+    asked = run.connectorSettings();
     List<String> options = new ArrayList<>(jvm);
+    options.addAll(run.jvmOptions());
     options.add("-XX:+ExitOnOutOfMemoryError");
-    process = ConnectWorkerProcess.start(settings, heap, options);
+    process = ConnectWorkerProcess.start(settings, run.heap(), options);
   }
 
   /** Settings for the connectors of a broker, otherwise as a worker has them by itself. */
@@ -37,11 +38,6 @@ final class BenchedWorker implements AutoCloseable {
             PluginJar.of("source-connectors/" + broker), PluginJar.of("sink-connectors/" + broker));
   }
 
-  /** Sets {@code max.in.flight.messages} of the connectors to come; 0 leaves the default. */
-  void inFlight(int messages) {
-    inFlight = messages;
-  }
-
   long pid() {
     return process.pid();
   }
@@ -51,9 +47,7 @@ final class BenchedWorker implements AutoCloseable {
     // As in the examples of configurations; the worker's default parses headers and writes them
     // anew.
     settings.put("header.converter", "org.apache.kafka.connect.converters.ByteArrayConverter");
-    if (inFlight > 0) {
-      settings.put("max.in.flight.messages", Integer.toString(inFlight));
-    }
+    settings.putAll(asked);
     process.rest().put(name, settings);
   }
 

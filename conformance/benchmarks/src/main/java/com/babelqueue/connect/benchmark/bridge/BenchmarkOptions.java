@@ -1,5 +1,6 @@
 package com.babelqueue.connect.benchmark.bridge;
 
+import com.babelqueue.connect.benchmark.Benchmarks;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -14,6 +15,7 @@ final class BenchmarkOptions {
     DEFAULTS.put("parts", "source,sink,queues,tasks,once");
     DEFAULTS.put("distances", "0,2,20");
     DEFAULTS.put("queues", "100,1000");
+    DEFAULTS.put("busy", "500");
     DEFAULTS.put("rounds", "3");
     DEFAULTS.put("seconds", "5");
     DEFAULTS.put("warmup", "20");
@@ -23,6 +25,7 @@ final class BenchmarkOptions {
     DEFAULTS.put("folder", "");
     DEFAULTS.put("bodies", "false");
     DEFAULTS.put("worker", "");
+    DEFAULTS.put("set", "");
   }
 
   private final Map<String, String> given = new LinkedHashMap<>();
@@ -61,14 +64,19 @@ final class BenchmarkOptions {
     return List.of(text("parts").split(",", -1));
   }
 
-  /** Round trips to the broker, in milliseconds. */
+  /** Round trips to the broker, in milliseconds; the shortest first. */
   List<Integer> distances() {
-    return numbers("distances");
+    return numbers("distances").stream().sorted().toList();
   }
 
   /** How many queues a source reads at a time, one of them busy. */
   List<Integer> queues() {
     return numbers("queues");
+  }
+
+  /** How many it reads that are all busy. */
+  int busy() {
+    return number("busy");
   }
 
   /** How many runs a median is taken of. */
@@ -101,6 +109,13 @@ final class BenchmarkOptions {
     return text("heap");
   }
 
+  /** The options of their JVMs. */
+  List<String> jvmOptions() {
+    List<String> options = new ArrayList<>(List.of("-Xmx" + heap(), "-Xms" + heap()));
+    options.addAll(Benchmarks.SOON_WARM);
+    return options;
+  }
+
   /** Where brokers and Kafka keep their data; empty for the machine's temporary folder. */
   String folder() {
     return text("folder");
@@ -122,6 +137,20 @@ final class BenchmarkOptions {
     return text("worker").isEmpty() ? List.of() : List.of(text("worker").split(",", -1));
   }
 
+  /** What the connectors get beside their defaults: {@code key:value}, with commas between them. */
+  Map<String, String> connectorSettings() {
+    Map<String, String> settings = new LinkedHashMap<>();
+    for (String pair : text("set").split(",", -1)) {
+      String[] parts = pair.split(":", 2);
+      if (parts.length == 2) {
+        settings.put(parts[0], parts[1]);
+      } else if (!pair.isEmpty()) {
+        throw new IllegalArgumentException("set= takes key:value, not " + pair);
+      }
+    }
+    return settings;
+  }
+
   /** What was asked for, with the broker's name before it. */
   List<String> words(String broker) {
     List<String> words = new ArrayList<>(List.of(broker));
@@ -130,12 +159,13 @@ final class BenchmarkOptions {
   }
 
   /**
-   * The name of the chapter that holds the results: runs with another heap, or against loops that
-   * do less, are ones of their own.
+   * The name under which the results are kept: runs with another heap or other settings, or against
+   * loops that do less, are ones of their own.
    */
-  String chapter(String broker) {
+  String run(String broker) {
     return broker
         + (heap().equals(DEFAULTS.get("heap")) ? "" : "-" + heap())
+        + (connectorSettings().isEmpty() ? "" : "-tuned")
         + (bodiesOnly() ? "-bodies" : "");
   }
 }

@@ -52,7 +52,9 @@ interface Crossing {
   }
 
   private void awaitArrived(long wanted, Health health) throws Exception {
-    long[] looked = {System.nanoTime()};
+    long begin = System.nanoTime();
+    long[] looked = {begin};
+    long[] seen = {0};
     Watch.until(
         wanted + " of " + count() + " arrived",
         () -> {
@@ -60,8 +62,10 @@ interface Crossing {
             looked[0] = System.nanoTime();
             health.check();
           }
-          return arrived() >= wanted;
-        });
+          seen[0] = arrived();
+          return seen[0] >= wanted;
+        },
+        () -> seen[0] == 0 ? 0 : (System.nanoTime() - begin) / seen[0] * (wanted - seen[0]));
   }
 
   /** Throws when what moves the messages has failed. */

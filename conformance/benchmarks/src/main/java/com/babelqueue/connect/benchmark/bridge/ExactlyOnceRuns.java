@@ -40,7 +40,7 @@ final class ExactlyOnceRuns implements AutoCloseable {
             BenchedWorker.settings(kafka, broker.name())
                 .withExactlyOnce()
                 .withProperty("offset.storage.topic", OFFSETS),
-            options.heap(),
+            options,
             options.workerOptions());
   }
 

@@ -11,7 +11,6 @@ import java.time.Duration;
  */
 record Move(int messages, long nanos, Duration cpu) {
   private static final double NANOS_PER_SECOND = 1e9;
-  private static final double CPU_MESSAGES = 100_000;
 
   double seconds() {
     return nanos / NANOS_PER_SECOND;
@@ -22,8 +21,8 @@ record Move(int messages, long nanos, Duration cpu) {
     return messages / seconds();
   }
 
-  /** Seconds of processor time for 100,000 messages. */
-  double cpuSeconds() {
-    return cpu.toNanos() / NANOS_PER_SECOND * (CPU_MESSAGES / messages);
+  /** Microseconds of processor time for each message. */
+  double cpuMicros() {
+    return cpu.toNanos() / 1e3 / messages;
   }
 }

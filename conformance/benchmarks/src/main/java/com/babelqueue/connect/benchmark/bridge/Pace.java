@@ -29,6 +29,13 @@ final class Pace {
     return messages;
   }
 
+  /** Keeps the next run short where the side cannot move more than so many messages a second. */
+  void expectAtMost(double rate) {
+    if (fixed == 0) {
+      messages = (int) Math.max(FEWEST, Math.min(messages, rate * seconds));
+    }
+  }
+
   /**
    * Runs a side until a run lasts at least half as long as it should.
    *

@@ -70,9 +70,9 @@ final class Stage implements AutoCloseable {
     topics = new BenchedTopics(kafka);
     List<String> jvm = new ArrayList<>(options.workerOptions());
     jvm.add(heapLog.option());
-    worker = new BenchedWorker(BenchedWorker.settings(kafka, broker.name()), options.heap(), jvm);
+    worker = new BenchedWorker(BenchedWorker.settings(kafka, broker.name()), options, jvm);
     ownThreads = WorkerFigures.threads(worker.pid());
-    bare = new BareProcess(options.heap(), kafka.bootstrapServers());
+    bare = new BareProcess(options.jvmOptions(), kafka.bootstrapServers());
   }
 
   /** Puts the broker so far away that a round trip takes this long; beside it for zero. */
@@ -122,11 +122,6 @@ final class Stage implements AutoCloseable {
     };
   }
 
-  /** See {@link BenchedWorker#inFlight}. */
-  void inFlight(int messages) {
-    worker.inFlight(messages);
-  }
-
   /** Has large messages cross; returns by how many MiB the worker's live heap grew at the most. */
   double heldOfLarge(int messages) throws Exception {
     String run = "large";
@@ -162,6 +157,7 @@ final class Stage implements AutoCloseable {
       String run, int messages, List<String> read, List<String> full, int tasks) throws Exception {
     topics.create(run);
     queues.fill(full, messages);
+    WorkerFigures.awaitRest();
     worker.post(run, sourceSettings(run, read), tasks);
     Move move = topics.arrivals(run, messages).watch(worker.pid(), () -> worker.checkHealth(run));
     learn("learn-source", run);
@@ -184,6 +180,7 @@ final class Stage implements AutoCloseable {
       topics.create(run);
       broker.createQueue(run);
       queues.fill(List.of(run), messages);
+      WorkerFigures.awaitRest();
       Move move = bare("source", run, underWay, topics.arrivals(run, messages));
       topics.delete(run);
       return move;
@@ -223,6 +220,7 @@ final class Stage implements AutoCloseable {
     broker.createQueue(run);
     topics.create(run);
     topics.fill(run, Envelopes.SMALL, messages);
+    WorkerFigures.awaitRest();
   }
 
   private void tidySink(String run) throws Exception {
@@ -240,6 +238,7 @@ final class Stage implements AutoCloseable {
     all.add(run);
     topics.create(run);
     queues.fill(last, 1);
+    WorkerFigures.awaitRest();
     long begin = System.nanoTime();
     worker.post(run, sourceSettings(run, all), 1);
     Watch.until("the message arrived", () -> topics.size(run) > 0);

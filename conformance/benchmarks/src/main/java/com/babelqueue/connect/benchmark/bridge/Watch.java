@@ -3,6 +3,7 @@ package com.babelqueue.connect.benchmark.bridge;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 
 /** Looks again and again until something is so; stateless. */
 final class Watch {
@@ -11,15 +12,27 @@ final class Watch {
 
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+  private static final long LONGEST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
   private Watch() {}
 
   static void until(String what, Condition condition) throws Exception {
+    until(what, condition, () -> 0);
+  }
+
+  /**
+   * The same with fewer looks, each of which takes from what is measured.
+   *
+   * @param nanosLeft how long it will probably take still
+   */
+  static void until(String what, Condition condition, LongSupplier nanosLeft) throws Exception {
     long deadline = System.nanoTime() + LIMIT.toNanos();
     while (!condition.holds()) {
       if (System.nanoTime() - deadline > 0) {
         throw new IllegalStateException("not within " + LIMIT + ": " + what);
       }
-      LockSupport.parkNanos(LOOK_NANOS);
+      LockSupport.parkNanos(
+          Math.max(LOOK_NANOS, Math.min(LONGEST_NANOS, nanosLeft.getAsLong() / 8)));
       if (Thread.interrupted()) {
         throw new InterruptedException(what);
       }

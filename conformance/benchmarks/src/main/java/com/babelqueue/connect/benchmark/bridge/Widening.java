@@ -23,13 +23,15 @@ record Widening(int underWay, Pace pace) {
    * Tries one width after the other.
    *
    * @param loop the bare loop by its width
+   * @param first the width to begin with; what was best nearer to the broker is no less further
+   *     away
    * @param warmUp seconds that the first width runs at least
    */
-  static Widening of(IntFunction<Side> loop, Pace pace, String name, double warmUp)
+  static Widening of(IntFunction<Side> loop, int first, Pace pace, String name, double warmUp)
       throws Exception {
-    int best = FIRST;
-    double rate = pace.find(loop.apply(FIRST), name + "-" + FIRST, warmUp).rate();
-    for (int wider = FIRST * STEP; wider <= MOST; wider *= STEP) {
+    int best = first;
+    double rate = pace.find(loop.apply(first), name + "-" + first, warmUp).rate();
+    for (int wider = first * STEP; wider <= MOST; wider *= STEP) {
       double widerRate = pace.find(loop.apply(wider), name + "-" + wider, 0).rate();
       if (widerRate < rate * GAIN) {
         break;
@@ -39,5 +41,10 @@ record Widening(int underWay, Pace pace) {
     }
     System.out.println(name + ": fastest with " + best + " messages under way");
     return new Widening(best, pace);
+  }
+
+  /** The loop at this width, which moves as many messages as it needs to be measured. */
+  Side atBest(IntFunction<Side> loop) {
+    return (run, any) -> loop.apply(underWay).move(run, pace.messages());
   }
 }

@@ -7,10 +7,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** What the system tells of another process; stateless. */
 final class WorkerFigures {
+  private static final int LOOK_MILLIS = 100;
+  private static final int MOST_LOOKS = 50;
+
   private WorkerFigures() {}
 
   /** The processor time that a process has used; zero where the system does not tell. */
@@ -18,6 +22,26 @@ final class WorkerFigures {
     return ProcessHandle.of(pid)
         .flatMap(process -> process.info().totalCpuDuration())
         .orElse(Duration.ZERO);
+  }
+
+  /**
+   * Waits until this JVM and all that it has started are at rest, but for seconds only. Java's
+   * compilers lag behind on a small machine, and would take from the next run what the last one
+   * gave them to do.
+   */
+  static void awaitRest() throws InterruptedException {
+    ProcessHandle self = ProcessHandle.current();
+    List<Long> pids =
+        Stream.concat(Stream.of(self), self.children()).map(ProcessHandle::pid).toList();
+    long before = 0;
+    for (int look = 0; look < MOST_LOOKS; look++) {
+      long used = pids.stream().mapToLong(pid -> cpu(pid).toMillis()).sum();
+      if (used - before < LOOK_MILLIS / 2) {
+        return;
+      }
+      before = used;
+      Thread.sleep(LOOK_MILLIS);
+    }
   }
 
   /** How many threads a process has; zero where the system does not tell. */

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.benchmark.transforms;
 
 import com.babelqueue.connect.benchmark.Bound;
+import com.babelqueue.connect.benchmark.Question;
 import com.babelqueue.connect.benchmark.Result;
 import com.babelqueue.connect.benchmark.ResultsFolder;
 import java.nio.file.Path;
@@ -84,9 +85,37 @@ public final class TransformBenchmarks {
     }
     List<String> asked = new ArrayList<>(List.of("transforms"));
     asked.addAll(words);
-    new ResultsFolder(folder)
-        .write("transforms", asked, results)
-        .forEach(file -> System.out.println("written: " + file));
+    write(folder, Question.TRANSFORMS, asked, results);
+    write(
+        folder,
+        Question.ROUTES,
+        asked,
+        measured.sizes("thousandRoutes").stream().map(bytes -> routes(measured, bytes)).toList());
+  }
+
+  /** What JMH was told to leave out keeps its last figures. */
+  private static void write(
+      Path folder, Question question, List<String> asked, List<Result> results) {
+    if (!results.isEmpty()) {
+      new ResultsFolder(folder)
+          .write(question, "transforms", asked, results)
+          .forEach(file -> System.out.println("written: " + file));
+    }
+  }
+
+  private static Result routes(Measured measured, int bytes) {
+    double many = measured.nanos("thousandRoutes", bytes);
+    double few = measured.nanos("tenRoutes", bytes);
+    return new Result(
+        "RouteByUrn",
+        "1000 routes",
+        "10 routes",
+        "ns",
+        many,
+        few,
+        many / few,
+        Bound.atMost(1.1),
+        Map.of());
   }
 
   private static Result againstScan(

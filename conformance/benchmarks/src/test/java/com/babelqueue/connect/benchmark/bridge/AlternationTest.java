@@ -30,7 +30,7 @@ class AlternationTest {
 
     assertThat(Alternation.median(odd, Move::rate)).isEqualTo(500, within(1e-6));
     assertThat(Alternation.median(even, Move::rate)).isEqualTo(375, within(1e-6));
-    assertThat(Alternation.median(odd, Move::cpuSeconds)).isEqualTo(200, within(1e-6));
+    assertThat(Alternation.median(odd, Move::cpuMicros)).isEqualTo(2_000, within(1e-6));
   }
 
   private static Move took(int messages, int seconds) {

@@ -18,8 +18,8 @@ class BenchmarkOptionsTest {
 
   @Test
   void givesAnotherHeapAndBareBodiesAChapterOfTheirOwn() {
-    assertThat(new BenchmarkOptions(List.of("rounds=1")).chapter("redis")).isEqualTo("redis");
-    assertThat(new BenchmarkOptions(List.of("heap=256m", "bodies=true")).chapter("redis"))
+    assertThat(new BenchmarkOptions(List.of("rounds=1")).run("redis")).isEqualTo("redis");
+    assertThat(new BenchmarkOptions(List.of("heap=256m", "bodies=true")).run("redis"))
         .isEqualTo("redis-256m-bodies");
   }
 

@@ -17,7 +17,8 @@ class WideningTest {
   @Test
   void widensUntilItGainsNextToNothing() throws Exception {
     Widening widening =
-        Widening.of(loop(width -> Math.min(width, 600) * 10), new Pace(SECONDS, 0), "x", 0);
+        Widening.of(
+            loop(width -> Math.min(width, 600) * 10), Widening.FIRST, new Pace(SECONDS, 0), "x", 0);
 
     assertThat(widths.stream().distinct()).containsExactly(100, 400, 1_600, 6_400);
     assertThat(widening.underWay()).isEqualTo(1_600);
@@ -25,7 +26,8 @@ class WideningTest {
 
   @Test
   void runsLastAsLongAsTheyShould() throws Exception {
-    Widening widening = Widening.of(loop(width -> 10_000), new Pace(SECONDS, 0), "x", 0);
+    Widening widening =
+        Widening.of(loop(width -> 10_000), Widening.FIRST, new Pace(SECONDS, 0), "x", 0);
 
     assertThat(widening.underWay()).isEqualTo(100);
     assertThat(widening.pace().messages()).isEqualTo(50_000);
@@ -33,7 +35,8 @@ class WideningTest {
 
   @Test
   void aFixedNumberOfMessagesStays() throws Exception {
-    Widening widening = Widening.of(loop(width -> 10_000), new Pace(SECONDS, 700), "x", 0);
+    Widening widening =
+        Widening.of(loop(width -> 10_000), Widening.FIRST, new Pace(SECONDS, 700), "x", 0);
 
     assertThat(widening.pace().messages()).isEqualTo(700);
     assertThat(widths).containsExactly(100, 400);

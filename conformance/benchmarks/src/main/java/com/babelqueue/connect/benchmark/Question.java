@@ -1,0 +1,31 @@
+package com.babelqueue.connect.benchmark;
+
+import java.util.Locale;
+
+/** What the benchmarks answer, each in one table and one plot, in the order of the page. */
+public enum Question {
+  SOURCES("Is a source as fast as a bare loop of its client?"),
+  SINKS("Is a sink as fast as a bare loop of its client?"),
+  BUSY_QUEUES("Is a busy queue as fast among many as alone?"),
+  IDLE_QUEUES("What do idle queues cost?"),
+  LARGE_MESSAGES("Is the bound in bytes a bound?"),
+  TASKS("What do more tasks gain?"),
+  EXACTLY_ONCE("What does exactly once cost?"),
+  TRANSFORMS("Is a transform as fast as a bare scan of the body?"),
+  ROUTES("Do a thousand routes cost more than ten?");
+
+  private final String title;
+
+  Question(String title) {
+    this.title = title;
+  }
+
+  String title() {
+    return title;
+  }
+
+  /** Its name in {@code benchmarks.json}, and that of its plot. */
+  String id() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}
