@@ -18,6 +18,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
@@ -47,8 +48,12 @@ public final class ServiceBusClients {
   /** No application's session has this name. */
   private static final String CHECK_SESSION = "babelqueue-connection-check";
 
-  /** They only put messages into a buffer. */
-  private static final int PUMP_THREADS = 2;
+  /**
+   * The most threads of the SDK's pools, by their names. The pumps only put messages into a buffer;
+   * calls may block in the other, which gets what it has on one core.
+   */
+  private static final Map<String, Integer> MOST_THREADS =
+      Map.of("receiverPump", 2, "boundedElastic", 10);
 
   static {
     // The SDK would keep a thread for each link, up to twenty for each core. Its own setting for
@@ -58,10 +63,12 @@ public final class ServiceBusClients {
           @Override
           public Scheduler newBoundedElastic(
               int most, int queued, ThreadFactory threads, int idleSeconds) {
-            boolean pumps =
-                threads instanceof Supplier<?> name && "receiverPump".equals(name.get());
+            Object name = threads instanceof Supplier<?> named ? named.get() : "";
             return Schedulers.Factory.super.newBoundedElastic(
-                pumps ? PUMP_THREADS : most, queued, threads, idleSeconds);
+                MOST_THREADS.getOrDefault(String.valueOf(name), most),
+                queued,
+                threads,
+                idleSeconds);
           }
         });
   }

@@ -192,7 +192,12 @@ public final class ServiceBusProjection {
   }
 
   private static boolean isWhole(String text) {
-    return text.codePoints().noneMatch(c -> c >= MIN_SURROGATE && c <= MAX_SURROGATE);
+    for (int i = 0; i < text.length(); i++) {
+      if (Character.isSurrogate(text.charAt(i))) {
+        return text.codePoints().noneMatch(c -> c >= MIN_SURROGATE && c <= MAX_SURROGATE);
+      }
+    }
+    return true;
   }
 
   private static @Nullable Unfit checkSize(ServiceBusMessage message) {

@@ -16,8 +16,23 @@ final class LinkCredit {
   /** The part of the free slots that is kept for idle links, all together. */
   private static final int FOR_IDLE_LINKS = 4;
 
+  /** So long idle links may go unseen while others are busy. */
+  static final Duration ROUND = Duration.ofMillis(50);
+
+  /** To look at so many links for every few messages costs nothing. */
+  private static final int FEW = 16;
+
   /** The most that one link can be asked for. */
   private final int most;
+
+  /** The links that were busy at the last deal to all; empty where there are few links anyway. */
+  private List<? extends Link> busyLinks = List.of();
+
+  /** The slots that the others had then. */
+  private int keptForIdle;
+
+  /** Ticker value of that deal. */
+  private long dealtAt;
 
   /** Which link is asked first next time. */
   private int turn;
@@ -37,16 +52,42 @@ final class LinkCredit {
    * @param now ticker value
    */
   void deal(List<? extends Link> links, int slots, IntSupplier buffered, long now) {
+    keptForIdle = share(links, slots, buffered, now);
+    long since = now - IDLE.toNanos();
+    busyLinks =
+        links.size() <= FEW
+            ? List.of()
+            : links.stream().filter(link -> link.hasBrought(since)).toList();
+    dealtAt = now;
+  }
+
+  /**
+   * The same for the links that were busy a moment ago, so that a thousand idle ones cost them no
+   * time.
+   *
+   * @return false when it is time to {@link #deal} to all instead
+   */
+  boolean dealToBusy(int slots, IntSupplier buffered, long now) {
+    if (busyLinks.isEmpty()
+        || now - dealtAt >= ROUND.toNanos()
+        || !busyLinks.stream().allMatch(Link::isReady)) {
+      return false;
+    }
+    share(busyLinks, slots - keptForIdle, buffered, now);
+    return true;
+  }
+
+  /** Returns the slots that idle links have. */
+  private int share(List<? extends Link> links, int slots, IntSupplier buffered, long now) {
     if (slots <= 0) {
-      return;
+      return 0;
     }
     long since = now - IDLE.toNanos();
     int busy = (int) links.stream().filter(link -> link.hasBrought(since)).count();
     int ofIdle = slots / FOR_IDLE_LINKS / Math.max(1, links.size() - busy);
     int room = slots;
     for (Link link : links) {
-      boolean free = ofIdle == 0 && !link.hasBrought(since);
-      room -= Math.max(0, link.outstanding() - (free ? 1 : 0));
+      room -= kept(link, ofIdle == 0 && !link.hasBrought(since));
     }
     // Last, so that a message that comes in between is counted twice and not left out.
     room -= buffered.getAsInt();
@@ -71,10 +112,22 @@ final class LinkCredit {
           .findFirst()
           .ifPresent(Link::takeBack);
     }
+    return links.stream()
+        .filter(link -> !link.hasBrought(since))
+        .mapToInt(link -> kept(link, ofIdle == 0))
+        .sum();
+  }
+
+  private static int kept(Link link, boolean oneIsFree) {
+    return Math.max(0, link.outstanding() - (oneIsFree ? 1 : 0));
   }
 
   /** A link to an entity or session. */
   interface Link {
+
+    /** Whether it can be given credit: a request made earlier, or after its end, would get lost. */
+    boolean isReady();
+
     /** How many messages it was asked for that have not come. */
     int outstanding();
 

@@ -104,8 +104,8 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
     unsettled.decrementAndGet();
   }
 
-  /** Whether its link can be given credit: a request made earlier would get lost. */
-  boolean isReady() {
+  @Override
+  public boolean isReady() {
     return subscribed && !ended;
   }
 

@@ -127,13 +127,17 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
       throws BrokerException, InterruptedException {
     long end = ticker.getAsLong() + wait.toNanos();
     int slots = Math.min(maxMessages, Math.max(1, size.fitting(maxBytes, maxMessages)));
-    do {
-      List<MessageStream> streams = new ArrayList<>();
-      for (EntitySource source : connected(session).sources()) {
-        streams.addAll(source.advance());
-      }
-      credit.deal(streams, slots, messages::size, ticker.getAsLong());
-    } while (messages.await(end - ticker.getAsLong()));
+    if (credit.dealToBusy(slots, messages::size, ticker.getAsLong())) {
+      messages.await(Math.min(wait.toNanos(), LinkCredit.ROUND.toNanos()));
+    } else {
+      do {
+        List<MessageStream> streams = new ArrayList<>();
+        for (EntitySource source : connected(session).sources()) {
+          streams.addAll(source.advance());
+        }
+        credit.deal(streams, slots, messages::size, ticker.getAsLong());
+      } while (messages.await(end - ticker.getAsLong()));
+    }
     List<Delivery> received = deliveries(messages.take(maxMessages));
     connected(session).settlementClients().listen(!received.isEmpty(), ticker.getAsLong());
     return received;

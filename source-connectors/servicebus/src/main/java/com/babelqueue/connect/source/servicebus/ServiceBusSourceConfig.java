@@ -54,9 +54,9 @@ public final class ServiceBusSourceConfig extends SourceConfig {
                   + " with the messages, for which this machine's clock must be roughly right. Locks"
                   + " are renewed until the message is settled.");
 
-  /** Hides some 20 ms a call well enough for some 10,000 messages a second. */
+  /** Hides some 20 ms a call well enough for all that a link can bring in that time. */
   private static final Setting<Integer> SETTLE_CONCURRENCY =
-      Setting.integer("servicebus.settle.concurrency", 256, Range.between(1, 1_000))
+      Setting.integer("servicebus.settle.concurrency", 512, Range.between(1, 1_000))
           .low(
               "Settlement concurrency",
               "How many messages are completed, handed back, dead-lettered or renewed at the same"

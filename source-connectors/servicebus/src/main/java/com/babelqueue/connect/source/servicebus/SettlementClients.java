@@ -58,10 +58,13 @@ final class SettlementClients implements AutoCloseable {
     for (EntityPath entity : config.entities()) {
       looks.put(entity, peek(of(entity)));
     }
-    long deadline = System.nanoTime() + config.settings().operationTimeout().toNanos();
     try {
       for (Map.Entry<EntityPath, CompletableFuture<?>> look : looks.entrySet()) {
-        await(look.getKey(), look.getValue(), deadline);
+        // Each has its own time: a thousand answers may take longer than one, and keep coming.
+        await(
+            look.getKey(),
+            look.getValue(),
+            System.nanoTime() + config.settings().operationTimeout().toNanos());
       }
     } finally {
       looks.values().forEach(look -> look.cancel(true));

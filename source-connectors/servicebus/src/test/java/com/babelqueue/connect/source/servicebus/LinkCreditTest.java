@@ -84,6 +84,24 @@ class LinkCreditTest {
     assertThat(two.get(1).outstanding).isZero();
   }
 
+  @Test
+  void betweenTwoRoundsOnlyBusyLinksAreLookedAtAndTheBoundHolds() {
+    List<FakeLink> many = links(20);
+    credit.deal(many, 200, () -> 0, now);
+    bring(many.get(3), 1);
+    credit.deal(many, 200, () -> 0, now);
+    bring(many.get(3), 100);
+    many.get(4).looks = 0;
+
+    assertThat(credit.dealToBusy(200, () -> 0, now)).isTrue();
+
+    assertThat(many.get(4).looks).isZero();
+    assertThat(many.stream().mapToInt(link -> link.outstanding).sum()).isEqualTo(200);
+    assertThat(credit.dealToBusy(200, () -> 0, now + LinkCredit.ROUND.toNanos())).isFalse();
+    many.get(3).ended = true;
+    assertThat(credit.dealToBusy(200, () -> 0, now)).as("with a link that has ended").isFalse();
+  }
+
   private static List<FakeLink> links(int count) {
     return IntStream.range(0, count).mapToObj(i -> new FakeLink()).toList();
   }
@@ -99,9 +117,17 @@ class LinkCreditTest {
     private long broughtAt;
     private boolean used;
     private long askedAt;
+    private int looks;
+    private boolean ended;
+
+    @Override
+    public boolean isReady() {
+      return !ended;
+    }
 
     @Override
     public int outstanding() {
+      looks++;
       return outstanding;
     }
 
