@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,11 +127,15 @@ final class SendingSession {
     }
     producers.trim();
     Map<TopicProducer, List<Send>> byTopic = new LinkedHashMap<>();
+    Map<String, String> topics = new HashMap<>();
+    Map<ProducerKey, TopicProducer> used = new HashMap<>();
     for (Send send : sends) {
-      String topic = topic(send);
+      String topic = topics.computeIfAbsent(send.message().destination(), any -> topic(send));
       if (topic != null) {
         byTopic
-            .computeIfAbsent(producers.of(producer(topic, send)), any -> new ArrayList<>())
+            .computeIfAbsent(
+                used.computeIfAbsent(producer(topic, send), producers::of),
+                any -> new ArrayList<>())
             .add(send);
       }
     }
