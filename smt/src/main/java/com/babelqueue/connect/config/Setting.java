@@ -109,6 +109,17 @@ public record Setting<T>(Form<T> form, Importance importance, String display, St
     return def;
   }
 
+  /**
+   * The same setting with another default, for a definition of its own; either constant reads it.
+   */
+  public Setting<T> withDefault(Object fallback) {
+    return new Setting<>(
+        new Form<>(form.key, form.type, fallback, form.check, form.reader),
+        importance,
+        display,
+        doc);
+  }
+
   /** Its value in parsed settings. */
   public T of(AbstractConfig config) {
     return form.reader.apply(config, key());

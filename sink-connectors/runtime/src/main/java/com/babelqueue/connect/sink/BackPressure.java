@@ -11,10 +11,14 @@ import org.apache.kafka.connect.sink.SinkTaskContext;
  * polling. Owned by the task's thread.
  */
 final class BackPressure {
-  private static final long MORE_BLOCKED = 10;
+  private static final int MORE_BLOCKED = 10;
+
+  /** Each takes about a kilobyte beside the bytes that are counted. */
+  private static final int MOST_BLOCKED = 20_000;
 
   private final SinkTaskContext context;
   private final int maxMessages;
+  private final int maxBlocked;
   private final long maxBytes;
   private final SinkMetrics metrics;
   private boolean paused;
@@ -22,6 +26,7 @@ final class BackPressure {
   BackPressure(SinkTaskContext context, int maxMessages, long maxBytes, SinkMetrics metrics) {
     this.context = context;
     this.maxMessages = maxMessages;
+    this.maxBlocked = Math.max(maxMessages, Math.min(MOST_BLOCKED, MORE_BLOCKED * maxMessages));
     this.maxBytes = maxBytes;
     this.metrics = metrics;
     metrics.bounds(maxMessages, maxBytes);
@@ -55,7 +60,7 @@ final class BackPressure {
   boolean isRoomFor(Backlog flowing, Backlog blocked) {
     return flowing.messages() < maxMessages
         && flowing.bytes() < maxBytes
-        && blocked.messages() < MORE_BLOCKED * maxMessages
+        && blocked.messages() < maxBlocked
         && blocked.bytes() < maxBytes;
   }
 

@@ -61,7 +61,16 @@ public abstract class SinkConfig extends SinkDefinition {
    * @return the same definition, for chaining
    */
   protected static ConfigDef defineCommon(ConfigDef def) {
-    return SinkDefinition.addTo(def);
+    return SinkDefinition.addTo(def, MAX_IN_FLIGHT_MESSAGES);
+  }
+
+  /**
+   * The same for a broker that is so fast that the usual bound would hold it back across a network.
+   *
+   * @param inFlight the default of {@code max.in.flight.messages}
+   */
+  protected static ConfigDef defineCommon(ConfigDef def, int inFlight) {
+    return SinkDefinition.addTo(def, MAX_IN_FLIGHT_MESSAGES.withDefault(inFlight));
   }
 
   /**

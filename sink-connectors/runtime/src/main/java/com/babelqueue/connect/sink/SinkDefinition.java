@@ -149,18 +149,17 @@ abstract class SinkDefinition extends AbstractConfig {
     super(definition, props);
   }
 
-  static ConfigDef addTo(ConfigDef def) {
-    flow(def);
+  static ConfigDef addTo(ConfigDef def, Setting<Integer> inFlight) {
+    flow(def, inFlight);
     failure(def);
     retries(def);
     headers(def);
     return IdempotencySettings.define(def);
   }
 
-  private static void flow(ConfigDef def) {
+  private static void flow(ConfigDef def, Setting<Integer> inFlight) {
     ConfigSection flow =
-        new ConfigSection(def, "Flow")
-            .add(MAX_IN_FLIGHT_MESSAGES, MAX_IN_FLIGHT_BYTES, DELIVERY, SEND_TIMEOUT);
+        new ConfigSection(def, "Flow").add(inFlight, MAX_IN_FLIGHT_BYTES, DELIVERY, SEND_TIMEOUT);
     ConnectionKeys.addTo(flow);
   }
 

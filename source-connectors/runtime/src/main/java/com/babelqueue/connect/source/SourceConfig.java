@@ -54,7 +54,16 @@ public abstract class SourceConfig extends SourceDefinition {
    * @return the same definition, for chaining
    */
   protected static ConfigDef defineCommon(ConfigDef def) {
-    return SourceDefinition.addTo(def);
+    return SourceDefinition.addTo(def, MAX_IN_FLIGHT_MESSAGES);
+  }
+
+  /**
+   * The same for a broker that is so fast that the usual bound would hold it back across a network.
+   *
+   * @param inFlight the default of {@code max.in.flight.messages}
+   */
+  protected static ConfigDef defineCommon(ConfigDef def, int inFlight) {
+    return SourceDefinition.addTo(def, MAX_IN_FLIGHT_MESSAGES.withDefault(inFlight));
   }
 
   /** The queues to read, as the settings name them; of a task, only its own. */

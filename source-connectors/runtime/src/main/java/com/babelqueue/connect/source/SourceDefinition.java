@@ -243,9 +243,9 @@ abstract class SourceDefinition extends AbstractConfig {
     super(definition, props);
   }
 
-  static ConfigDef addTo(ConfigDef def) {
+  static ConfigDef addTo(ConfigDef def, Setting<Integer> inFlight) {
     kafka(def);
-    flow(def);
+    flow(def, inFlight);
     failure(def);
     headers(def);
     return IdempotencySettings.define(def);
@@ -267,14 +267,10 @@ abstract class SourceDefinition extends AbstractConfig {
             + " refuses stops the task. Give it the user of the worker's producer");
   }
 
-  private static void flow(ConfigDef def) {
+  private static void flow(ConfigDef def, Setting<Integer> inFlight) {
     ConfigSection flow =
         new ConfigSection(def, "Flow")
-            .add(
-                MAX_IN_FLIGHT_MESSAGES,
-                MAX_IN_FLIGHT_BYTES,
-                MAX_BATCH_RECORDS,
-                CONSUMERS_PER_QUEUE);
+            .add(inFlight, MAX_IN_FLIGHT_BYTES, MAX_BATCH_RECORDS, CONSUMERS_PER_QUEUE);
     ConnectionKeys.addTo(flow);
   }
 

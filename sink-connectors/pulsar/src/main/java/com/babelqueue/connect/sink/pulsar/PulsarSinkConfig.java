@@ -81,6 +81,9 @@ public final class PulsarSinkConfig extends SinkConfig {
   /** In ms; long enough that only a flush ends a batch. */
   private static final int NEVER = 60_000;
 
+  /** Hides 20 ms for all that a task can read from Kafka. */
+  private static final int IN_FLIGHT = 10_000;
+
   /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
@@ -110,7 +113,7 @@ public final class PulsarSinkConfig extends SinkConfig {
         .allowedNames(TOPIC)
         .add(TOPIC_CREATE, SCHEMA_VALIDATION, BATCHING, EncryptionKeys.PUBLIC);
     PulsarSettings.define(def);
-    return defineCommon(def);
+    return defineCommon(def, IN_FLIGHT);
   }
 
   /** Reports what single-key validators cannot see. */

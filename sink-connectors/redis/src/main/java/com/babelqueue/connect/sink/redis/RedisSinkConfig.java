@@ -61,6 +61,9 @@ public final class RedisSinkConfig extends SinkConfig {
                   + "queues:orders, with the application's prefix before it, for Laravel's queue orders. Records may be "
                   + "delayed; headers beside the contract's own are dropped.");
 
+  /** One push at a time of so many hides 20 ms for all that a task can read from Kafka. */
+  private static final int IN_FLIGHT = 10_000;
+
   /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
@@ -88,7 +91,7 @@ public final class RedisSinkConfig extends SinkConfig {
         .addWith(RedisQueueType.LISTS, LARAVEL)
         .add(MAX_ELEMENT_BYTES);
     RedisSettings.define(def);
-    return defineCommon(def);
+    return defineCommon(def, IN_FLIGHT);
   }
 
   @Override

@@ -21,10 +21,12 @@ import org.apache.qpid.jms.policy.JmsPrefetchPolicy;
  * <p>Owned by the engine's thread; the client asks on its own threads.
  */
 final class ArtemisPrefetch implements JmsPrefetchPolicy {
-  /** Hides 20 ms for some 25,000 messages a second; more makes nothing faster. */
-  private static final int MOST = 500;
+  /**
+   * The client's own default. It asks for half at a time: at 20 ms some 25,000 messages a second.
+   */
+  static final int MOST = 1_000;
 
-  private static final int SET_ASIDE = 4;
+  static final int SET_ASIDE = 4;
 
   /** How slowly the mean follows a change of sizes. */
   private static final int SMOOTHING = 16;

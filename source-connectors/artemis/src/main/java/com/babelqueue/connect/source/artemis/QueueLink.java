@@ -45,11 +45,11 @@ final class QueueLink {
       since = now;
     }
     messages += count;
-    if (messages < ROUNDS * leave) {
+    // The first few may be a burst and no backlog.
+    boolean backlog = leave > 1 && messages >= 2 * leave && now - since < SPAN / ROUNDS;
+    if (!backlog && messages < ROUNDS * leave) {
       return 0;
     }
-    // The first few may be a burst and no backlog.
-    boolean backlog = leave > 1 && now - since < SPAN / ROUNDS;
     messages = 1;
     since = now;
     return backlog ? LEAP : 1;

@@ -11,8 +11,8 @@ class ArtemisPrefetchTest {
 
   @ParameterizedTest
   @CsvSource({
-    "60000,1,500",
-    "60000,4,500",
+    "60000,1,1000",
+    "60000,4,1000",
     "1000,4,62",
     "200,1,50",
     "40,1,10",

@@ -93,6 +93,9 @@ public final class PulsarSourceConfig extends SourceConfig {
                   + "connector has not taken yet counts in both; only the last batch of a producer, which comes whole, "
                   + "may exceed them.");
 
+  /** A few of a producer's batches, which come whole, would take all of the usual slots. */
+  private static final int IN_FLIGHT = 10_000;
+
   /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
@@ -130,7 +133,7 @@ public final class PulsarSourceConfig extends SourceConfig {
             MAX_UNACKED,
             EncryptionKeys.PRIVATE);
     PulsarSettings.define(def);
-    return defineCommon(def);
+    return defineCommon(def, IN_FLIGHT);
   }
 
   /** Reports what single-key validators cannot see. */

@@ -23,6 +23,14 @@ final class ReceiverShares {
 
   private static final int FOR_ALL = 2;
 
+  /**
+   * Permits cannot be taken back when messages turn out larger than those before. So a topic has no
+   * more than the client's own default, or than a tenth of very many slots.
+   */
+  private static final int USUAL_QUEUE = 1_000;
+
+  private static final int FOR_ONE_OF_MANY_SLOTS = 10;
+
   /** How many times more a topic gets that has used up its share between two looks. */
   private static final int GROWTH = 8;
 
@@ -66,7 +74,8 @@ final class ReceiverShares {
   }
 
   private int among(int busy) {
-    return slots() / Math.max(FOR_ONE, FOR_ALL * busy);
+    int most = Math.max(USUAL_QUEUE, maxMessages / FOR_ONE_OF_MANY_SLOTS);
+    return Math.min(most, slots() / Math.max(FOR_ONE, FOR_ALL * busy));
   }
 
   /** The slots that are kept for what the client may hold of a topic. */

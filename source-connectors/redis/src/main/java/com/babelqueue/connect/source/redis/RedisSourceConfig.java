@@ -97,6 +97,9 @@ public final class RedisSourceConfig extends SourceConfig {
                   + " queues:orders, with the application's prefix before it. Delayed jobs come when"
                   + " they are due, and workers of Laravel may read the same queue.");
 
+  /** Each keeps its slot for two round trips and more: at 20 ms some 150,000 messages a second. */
+  private static final int IN_FLIGHT = 10_000;
+
   /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
@@ -132,7 +135,7 @@ public final class RedisSourceConfig extends SourceConfig {
         .addWith(RedisQueueType.LISTS, FRAME_ENABLED)
         .add(QueueListing.REFRESH);
     RedisSettings.define(def);
-    return defineCommon(def);
+    return defineCommon(def, IN_FLIGHT);
   }
 
   @Override
