@@ -131,14 +131,13 @@ final class ReceiveRoom {
    */
   private int readAhead() {
     long passed = ticker.getAsLong() - countedAt;
-    long taken = recordQueue.taken();
     if (passed >= AHEAD_NANOS) {
+      long taken = recordQueue.taken();
       lately = (taken - counted) * AHEAD_NANOS / passed;
       counted = taken;
       countedAt += passed;
     }
-    // What it has taken since then counts at once, so that a burst widens with each round trip.
-    return (int) Math.max(batch, Math.max(lately, taken - counted));
+    return (int) Math.max(batch, lately);
   }
 
   /** Whether the broker is to go on delivering, be there room at this moment or not. */
