@@ -32,7 +32,7 @@ final class PullThreads {
   /** A thread that overstays is left to end by itself. */
   private static final long END_SECONDS = 2;
 
-  /** Between two looks at idle queues; a thousand of them make it twice as long. */
+  /** Between two looks at idle queues; a thousand of them make it four times as long. */
   private static final int PAUSE_MILLIS = 50;
 
   private final PullReceiver<?> receiver;
@@ -187,7 +187,7 @@ final class PullThreads {
         idle.remove(longestIdle);
         begin(new QueuePulls(longestIdle), 1);
       }
-      Thread.sleep(PAUSE_MILLIS * (1_000L + idle.size()) / 1_000);
+      Thread.sleep(PAUSE_MILLIS * (1_000L + 3L * idle.size()) / 1_000);
     }
   }
 

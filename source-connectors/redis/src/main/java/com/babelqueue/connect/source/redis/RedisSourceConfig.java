@@ -106,9 +106,6 @@ public final class RedisSourceConfig extends SourceConfig {
   /** One pull is under way while the engine has the last ones in hand. */
   private static final int PULLS_AT_ONCE = 4;
 
-  /** Of more queues one pull each is hardly ever under way with many messages. */
-  private static final int MOST_BUSY_QUEUES = 64;
-
   /** What {@link #CONSUMERS_PER_QUEUE} can be. */
   private static final int MAX_READERS = 100;
 
@@ -152,9 +149,9 @@ public final class RedisSourceConfig extends SourceConfig {
     return redis;
   }
 
-  /** What one pull may bring, so that those of all queues together stay within the bound. */
+  /** What one pull may bring, so that all that are under way together stay within the bound. */
   long maxPullBytes() {
-    int busy = Math.min(MOST_BUSY_QUEUES, queues().size());
+    int busy = Math.min(RedisReceiver.PULL_THREADS, queues().size());
     return Math.max(1, MAX_IN_FLIGHT_BYTES.of(this) / PULLS_AT_ONCE / busy);
   }
 
