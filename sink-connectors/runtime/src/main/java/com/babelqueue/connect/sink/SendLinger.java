@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.sink.sending.SendPipeline;
 import com.babelqueue.connect.sink.sending.SenderConnection;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -44,10 +45,10 @@ final class SendLinger {
    *     between two fetches
    * @return whether nothing is unread any more
    */
-  boolean readAnswers(boolean gathers) throws BrokerException {
+  boolean readAnswers(BooleanSupplier gathers) throws BrokerException {
     if (connection.hasUnreadAnswers()) {
       long begun = ticker.getAsLong();
-      if (gathers && begun - sentAt < nanos) {
+      if (begun - sentAt < nanos && gathers.getAsBoolean()) {
         return false;
       }
       pipeline.readAnswers();

@@ -140,7 +140,7 @@ final class SinkEngine {
     processor.take(records);
     try {
       admit();
-      linger.readAnswers(hasRoom());
+      linger.readAnswers(this::hasRoom);
       outcomes.applyAll();
       pipeline.checkOverdue();
       writes.proceed();
@@ -223,7 +223,7 @@ final class SinkEngine {
    */
   private void send(boolean more) throws BrokerException {
     long begin = ticker.getAsLong();
-    while (linger.readAnswers(hasRoom())) {
+    while (linger.readAnswers(this::hasRoom)) {
       outcomes.applyAll();
       List<Send> sends = pipeline.next();
       if (!sends.isEmpty()) {
@@ -250,7 +250,7 @@ final class SinkEngine {
 
   /** Applies what there is or comes next; false when nothing is open or the time is up. */
   private boolean awaitOpen(long begin) throws BrokerException {
-    linger.readAnswers(false);
+    linger.readAnswers(() -> false);
     outcomes.applyAll();
     errant.settle();
     if (pipeline.areUnderWay() || writes.areUnderWay()) {
