@@ -97,7 +97,7 @@ public final class RedisSourceConfig extends SourceConfig {
                   + " queues:orders, with the application's prefix before it. Delayed jobs come when"
                   + " they are due, and workers of Laravel may read the same queue.");
 
-  /** Each keeps its slot for two round trips and more: at 20 ms some 150,000 messages a second. */
+  /** Each keeps its slot for two round trips and more, and one pull may have a third of them. */
   private static final int IN_FLIGHT = 10_000;
 
   /** Every key of the connector. */
