@@ -131,9 +131,8 @@ final class Chaos implements AutoCloseable {
             break;
           }
           // Now it strikes who has recovered, now who still has the last one to get over and may
-          // not even reach the broker. A restart of Kafka while a task starts may leave a
-          // transaction open for ever, and then no source's task starts any more.
-          if (random.nextBoolean() || fault == Fault.KAFKA) {
+          // not even reach the broker.
+          if (random.nextBoolean()) {
             healLink();
             await(way, fed.numbers);
           }

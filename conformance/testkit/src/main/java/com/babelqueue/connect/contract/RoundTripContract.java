@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.TopicReader;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,8 +42,9 @@ public abstract class RoundTripContract extends LeastRightsContract {
   protected void prepare(Map<String, String> sink, Map<String, String> source) throws Exception {}
 
   @Override
-  final List<Path> plugins() {
-    return List.of(PluginJar.underTest(), PluginJar.of("source-connectors/" + broker().name()));
+  final Stage startStage() {
+    return Stage.startWithoutCrashes(
+        PluginJar.underTest(), PluginJar.of("source-connectors/" + broker().name()));
   }
 
   @Test

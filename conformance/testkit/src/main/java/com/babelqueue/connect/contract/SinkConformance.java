@@ -8,6 +8,7 @@ import com.babelqueue.connect.conformance.Suite;
 import com.babelqueue.connect.conformance.SuiteDirectories;
 import com.babelqueue.connect.conformance.SuiteTests;
 import com.babelqueue.connect.harness.NativeMessage;
+import com.babelqueue.connect.harness.PluginJar;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -41,6 +42,11 @@ public abstract class SinkConformance extends SinkTest {
    */
   protected Map<String, Object> beyondSuite(JsonNode envelope) {
     return Map.of();
+  }
+
+  @Override
+  final Stage startStage() {
+    return Stage.startWithoutCrashes(PluginJar.underTest());
   }
 
   @TestFactory

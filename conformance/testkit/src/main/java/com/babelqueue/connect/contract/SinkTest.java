@@ -8,7 +8,6 @@ import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.TestBroker;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -40,15 +39,15 @@ abstract class SinkTest {
     return broker.keepsOrder();
   }
 
-  /** The jars that the worker loads. */
-  List<Path> plugins() {
-    return List.of(PluginJar.underTest());
+  /** Starts Kafka and a worker with the jars under test. */
+  Stage startStage() {
+    return Stage.start(PluginJar.underTest());
   }
 
   @BeforeAll
   final void start() throws Exception {
     broker = startBroker();
-    stage = Stage.start(plugins().toArray(Path[]::new));
+    stage = startStage();
   }
 
   @AfterAll

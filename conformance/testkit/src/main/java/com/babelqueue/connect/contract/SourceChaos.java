@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /** Every source under {@link Chaos}; a part of {@link SourceContract}. */
@@ -18,23 +19,37 @@ abstract class SourceChaos extends SourceExactlyOnce {
   private static final Set<Chaos.Fault> WITHOUT_DUPLICATES =
       Set.of(Chaos.Fault.PAUSE, Chaos.Fault.RESTART);
 
-  /**
-   * A short run takes the worker with transactions that is there; a long one starts one as most
-   * people have it.
-   */
-  @Test
-  void nothingIsLostInChaos() throws Exception {
-    assumeCrashesAreWanted();
-    if (System.getProperty(Chaos.MINUTES) == null) {
-      run(stage());
-    } else {
-      try (Stage own = Stage.start(PluginJar.underTest())) {
-        run(own);
-      }
+  /** Null before the first test that needs it. */
+  private Stage crashing;
+
+  @AfterAll
+  final void stopWorker() {
+    if (crashing != null) {
+      crashing.close();
     }
   }
 
-  private void run(Stage stage) throws Exception {
+  /**
+   * A worker that may be killed, with a Kafka of its own; started when first asked for. It has no
+   * transactions, like most people's: a restart of Kafka may leave one open for ever, and then no
+   * task starts.
+   */
+  final Stage stage() {
+    if (crashing == null) {
+      crashing = Stage.start(PluginJar.underTest());
+    }
+    return crashing;
+  }
+
+  /** Whether chaos waits for {@link Variant}'s switch. */
+  protected boolean hasChaosAsAVariant() {
+    return false;
+  }
+
+  @Test
+  void nothingIsLostInChaos() throws Exception {
+    assumeVariantsUnless(!hasChaosAsAVariant());
+    Stage stage = stage();
     createOrderedQueue(broker, Chaos.NAME);
     stage.createTopic(Chaos.NAME);
     try (Chaos chaos = new Chaos(stage, broker, keepsOrder());

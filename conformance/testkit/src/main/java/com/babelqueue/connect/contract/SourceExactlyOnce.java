@@ -1,7 +1,6 @@
 package com.babelqueue.connect.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.PluginJar;
@@ -47,32 +46,26 @@ abstract class SourceExactlyOnce extends SourceTest {
   private Stage stage;
 
   @AfterAll
-  final void stopWorker() {
+  final void stopTransactionalWorker() {
     if (stage != null) {
       stage.close();
     }
   }
 
-  /** A worker that may be killed, with a Kafka of its own; started when first asked for. */
-  final Stage stage() {
+  /** A worker with transactions, and a Kafka of its own; started when first asked for. */
+  private Stage transactional() {
     if (stage == null) {
       stage = Stage.startExactlyOnce(PluginJar.underTest());
     }
     return stage;
   }
 
-  /** Whether the broker gives messages no ids, so that a copy could be taken for the first. */
-  protected boolean knowsMessagesByTheirBytes() {
+  /**
+   * Whether these tests run without {@link Variant}'s switch too. The runtime keeps the promise for
+   * all brokers, so one of them does for a quick build.
+   */
+  protected boolean alwaysTriesExactlyOnce() {
     return false;
-  }
-
-  /** Whether chaos and the crashes of exactly once wait for {@link Variant}'s switch. */
-  protected boolean crashesAsAVariant() {
-    return false;
-  }
-
-  final void assumeCrashesAreWanted() {
-    assumeTrue(!crashesAsAVariant() || Boolean.getBoolean("variants"), "needs -Dvariants");
   }
 
   /** Settings with which locks of a crashed task end soon; none where there are no locks. */
@@ -100,15 +93,15 @@ abstract class SourceExactlyOnce extends SourceTest {
    */
   @Test
   void eachMessageIsInKafkaOnceWhateverCrashes() throws Exception {
-    assumeCrashesAreWanted();
+    assumeVariantsUnless(alwaysTriesExactlyOnce());
     List<TopicReader> readers = new ArrayList<>();
     List<TopicReader> deadLetters = new ArrayList<>();
     for (String queue : QUEUES) {
       broker.createQueue(queue);
-      stage().createTopic(queue);
-      stage().createTopic(queue + ".dlq");
-      readers.add(stage().kafka().committedReader(queue));
-      deadLetters.add(stage().kafka().committedReader(queue + ".dlq"));
+      transactional().createTopic(queue);
+      transactional().createTopic(queue + ".dlq");
+      readers.add(transactional().kafka().committedReader(queue));
+      deadLetters.add(transactional().kafka().committedReader(queue + ".dlq"));
     }
     broker.createQueue(FILTERED);
     try (TcpProxy proxy =
@@ -129,7 +122,7 @@ abstract class SourceExactlyOnce extends SourceTest {
       for (int kill = 0; kill <= KILLS; kill++) {
         // Two tasks, then one, then two: some queue changes its task each time.
         settings.put("tasks.max", Integer.toString(2 - kill % 2));
-        stage().rest().put("once", settings);
+        transactional().rest().put("once", settings);
         int from = fed;
         fed = (int) ((kill + 1L) * MESSAGES / (KILLS + 1));
         feed(from, fed, kill);
@@ -140,10 +133,10 @@ abstract class SourceExactlyOnce extends SourceTest {
           proxy.stall();
           // Long enough for some records to be committed, which then cannot be settled.
           Thread.sleep(random.nextInt(300));
-          stage().worker().kill();
+          transactional().worker().kill();
           proxy.dropConnections();
           proxy.unstall();
-          stage().worker().restart();
+          transactional().worker().restart();
         }
       }
 
@@ -169,7 +162,7 @@ abstract class SourceExactlyOnce extends SourceTest {
       readers.forEach(TopicReader::close);
       deadLetters.forEach(TopicReader::close);
     }
-    stage().rest().delete("once");
+    transactional().rest().delete("once");
   }
 
   private void feed(int from, int to, int kill) throws Exception {
@@ -207,8 +200,8 @@ abstract class SourceExactlyOnce extends SourceTest {
     for (String queue : queues) {
       Await.until("queue " + queue + " is empty", Stage.LIMIT, () -> broker.unsettled(queue) == 0);
     }
-    stage().rest().stop(connector);
-    stage().rest().awaitState(connector, "STOPPED", 0, Stage.LIMIT);
+    transactional().rest().stop(connector);
+    transactional().rest().awaitState(connector, "STOPPED", 0, Stage.LIMIT);
     for (String queue : queues) {
       assertThat(broker.ready(queue)).as("messages left in %s", queue).isZero();
     }
@@ -227,9 +220,9 @@ abstract class SourceExactlyOnce extends SourceTest {
   /** The second one is received, and its worker dies before it is in Kafka. */
   @Test
   void theSameMessageSentAgainOnPurposeArrivesAgain(@TempDir Path folder) throws Exception {
-    assumeTrue(knowsMessagesByTheirBytes() || Boolean.getBoolean("variants"), "needs -Dvariants");
+    assumeVariantsUnless(alwaysTriesExactlyOnce());
     broker.createQueue(AGAIN);
-    stage().createTopic(AGAIN);
+    transactional().createTopic(AGAIN);
     Map<String, String> settings = exactlyOnce(AGAIN, broker.address());
     // A transform that fails on a record without a time, as an empty one would be.
     settings.put("transforms", "route");
@@ -238,8 +231,8 @@ abstract class SourceExactlyOnce extends SourceTest {
 
     Path gate = folder.resolve("gate");
     settings.putAll(ProducerGate.settings(gate));
-    stage().rest().put(AGAIN, settings);
-    try (TopicReader reader = stage().kafka().committedReader(AGAIN)) {
+    transactional().rest().put(AGAIN, settings);
+    try (TopicReader reader = transactional().kafka().committedReader(AGAIN)) {
       broker.send(AGAIN, List.of(Envelopes.of(0)));
       reader.read(1, Stage.LIMIT);
       Await.until(
@@ -248,21 +241,21 @@ abstract class SourceExactlyOnce extends SourceTest {
       Files.createFile(gate);
       broker.send(AGAIN, List.of(Envelopes.of(0)));
       Await.until("it is received", Stage.LIMIT, () -> Files.readString(gate).equals(AGAIN));
-      stage().worker().kill();
+      transactional().worker().kill();
       assertThat(reader.readToEnd(Stage.LIMIT)).as("records at the kill").hasSize(1);
       Files.delete(gate);
-      stage().worker().restart();
+      transactional().worker().restart();
 
       List<ConsumerRecord<byte[], byte[]>> all = reader.read(2, Stage.LIMIT);
       assertThat(all.stream().map(Envelopes::number)).containsExactly(0, 0);
       awaitAllSettled(AGAIN, List.of(AGAIN));
       assertThat(reader.readToEnd(Stage.LIMIT)).hasSize(2);
     }
-    stage().rest().delete(AGAIN);
+    transactional().rest().delete(AGAIN);
   }
 
   private boolean isNamedByItsContent(String connector) {
-    return stage().rest().offsets(connector).stream()
+    return transactional().rest().offsets(connector).stream()
         .anyMatch(offset -> String.valueOf(offset.offset().get("messages")).startsWith("~"));
   }
 }

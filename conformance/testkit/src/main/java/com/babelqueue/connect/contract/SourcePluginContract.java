@@ -20,6 +20,11 @@ public abstract class SourcePluginContract extends PluginContract {
     super("source", megabytes, entries);
   }
 
+  /** Settings with which what a cut connection leaves locked comes again soon. */
+  protected Map<String, String> shortLocks() {
+    return Map.of();
+  }
+
   /** Connect would wait for the topic for ever, and no other message would pass. */
   @Test
   final void aDeadLetterWithoutATopicStaysOnItsQueueAndStopsNobody() throws Exception {
@@ -47,6 +52,7 @@ public abstract class SourcePluginContract extends PluginContract {
   final Map<String, String> settings(String name, InetSocketAddress at) {
     Map<String, String> settings = Stage.settings(broker().source(name, at));
     settings.put("kafka.topic", name);
+    settings.putAll(shortLocks());
     return settings;
   }
 

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConnectRest;
+import com.babelqueue.connect.harness.ConnectWorker;
 import com.babelqueue.connect.harness.ConnectWorkerProcess;
 import com.babelqueue.connect.harness.KafkaServer;
+import com.babelqueue.connect.harness.RunningWorker;
 import com.babelqueue.connect.harness.WorkerSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -36,11 +38,10 @@ public final class Stage implements AutoCloseable {
   private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
 
   private final KafkaServer kafka;
-  private final ConnectWorkerProcess worker;
+  private final RunningWorker worker;
   private final KafkaProducer<byte[], byte[]> producer;
 
-  private Stage(
-      KafkaServer kafka, ConnectWorkerProcess worker, KafkaProducer<byte[], byte[]> producer) {
+  private Stage(KafkaServer kafka, RunningWorker worker, KafkaProducer<byte[], byte[]> producer) {
     this.kafka = kafka;
     this.worker = worker;
     this.producer = producer;
@@ -48,20 +49,29 @@ public final class Stage implements AutoCloseable {
 
   /** Starts Kafka and a worker with these plugin jars. */
   public static Stage start(Path... plugins) {
-    return start(UnaryOperator.identity(), plugins);
+    return start(Stage::process, plugins);
   }
 
   /** The same with a worker that has transactions for sources. */
   public static Stage startExactlyOnce(Path... plugins) {
-    return start(WorkerSettings::withExactlyOnce, plugins);
+    return start(settings -> process(settings.withExactlyOnce()), plugins);
   }
 
-  private static Stage start(UnaryOperator<WorkerSettings> more, Path... plugins) {
+  /**
+   * The same with a worker in this JVM, which starts in a fraction of the time and cannot crash.
+   */
+  public static Stage startWithoutCrashes(Path... plugins) {
+    return start(ConnectWorker::start, plugins);
+  }
+
+  private static RunningWorker process(WorkerSettings settings) {
+    return ConnectWorkerProcess.start(settings, WORKER_HEAP);
+  }
+
+  private static Stage start(Function<WorkerSettings, RunningWorker> starter, Path... plugins) {
     KafkaServer kafka = KafkaServer.startWithUsers();
     try {
-      ConnectWorkerProcess worker =
-          ConnectWorkerProcess.start(
-              more.apply(WorkerSettings.of(kafka).withPlugin(plugins)), WORKER_HEAP);
+      RunningWorker worker = starter.apply(WorkerSettings.of(kafka).withPlugin(plugins));
       return new Stage(kafka, worker, producer(kafka));
     } catch (RuntimeException e) {
       kafka.close();
@@ -85,9 +95,9 @@ public final class Stage implements AutoCloseable {
     return kafka;
   }
 
-  /** The worker, to be killed and restarted. */
+  /** The worker, to be killed and restarted; not after {@link #startWithoutCrashes}. */
   public ConnectWorkerProcess worker() {
-    return worker;
+    return (ConnectWorkerProcess) worker;
   }
 
   /** The worker's REST port; the same before and after a restart. */

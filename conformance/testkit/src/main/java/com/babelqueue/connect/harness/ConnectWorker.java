@@ -9,7 +9,7 @@ import org.apache.kafka.connect.runtime.Connect;
  * A distributed Connect worker inside this JVM, driven through its REST port as a user would. A
  * worker that can be killed is a {@link ConnectWorkerProcess}.
  */
-public final class ConnectWorker implements AutoCloseable {
+public final class ConnectWorker implements RunningWorker {
   private static final Duration START_LIMIT = Duration.ofMinutes(5);
 
   private final PluginFolder plugins;
@@ -47,12 +47,11 @@ public final class ConnectWorker implements AutoCloseable {
     }
   }
 
-  /** Returns the client of this worker's REST port. */
+  @Override
   public ConnectRest rest() {
     return rest;
   }
 
-  /** Stops connectors, tasks and the worker in good order. */
   @Override
   public void close() {
     try {

@@ -18,11 +18,15 @@ import java.util.stream.Stream;
  * and {@link #restart} in the same Connect group and on the same REST port. It runs on this JVM's
  * class path and ends when this JVM ends. One test thread.
  */
-public final class ConnectWorkerProcess implements AutoCloseable {
+public final class ConnectWorkerProcess implements RunningWorker {
   private static final Duration START_LIMIT = Duration.ofMinutes(10);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
   private static final List<String> FRUGAL =
       List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=256m");
+
+  /** Saves a tenth of a start. CI has the bytecode of the plugin jars verified. */
+  private static final List<String> UNVERIFIED =
+      List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
 
   /** Connect and what it is made of. */
   private static final Pattern WORKER_JARS =
@@ -66,7 +70,11 @@ public final class ConnectWorkerProcess implements AutoCloseable {
    * @throws HarnessException when it does not within ten minutes; with the end of its output
    */
   public static ConnectWorkerProcess start(WorkerSettings settings, String maxHeap) {
-    return start(settings, maxHeap, FRUGAL);
+    List<String> options = new ArrayList<>(FRUGAL);
+    if (!Boolean.getBoolean("variants")) {
+      options.addAll(UNVERIFIED);
+    }
+    return start(settings, maxHeap, options);
   }
 
   /**
@@ -103,6 +111,7 @@ public final class ConnectWorkerProcess implements AutoCloseable {
   }
 
   /** Returns the client of the worker's REST port; the same before and after a restart. */
+  @Override
   public ConnectRest rest() {
     return rest;
   }

@@ -19,8 +19,16 @@ import org.apache.log4j.spi.LoggingEvent;
  * advance, so memory stays bounded however much is logged.
  */
 public final class LogCapture implements AutoCloseable {
-  /** A broker that runs in this JVM and logs what it is sent, whoever sent it. */
-  private static final String EMBEDDED_BROKER = "org.elasticmq.";
+  /** Servers that run in this JVM and log all that they are sent, whoever sent it. */
+  private static final List<String> SERVERS =
+      List.of(
+          "org.elasticmq",
+          "kafka",
+          "org.apache.kafka.raft",
+          "org.apache.kafka.controller",
+          "org.apache.kafka.coordinator",
+          "org.apache.kafka.server",
+          "org.apache.kafka.storage");
 
   private static final int KEPT_LINES = 50;
   private static final int KEPT_CHARACTERS = 2000;
@@ -58,6 +66,11 @@ public final class LogCapture implements AutoCloseable {
       }
     }
     levels.keySet().forEach(logger -> logger.setLevel(Level.TRACE));
+    for (String server : SERVERS) {
+      Logger logger = Logger.getLogger(server);
+      levels.putIfAbsent(logger, null);
+      logger.setLevel(Level.OFF);
+    }
     root.addAppender(search);
   }
 
@@ -87,9 +100,7 @@ public final class LogCapture implements AutoCloseable {
 
     @Override
     protected void append(LoggingEvent event) {
-      if (event.getLoggerName().startsWith(EMBEDDED_BROKER)) {
-        return;
-      }
+
       StringBuilder line = new StringBuilder(256);
       line.append(event.getLevel()).append(' ').append(event.getLoggerName()).append(" - ");
       line.append(event.getRenderedMessage());

@@ -27,7 +27,7 @@ class PulsarRoundTripIT extends RoundTripContract {
 
   @Override
   protected TestBroker startBroker() {
-    return PulsarTestBroker.startSecured();
+    return PulsarTestBroker.secured();
   }
 
   @Override

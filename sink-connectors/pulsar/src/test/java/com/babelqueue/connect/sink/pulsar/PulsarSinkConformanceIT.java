@@ -8,7 +8,7 @@ import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 class PulsarSinkConformanceIT extends SinkConformance {
   @Override
   protected TestBroker startBroker() {
-    return PulsarTestBroker.start();
+    return PulsarTestBroker.shared();
   }
 
   @Override

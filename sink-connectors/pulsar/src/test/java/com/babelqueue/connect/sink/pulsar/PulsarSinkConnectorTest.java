@@ -6,6 +6,7 @@ import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,11 @@ class PulsarSinkConnectorTest {
   static void start() throws Exception {
     broker = PulsarTestBroker.shared();
     broker.createQueue("orders");
+  }
+
+  @AfterAll
+  static void closeClient() {
+    broker.close();
   }
 
   @Test

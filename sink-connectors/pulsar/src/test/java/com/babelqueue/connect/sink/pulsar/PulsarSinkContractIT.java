@@ -16,7 +16,7 @@ class PulsarSinkContractIT extends SinkContract {
 
   @Override
   protected TestBroker startBroker() throws Exception {
-    PulsarTestBroker broker = PulsarTestBroker.start();
+    PulsarTestBroker broker = PulsarTestBroker.shared();
     maxMessageBytes = broker.maxMessageBytes();
     return broker;
   }

@@ -17,7 +17,7 @@ class PulsarSinkPluginIT extends SinkPluginContract {
 
   @Override
   protected TestBroker startBroker() {
-    broker = PulsarTestBroker.startSecured();
+    broker = PulsarTestBroker.secured();
     return broker;
   }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.apache.pulsar.client.api.Message;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,6 +45,11 @@ abstract class SenderFixture {
   @BeforeAll
   static void startBroker() {
     broker = PulsarTestBroker.shared();
+  }
+
+  @AfterAll
+  static void closeClient() {
+    broker.close();
   }
 
   @BeforeEach

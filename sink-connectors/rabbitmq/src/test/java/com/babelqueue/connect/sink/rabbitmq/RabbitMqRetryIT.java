@@ -13,6 +13,7 @@ import com.babelqueue.connect.contract.Stage;
 import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.TopicReader;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
+import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import com.rabbitmq.client.GetResponse;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +40,9 @@ class RabbitMqRetryIT {
 
   @BeforeAll
   static void start() {
-    broker = RabbitMqTestBroker.startRabbitMq();
-    stage = Stage.start(PluginJar.underTest(), PluginJar.of("sink-connectors/reinject"));
+    broker = SharedRabbitMq.get();
+    stage =
+        Stage.startWithoutCrashes(PluginJar.underTest(), PluginJar.of("sink-connectors/reinject"));
   }
 
   @Test

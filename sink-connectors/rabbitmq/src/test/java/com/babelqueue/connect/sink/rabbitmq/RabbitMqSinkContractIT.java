@@ -3,7 +3,7 @@ package com.babelqueue.connect.sink.rabbitmq;
 import com.babelqueue.connect.contract.SinkContract;
 import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.harness.TestBroker;
-import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
+import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import java.net.InetSocketAddress;
 import java.util.Map;
 
@@ -14,7 +14,7 @@ class RabbitMqSinkContractIT extends SinkContract {
 
   @Override
   protected TestBroker startBroker() {
-    return RabbitMqTestBroker.startRabbitMq();
+    return SharedRabbitMq.get();
   }
 
   @Override

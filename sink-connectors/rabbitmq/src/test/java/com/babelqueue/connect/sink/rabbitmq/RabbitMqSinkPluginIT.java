@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.SinkPluginContract;
 import com.babelqueue.connect.harness.TestBroker;
-import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
+import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import org.junit.jupiter.api.Test;
 
 /** Jar, example and secrets of the RabbitMQ sink. */
@@ -15,7 +15,7 @@ class RabbitMqSinkPluginIT extends SinkPluginContract {
 
   @Override
   protected TestBroker startBroker() {
-    return RabbitMqTestBroker.startRabbitMq();
+    return SharedRabbitMq.get();
   }
 
   @Test

@@ -9,6 +9,7 @@ import com.babelqueue.connect.contract.SendProbe.Outcome;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.sink.Send;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
+import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import com.rabbitmq.client.Channel;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,10 +41,7 @@ abstract class SenderFixture {
 
   @BeforeAll
   static void startBroker() {
-    if (broker == null) {
-      broker = RabbitMqTestBroker.startRabbitMq();
-      Runtime.getRuntime().addShutdownHook(new Thread(broker::close));
-    }
+    broker = SharedRabbitMq.get();
   }
 
   @BeforeEach

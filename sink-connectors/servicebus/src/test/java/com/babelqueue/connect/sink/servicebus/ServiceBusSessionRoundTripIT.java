@@ -31,7 +31,8 @@ class ServiceBusSessionRoundTripIT {
     try (ServiceBusTestBroker broker =
             ServiceBusTestBroker.start(EntityOptions.standard().withSessions());
         Stage stage =
-            Stage.start(PluginJar.underTest(), PluginJar.of("source-connectors/servicebus"))) {
+            Stage.startWithoutCrashes(
+                PluginJar.underTest(), PluginJar.of("source-connectors/servicebus"))) {
       broker.createQueue(QUEUE);
       stage.createTopic(OUT);
       stage.createTopic(BACK);

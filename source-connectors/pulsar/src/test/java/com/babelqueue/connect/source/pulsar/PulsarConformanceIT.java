@@ -11,7 +11,7 @@ import java.util.OptionalInt;
 class PulsarConformanceIT extends SourceConformance {
   @Override
   protected TestBroker startBroker() {
-    return PulsarTestBroker.start();
+    return PulsarTestBroker.shared();
   }
 
   @Override

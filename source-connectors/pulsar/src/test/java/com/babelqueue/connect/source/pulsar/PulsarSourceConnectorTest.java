@@ -7,6 +7,7 @@ import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,11 @@ class PulsarSourceConnectorTest {
     broker = PulsarTestBroker.shared();
     broker.createQueue("exists");
     broker.admin().createPartitioned("partitioned", 4);
+  }
+
+  @AfterAll
+  static void closeClient() {
+    broker.close();
   }
 
   @ParameterizedTest

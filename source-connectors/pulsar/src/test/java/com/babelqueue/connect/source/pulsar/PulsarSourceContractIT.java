@@ -10,7 +10,7 @@ import java.util.Map;
 class PulsarSourceContractIT extends SourceContract {
   @Override
   protected TestBroker startBroker() {
-    return PulsarTestBroker.start();
+    return PulsarTestBroker.shared();
   }
 
   @Override

@@ -17,7 +17,7 @@ class PulsarSourcePluginIT extends SourcePluginContract {
 
   @Override
   protected TestBroker startBroker() {
-    broker = PulsarTestBroker.startSecured();
+    broker = PulsarTestBroker.secured();
     return broker;
   }
 

@@ -29,7 +29,7 @@ class PulsarSourceSecurityIT extends TlsContract {
 
   @BeforeAll
   void start() throws Exception {
-    broker = PulsarTestBroker.startSecured();
+    broker = PulsarTestBroker.secured();
     fixture = ConnectFixture.start(broker);
     broker.createQueue(TOPIC);
   }

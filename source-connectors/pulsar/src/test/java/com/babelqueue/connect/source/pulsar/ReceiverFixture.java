@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,6 +37,11 @@ abstract class ReceiverFixture {
   @BeforeAll
   static void startBroker() {
     broker = PulsarTestBroker.shared();
+  }
+
+  @AfterAll
+  static void closeClient() {
+    broker.close();
   }
 
   @BeforeEach

@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.rabbitmq;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.UsualSize;
 import java.time.Duration;
@@ -140,22 +141,23 @@ class RabbitMqFlowTest extends ReceiverFixture {
     assertThat(bodies(receive(1))).containsExactly("2");
   }
 
-  /** Across a network the consumers of a thousand queues take most of a minute to begin. */
+  /** With a round trip for each of them, no message would come within the test's limit. */
   @Test
-  void theFirstQueuesDoNotWaitForTheConsumersOfTheLast() throws Exception {
+  void theConsumersOfManyQueuesBeginWithoutWaitingForEachOther() throws Exception {
     List<String> all = numbers(1, 300).stream().map(number -> queue + "-" + number).toList();
     for (String each : all) {
       channel.queueDeclare(each, true, false, false, null);
     }
-    String last = all.get(299);
-    broker.send(all.get(0), List.of("first"));
-    open(Map.of("rabbitmq.queues", String.join(",", all)));
+    broker.send(all.get(299), List.of("last"));
+    try (TcpProxy proxy = TcpProxy.to(broker.address())) {
+      Map<String, String> settings = broker.connection(proxy.address());
+      settings.put("rabbitmq.queues", String.join(",", all));
+      open(settings);
 
-    assertThat(bodies(receive(1))).containsExactly("first");
-    assertThat(channel.consumerCount(last)).isZero();
+      proxy.delayAnswers(LIMIT.dividedBy(all.size() / 2));
 
-    broker.send(last, List.of("last"));
-    assertThat(bodies(receive(1))).containsExactly("last");
+      assertThat(bodies(receive(1))).containsExactly("last");
+    }
   }
 
   /** The shares of the others are never used up, so nobody would begin all of them again. */

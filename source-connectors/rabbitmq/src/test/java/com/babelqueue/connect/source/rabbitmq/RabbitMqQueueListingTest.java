@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
+import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import com.rabbitmq.client.Channel;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,7 @@ class RabbitMqQueueListingTest {
 
   @BeforeAll
   static void start() {
-    broker = RabbitMqTestBroker.startRabbitMq();
+    broker = SharedRabbitMq.get();
     management = broker.startManagement();
   }
 

@@ -4,6 +4,7 @@ import com.babelqueue.connect.contract.SourceContract;
 import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
+import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import com.rabbitmq.client.Channel;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -12,7 +13,7 @@ import java.util.Map;
 class RabbitMqSourceContractIT extends SourceContract {
   @Override
   protected TestBroker startBroker() throws Exception {
-    return RabbitMqTestBroker.startRabbitMq();
+    return SharedRabbitMq.get();
   }
 
   @Override
@@ -49,10 +50,5 @@ class RabbitMqSourceContractIT extends SourceContract {
       channel.queueDeclare(name, true, false, true, Map.of());
     }
     return new UnfitQueue("rabbitmq.queues");
-  }
-
-  @Override
-  protected boolean knowsMessagesByTheirBytes() {
-    return true;
   }
 }

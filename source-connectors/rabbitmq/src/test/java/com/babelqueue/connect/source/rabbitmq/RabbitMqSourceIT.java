@@ -15,6 +15,7 @@ import com.babelqueue.connect.harness.TaskCounters;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TopicReader;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
+import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import com.rabbitmq.client.AMQP.BasicProperties;
 import com.rabbitmq.client.GetResponse;
 import java.time.Instant;
@@ -38,7 +39,7 @@ class RabbitMqSourceIT {
 
   @BeforeAll
   static void start() {
-    fixture = ConnectFixture.start(RabbitMqTestBroker.startRabbitMq());
+    fixture = ConnectFixture.start(SharedRabbitMq.get());
   }
 
   @Test

@@ -2,7 +2,7 @@ package com.babelqueue.connect.source.rabbitmq;
 
 import com.babelqueue.connect.contract.SourcePluginContract;
 import com.babelqueue.connect.harness.TestBroker;
-import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
+import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 
 /** Jar, example and secrets of the RabbitMQ source. */
 class RabbitMqSourcePluginIT extends SourcePluginContract {
@@ -12,6 +12,6 @@ class RabbitMqSourcePluginIT extends SourcePluginContract {
 
   @Override
   protected TestBroker startBroker() {
-    return RabbitMqTestBroker.startRabbitMq();
+    return SharedRabbitMq.get();
   }
 }

@@ -8,6 +8,7 @@ import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
+import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import java.io.IOException;
@@ -39,10 +40,7 @@ abstract class ReceiverFixture {
 
   @BeforeAll
   static void startBroker() {
-    if (broker == null) {
-      broker = RabbitMqTestBroker.startRabbitMq();
-      Runtime.getRuntime().addShutdownHook(new Thread(broker::close));
-    }
+    broker = SharedRabbitMq.get();
   }
 
   @BeforeEach

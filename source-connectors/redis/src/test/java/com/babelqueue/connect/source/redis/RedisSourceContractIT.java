@@ -24,8 +24,9 @@ class RedisSourceContractIT extends SourceContract {
     return new UnfitQueue("redis.queues");
   }
 
+  /** Its messages have no ids, so it has the most to get wrong. */
   @Override
-  protected boolean knowsMessagesByTheirBytes() {
+  protected boolean alwaysTriesExactlyOnce() {
     return true;
   }
 }

@@ -20,7 +20,7 @@ class ServiceBusSessionContractIT extends ServiceBusSourceContractIT {
   }
 
   @Override
-  protected boolean crashesAsAVariant() {
+  protected boolean hasChaosAsAVariant() {
     return true;
   }
 

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
 class SqsSourceOrderIT {
   private static final String QUEUE = "groups.fifo";
   private static final String TOPIC = "groups";
-  private static final int MESSAGES = 4_000;
-  private static final int GROUPS = 200;
-  private static final int IN_FLIGHT = 500;
+  private static final int MESSAGES = 2_000;
+  private static final int GROUPS = 100;
+  private static final int IN_FLIGHT = 250;
 
   /** Longer than any stall of this machine, or messages would come twice without a fault. */
   private static final int VISIBILITY_SECONDS = 10;

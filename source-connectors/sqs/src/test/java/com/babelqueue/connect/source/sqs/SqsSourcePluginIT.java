@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.sqs;
 import com.babelqueue.connect.contract.SourcePluginContract;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
+import java.util.Map;
 
 /** Jar, example and secrets of the SQS source. */
 class SqsSourcePluginIT extends SourcePluginContract {
@@ -20,5 +21,10 @@ class SqsSourcePluginIT extends SourcePluginContract {
   @Override
   protected TestBroker startBroker() {
     return SqsTestBroker.start();
+  }
+
+  @Override
+  protected Map<String, String> shortLocks() {
+    return Map.of("sqs.visibility.timeout.seconds", "5");
   }
 }

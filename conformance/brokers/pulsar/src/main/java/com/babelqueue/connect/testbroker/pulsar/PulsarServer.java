@@ -8,7 +8,9 @@ import com.babelqueue.connect.harness.TlsEndpoint;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -34,6 +36,22 @@ record PulsarServer(
   private static final int IMAGE_PORT = 6650;
   private static final int IMAGE_WEB_PORT = 8080;
   private static final Duration ANSWER_LIMIT = Duration.ofMinutes(10);
+
+  /** Those that end with the JVM, by whether they are secured; guarded by the class. */
+  private static final Map<Boolean, PulsarServer> SHARED = new HashMap<>();
+
+  /** One that is started at the first call, and that only the end of the JVM stops. */
+  static synchronized PulsarServer shared(boolean secured) {
+    if (!SHARED.containsKey(secured)) {
+      PulsarServer own = secured ? PulsarProcess.start(true) : start();
+      Runtime.getRuntime().addShutdownHook(new Thread(own.stop));
+      SHARED.put(
+          secured,
+          new PulsarServer(
+              own.url, own.admin, own.description, own.tokens, own.tls, own.process, () -> {}));
+    }
+    return SHARED.get(secured);
+  }
 
   /** One that lets everybody in, the first that there is in the order of {@link Kind}. */
   static PulsarServer start() {

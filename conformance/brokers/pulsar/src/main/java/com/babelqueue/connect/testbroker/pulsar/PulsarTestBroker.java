@@ -68,9 +68,6 @@ public final class PulsarTestBroker implements TestBroker {
   static final String PROPERTIES = "properties";
   private static final int ANSWER_SECONDS = 60;
 
-  /** Null until asked for; guarded by the class. */
-  private static PulsarTestBroker shared;
-
   final PulsarServer server;
   private final boolean batches;
   private final PulsarClient client;
@@ -99,13 +96,9 @@ public final class PulsarTestBroker implements TestBroker {
     return new PulsarTestBroker(PulsarServer.start(), false);
   }
 
-  /** One for all tests that change nothing but topics of their own; not to be closed. */
-  public static synchronized PulsarTestBroker shared() {
-    if (shared == null) {
-      shared = start();
-      Runtime.getRuntime().addShutdownHook(new Thread(shared::close));
-    }
-    return shared;
+  /** One for all tests that change nothing but topics of their own; it ends with the JVM. */
+  public static PulsarTestBroker shared() {
+    return new PulsarTestBroker(PulsarServer.shared(false), false);
   }
 
   /** Starts one whose {@link #send} has the client make batches, as it does by default. */
@@ -113,9 +106,9 @@ public final class PulsarTestBroker implements TestBroker {
     return new PulsarTestBroker(PulsarServer.start(), true);
   }
 
-  /** Starts one that asks who comes and what they may do, and that listens with TLS too. */
-  public static PulsarTestBroker startSecured() {
-    return new PulsarTestBroker(PulsarProcess.start(true), false);
+  /** A shared one that asks who comes and what they may do, and that listens with TLS too. */
+  public static PulsarTestBroker secured() {
+    return new PulsarTestBroker(PulsarServer.shared(true), false);
   }
 
   @Override

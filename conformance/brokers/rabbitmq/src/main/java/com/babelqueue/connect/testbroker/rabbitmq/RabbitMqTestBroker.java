@@ -156,7 +156,7 @@ public class RabbitMqTestBroker implements TestBroker {
   public void addUser(String name, String password, String configure, String write, String read) {
     evaluate(
         """
-        rabbit_auth_backend_internal:add_user(<<"%1$s">>, <<"%2$s">>, <<"test">>),
+        catch rabbit_auth_backend_internal:add_user(<<"%1$s">>, <<"%2$s">>, <<"test">>),
         rabbit_auth_backend_internal:set_permissions(
           <<"%1$s">>, <<"/">>, <<"%3$s">>, <<"%4$s">>, <<"%5$s">>, <<"test">>)"""
             .formatted(name, password, quoted(configure), quoted(write), quoted(read)));

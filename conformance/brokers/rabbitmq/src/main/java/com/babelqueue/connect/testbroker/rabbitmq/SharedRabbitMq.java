@@ -1,0 +1,40 @@
+package com.babelqueue.connect.testbroker.rabbitmq;
+
+import com.babelqueue.connect.harness.TlsListener;
+
+/**
+ * One RabbitMQ for all tests of a JVM that change nothing but queues and users of their own, since
+ * a server takes seconds to start. It ends with the JVM. One test thread.
+ */
+public final class SharedRabbitMq extends RabbitMqTestBroker {
+  /** Null until asked for. */
+  private static SharedRabbitMq running;
+
+  /** Null until asked for. */
+  private String management;
+
+  private SharedRabbitMq() {
+    super(rabbitMq(TlsListener.NONE));
+    Runtime.getRuntime().addShutdownHook(new Thread(super::close));
+  }
+
+  /** Returns it, started or found at the first call; aborts the tests where there is none. */
+  public static RabbitMqTestBroker get() {
+    if (running == null) {
+      running = new SharedRabbitMq();
+    }
+    return running;
+  }
+
+  @Override
+  public String startManagement() {
+    if (management == null) {
+      management = super.startManagement();
+    }
+    return management;
+  }
+
+  /** Leaves it to the next test. */
+  @Override
+  public void close() {}
+}
