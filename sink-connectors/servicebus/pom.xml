@@ -12,11 +12,6 @@
   <artifactId>babelqueue-connect-sink-servicebus</artifactId>
   <name>BabelQueue Connect: Azure Service Bus sink</name>
 
-  <properties>
-    <!-- Its tests wait much, and the build would wait for them. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.babelqueue</groupId>

@@ -129,6 +129,8 @@ public final class KafkaServer implements AutoCloseable {
     p.put("log.retention.ms", "-1");
     // The default cleaner buffer alone takes 128 MB of heap.
     p.put("log.cleaner.dedupe.buffer.size", "2097152");
+    // An idle controller would write and sync a record twice a second.
+    p.put("metadata.max.idle.interval.ms", "0");
     p.put("num.network.threads", "2");
     p.put("num.io.threads", "2");
     p.put("background.threads", "2");
