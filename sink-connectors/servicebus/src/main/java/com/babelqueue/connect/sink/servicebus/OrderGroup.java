@@ -5,9 +5,9 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The messages of one session, one partition key or a whole entity, in their order. One batch of
- * them is in flight at a time: the SDK keeps no order among sends that wait for credit, and repeats
- * one that failed behind those that did not.
+ * The messages of one session, one partition key or one Kafka partition, in their order. One batch
+ * of them is in flight at a time: the SDK keeps no order among sends that wait for credit, and
+ * repeats one that failed behind those that did not.
  *
  * <p>Owned by the session's thread.
  */

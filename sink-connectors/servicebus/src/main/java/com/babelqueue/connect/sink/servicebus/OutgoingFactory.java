@@ -25,7 +25,6 @@ final class OutgoingFactory {
   static final String TIME_TO_LIVE_RULE = "must give a number from 1 to " + LONGEST_LIFE;
 
   private static final Pattern POSITIVE = Pattern.compile("[1-9][0-9]{0,9}");
-  private static final String WHOLE_ENTITY = "";
 
   private final ServiceBusSinkConfig config;
   private final Clock clock;
@@ -85,7 +84,7 @@ final class OutgoingFactory {
       }
       made.setTimeToLive(Duration.ofMillis(Long.parseLong(life)));
     }
-    return new Outgoing(send, made, group(made));
+    return new Outgoing(send, made, group(send, made));
   }
 
   static boolean isTimeToLive(String millis) {
@@ -98,15 +97,18 @@ final class OutgoingFactory {
 
   /**
    * A message that comes later is in nobody's order, and travels alone, since a batch carries the
-   * schedule of its first message for all.
+   * schedule of its first message for all. Records of different partitions have no order in Kafka
+   * either.
    */
-  private static Object group(ServiceBusMessage message) {
+  private static Object group(Send send, ServiceBusMessage message) {
     if (message.getScheduledEnqueueTime() != null) {
       return new Object();
     }
     if (message.getSessionId() != null) {
       return message.getSessionId();
     }
-    return message.getPartitionKey() == null ? WHOLE_ENTITY : message.getPartitionKey();
+    return message.getPartitionKey() == null
+        ? send.origin().partition()
+        : message.getPartitionKey();
   }
 }

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * Sends to Service Bus in batches as large as the link allows. A batch is taken or refused as a
  * whole; one that is refused for what a message holds is sent again one by one.
  *
- * <p><b>Order.</b> Kept inside a session, inside a partition key where there is no session, and in
- * the whole queue or topic where there is neither: of each of these one batch is in flight at a
- * time, and what follows a refused message waits until it has been sent again. Batches hold
- * messages of one session or partition key only, as partitioned entities demand.
+ * <p><b>Order.</b> Kept inside a session, inside a partition key where there is no session, and
+ * among the records of a Kafka partition where there is neither: of each of these one batch is in
+ * flight at a time, and what follows a refused message waits until it has been sent again. Batches
+ * hold messages of one session or partition key only, as partitioned entities demand.
  *
  * <p><b>Retries.</b> The SDK repeats a failed call once; after that the connection counts as lost,
  * unless the namespace only asked for time. A message whose outcome got lost is sent again;

@@ -76,8 +76,8 @@ public final class ServiceBusSinkConfig extends SinkConfig {
       Setting.integer("servicebus.send.concurrency", 64, Range.between(1, 1_000))
           .low(
               "Send concurrency",
-              "How many batches are under way at the same time: one for each session or partition key, or for each queue "
-                  + "or topic where there is neither.");
+              "How many batches are under way at the same time: one for each session or partition key, or for each "
+                  + "Kafka partition where there is neither.");
 
   /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();

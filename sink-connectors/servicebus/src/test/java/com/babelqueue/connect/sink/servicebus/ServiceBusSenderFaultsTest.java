@@ -249,4 +249,23 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
 
     assertThat(broker.ready("raw")).isEqualTo(2);
   }
+
+  @Test
+  void aPartitionDoesNotWaitForTheAnswerToAnother() throws Exception {
+    try (TcpProxy proxy = TcpProxy.to("127.0.0.1", emulator.address().getPort())) {
+      String through = emulator.connectionString(new InetSocketAddress("localhost", proxy.port()));
+      open(queue("orders"), "servicebus.connection.string", through);
+      deliver(probe("orders", 0));
+      proxy.delayAnswers(LIMIT);
+
+      send(List.of(probe("orders", 1).at("first", 0), probe("orders", 2).at("second", 0)));
+      Await.until("both have arrived", LIMIT, () -> emulator.ready("orders") == 3);
+      send(List.of(probe("orders", 3).at("first", 1), probe("orders", 4).at("third", 0)));
+      Await.until("another has arrived", LIMIT, () -> emulator.ready("orders") == 4);
+
+      assertThat(bodies(take("orders", 4)))
+          .contains(Envelopes.of(4))
+          .doesNotContain(Envelopes.of(3));
+    }
+  }
 }
