@@ -24,6 +24,12 @@ final class BodyReader implements FastPathDescribedTypeConstructor<Section> {
   static final int SEQUENCE = 0x76;
   static final int VALUE = 0x77;
 
+  /** That of the connection whose bytes this thread decodes; connections may share a thread. */
+  static final ThreadLocal<BodyLimit> LIMIT = ThreadLocal.withInitial(() -> bytes -> true);
+
+  /** The most bytes before a value that say its type and length. */
+  private static final int PREFIX = 5;
+
   private final DecoderImpl decoder;
   private final int kind;
 
@@ -37,6 +43,13 @@ final class BodyReader implements FastPathDescribedTypeConstructor<Section> {
 
   @Override
   public Section readValue() {
+    int from = decoder.getBuffer().position();
+    Section body = read();
+    int bytes = decoder.getBuffer().position() - from - PREFIX;
+    return bytes <= 0 || LIMIT.get().keeps(bytes) ? body : new Data(null);
+  }
+
+  private Section read() {
     if (kind == VALUE && isNullOrText()) {
       int from = decoder.getBuffer().position();
       try {

@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.artemis;
 import io.netty.buffer.ByteBuf;
 import java.net.URI;
 import org.apache.qpid.jms.message.JmsInboundMessageDispatch;
+import org.apache.qpid.jms.meta.JmsConnectionInfo;
 import org.apache.qpid.jms.provider.AsyncResult;
 import org.apache.qpid.jms.provider.NoOpAsyncResult;
 import org.apache.qpid.jms.provider.ProviderConstants.ACK_TYPE;
@@ -12,6 +13,7 @@ import org.apache.qpid.jms.provider.amqp.AmqpProvider;
 import org.apache.qpid.jms.provider.amqp.message.AmqpCodec;
 import org.apache.qpid.jms.provider.exceptions.ProviderFailedException;
 import org.apache.qpid.jms.transports.Transport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The client's side of a connection, which gives out every message whatever is in it (see {@link
@@ -24,8 +26,17 @@ final class TolerantProvider extends AmqpProvider {
   /** Whether the thread's decoder is set up; owned by that thread. */
   private boolean prepared;
 
+  /** Null for none; written before it connects, read by the client's thread. */
+  private volatile @Nullable BodyLimit limit;
+
   TolerantProvider(URI address, Transport transport, ProviderFutureFactory futures) {
     super(address, transport, futures);
+  }
+
+  @Override
+  public void connect(JmsConnectionInfo connection) throws ProviderException {
+    limit = connection.getPrefetchPolicy() instanceof BodyLimit own ? own : null;
+    super.connect(connection);
   }
 
   @Override
@@ -34,7 +45,15 @@ final class TolerantProvider extends AmqpProvider {
       SectionReader.install(AmqpCodec.getDecoder(), AmqpCodec.getEncoder());
       prepared = true;
     }
-    super.onData(input);
+    BodyLimit own = limit;
+    if (own != null) {
+      BodyReader.LIMIT.set(own);
+    }
+    try {
+      super.onData(input);
+    } finally {
+      BodyReader.LIMIT.remove();
+    }
   }
 
   /**

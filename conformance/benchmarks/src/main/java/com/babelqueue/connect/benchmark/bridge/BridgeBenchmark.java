@@ -29,6 +29,9 @@ public final class BridgeBenchmark {
 
   private static final int LARGE_MESSAGES = 5_000;
 
+  /** Enough for a source to ask for as many at a time as it ever does. */
+  private static final int SMALL_BEFORE = 20_000;
+
   /** The bound in bytes, one message, 32 MiB, and the buffer of Connect's producer. */
   private static final double MOST_MIB = 64 + 1 + 32 + 32;
 
@@ -105,7 +108,10 @@ public final class BridgeBenchmark {
         tasks(2);
         tasks(MOST_TASKS);
       }
-      case "large" -> largeMessages();
+      case "large" -> {
+        largeMessages(0);
+        largeMessages(SMALL_BEFORE);
+      }
       case "once" -> exactlyOnce();
       default -> throw new IllegalArgumentException("no such part: " + part);
     }
@@ -144,14 +150,19 @@ public final class BridgeBenchmark {
   }
 
   /** That the run ends is what counts; a full heap ends the worker. */
-  private void largeMessages() throws Exception {
+  private void largeMessages(int small) throws Exception {
     int messages = options.messages() == 0 ? LARGE_MESSAGES : options.messages();
-    double held = stage.heldOfLarge(messages);
+    double held = stage.heldOfLarge(small, messages);
     add(
         Question.LARGE_MESSAGES,
         limit(
             "heap held",
-            "with " + messages + " waiting messages of " + options.kib() + " KiB",
+            "with "
+                + messages
+                + " waiting messages of "
+                + options.kib()
+                + " KiB"
+                + (small == 0 ? "" : " behind small ones"),
             held,
             "MiB",
             MOST_MIB));

@@ -122,11 +122,16 @@ final class Stage implements AutoCloseable {
     };
   }
 
-  /** Has large messages cross; returns by how many MiB the worker's live heap grew at the most. */
-  double heldOfLarge(int messages) throws Exception {
-    String run = "large";
+  /**
+   * Has large messages cross; returns by how many MiB the worker's live heap grew at the most.
+   *
+   * @param small how many small ones lie before them
+   */
+  double heldOfLarge(int small, int messages) throws Exception {
+    String run = "large-" + small;
     broker.createQueue(run);
     topics.create(run);
+    queues.fill(List.of(run), small);
     queues.fillLarge(run, messages, options.kib());
     double before = WorkerFigures.liveHeapMib(worker.pid());
     double[] most = {before};
@@ -137,7 +142,7 @@ final class Stage implements AutoCloseable {
           most[0] = Math.max(most[0], WorkerFigures.liveHeapMib(worker.pid()));
           TimeUnit.SECONDS.sleep(1);
           worker.checkHealth(run);
-          return topics.size(run) >= messages;
+          return topics.size(run) >= small + messages;
         });
     queues.awaitSettled(List.of(run));
     worker.remove(run);

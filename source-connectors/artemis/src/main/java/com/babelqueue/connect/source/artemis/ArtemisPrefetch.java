@@ -1,5 +1,7 @@
 package com.babelqueue.connect.source.artemis;
 
+import com.babelqueue.connect.broker.artemis.BodyLimit;
+import com.babelqueue.connect.source.PrefetchedBytes;
 import com.babelqueue.connect.source.SourceConfig;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +22,7 @@ import org.apache.qpid.jms.policy.JmsPrefetchPolicy;
  *
  * <p>Owned by the engine's thread; the client asks on its own threads.
  */
-final class ArtemisPrefetch implements JmsPrefetchPolicy {
+final class ArtemisPrefetch implements JmsPrefetchPolicy, BodyLimit {
   /**
    * The client's own default. It asks for half at a time: at 20 ms some 25,000 messages a second.
    */
@@ -40,6 +42,7 @@ final class ArtemisPrefetch implements JmsPrefetchPolicy {
   private final int slots;
   private final long bytes;
   private final int queues;
+  private final PrefetchedBytes prefetched;
   private double meanSize = FIRST_GUESS;
 
   /** How many sizes are in the mean, the guess among them; no more than matter. */
@@ -63,6 +66,8 @@ final class ArtemisPrefetch implements JmsPrefetchPolicy {
     this.slots = slots;
     this.bytes = bytes;
     this.queues = queues;
+    this.prefetched = new PrefetchedBytes(bytes);
+    prefetched.keepsAtLeast(queues);
   }
 
   static ArtemisPrefetch of(ArtemisSourceConfig config) {
@@ -72,8 +77,19 @@ final class ArtemisPrefetch implements JmsPrefetchPolicy {
         config.queues().size());
   }
 
-  /** Takes note of a message's size. */
+  /** What the client holds for all consumers. */
+  PrefetchedBytes prefetched() {
+    return prefetched;
+  }
+
+  @Override
+  public boolean keeps(int size) {
+    return prefetched.keeps(size, true);
+  }
+
+  /** Takes note of the size of a message that was taken from the client. */
   void seen(int size) {
+    prefetched.taken(size, true);
     seen = Math.min(SMOOTHING, seen + 1);
     meanSize += (size - meanSize) / seen;
   }
@@ -89,7 +105,8 @@ final class ArtemisPrefetch implements JmsPrefetchPolicy {
 
   /** How many messages the bytes set aside are likely to hold. */
   private long fitting() {
-    return (long) (bytes / (SET_ASIDE * Math.max(1, meanSize)));
+    return Math.min(
+        prefetched.mostMessages(), (long) (bytes / (SET_ASIDE * Math.max(1, meanSize))));
   }
 
   /** How many slots have to stay free for what may be on its way. */

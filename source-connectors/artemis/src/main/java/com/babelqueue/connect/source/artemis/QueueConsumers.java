@@ -101,6 +101,7 @@ final class QueueConsumers {
     }
     long now = ticker.getAsLong();
     if (links.isEmpty() && openFrom - now <= 0) {
+      prefetch.prefetched().consumersEnded();
       open(prefetch.wanted());
     }
     if (byConsumer.size() < links.size()) {
@@ -110,6 +111,10 @@ final class QueueConsumers {
         consume(due);
       }
     }
+    return !links.isEmpty();
+  }
+
+  boolean areOpen() {
     return !links.isEmpty();
   }
 

@@ -48,6 +48,7 @@ final class QueueSession {
   private final JmsConnection connection;
 
   private final QueueConsumers consumers;
+  private final LongSupplier ticker;
 
   /** Exists for the sake of the answers to its opening and its end; null while it does not. */
   private @Nullable Session question;
@@ -68,6 +69,7 @@ final class QueueSession {
     this.slots = SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
     this.exactlyOnce = config.isExactlyOnce();
     this.epoch = epoch;
+    this.ticker = ticker;
     this.failures = connections.failures();
     this.signals = signals;
     this.prefetch = prefetch;
@@ -144,18 +146,29 @@ final class QueueSession {
     if (classic && unsettled > 0) {
       consumers.postpone();
     }
+    if (consumers.areOpen()
+        && prefetch.prefetched().needsNewConsumers(unsettled, ticker.getAsLong())) {
+      consumers.close();
+    }
     if (!consumers.fit()) {
       signals.await(QueueConsumers.PUTTING_BACK, false);
       return List.of();
     }
     int free = slots - unsettled - prefetch.reserved();
-    if (free <= 0) {
+    if (free <= 0 || prefetch.prefetched().hasOverflowed()) {
       signals.await(wait, false);
       return List.of();
     }
     List<Delivery> taken = take(Math.min(maxMessages, free), maxBytes, wait);
     unsettled += taken.size();
-    return taken;
+    return prefetch.prefetched().hasOverflowed() ? withBodies(taken) : taken;
+  }
+
+  /** Hands back the first message that may have lost its body, and all behind it. */
+  private List<Delivery> withBodies(List<Delivery> taken) throws BrokerException {
+    List<Delivery> whole = taken.stream().takeWhile(one -> one.body().length > 0).toList();
+    settle(taken.subList(whole.size(), taken.size()), AmqpOutcome.RELEASED);
+    return whole;
   }
 
   private List<Delivery> take(int max, long maxBytes, Duration wait)

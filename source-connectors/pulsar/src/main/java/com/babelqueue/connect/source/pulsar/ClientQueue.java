@@ -56,6 +56,17 @@ final class ClientQueue {
     return sizes.reserve() - ReceiverQueues.least(partitions);
   }
 
+  /** What the client needs room for, with the topics that a pattern has now. */
+  int least() {
+    return ReceiverQueues.least(parts().size());
+  }
+
+  private List<? extends Consumer<byte[]>> parts() {
+    return consumer instanceof MultiTopicsConsumerImpl<byte[]> several
+        ? several.getConsumers()
+        : List.of();
+  }
+
   boolean hasCommon() {
     return sizes.hasCommon();
   }
@@ -87,10 +98,7 @@ final class ClientQueue {
     // more.
     boolean steady = loss >= 0 && loss == lastLoss;
     lastLoss = loss;
-    List<? extends Consumer<byte[]>> parts =
-        consumer instanceof MultiTopicsConsumerImpl<byte[]> several
-            ? several.getConsumers()
-            : List.of();
+    List<? extends Consumer<byte[]>> parts = parts();
     if (wanted == share && parts.size() == partitions) {
       return;
     }

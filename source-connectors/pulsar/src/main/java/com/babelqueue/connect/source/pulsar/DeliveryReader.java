@@ -9,7 +9,6 @@ import com.babelqueue.connect.broker.pulsar.PulsarTopic;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.DeliveryBuilder;
 import com.babelqueue.connect.source.pulsar.AckHandle.Position;
-import com.babelqueue.connect.source.pulsar.PulsarSession.Taken;
 import java.util.List;
 import org.apache.pulsar.client.api.Message;
 

@@ -8,7 +8,6 @@ import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.pulsar.AckHandle.Position;
-import com.babelqueue.connect.source.pulsar.PulsarSession.Taken;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

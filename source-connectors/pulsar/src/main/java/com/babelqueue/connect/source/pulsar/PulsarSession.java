@@ -40,6 +40,7 @@ final class PulsarSession {
   private final WakeupSignal wakeup;
   private final DeadLetterProducers deadLetters;
   private final ReceiverShares shares;
+  private final OverflowInterceptor overflow;
   private final ListedTopics listed;
 
   /** What is read, in the order of {@link #subscriptions}, with the number of its partitions. */
@@ -77,6 +78,7 @@ final class PulsarSession {
     this.client = client;
     this.deadLetters = new DeadLetterProducers(client, config.deadLetters());
     this.shares = shares;
+    this.overflow = new OverflowInterceptor(shares.prefetched());
     this.listed = new ListedTopics(config, clients, client);
   }
 
@@ -96,6 +98,10 @@ final class PulsarSession {
 
   /** Begins to subscribe, without permits. */
   private void subscribe() {
+    if (subscriptions.isEmpty()) {
+      shares.prefetched().consumersEnded();
+    }
+
     topics.keySet().stream()
         .skip(subscriptions.size())
         .map(this::begin)
@@ -104,7 +110,7 @@ final class PulsarSession {
 
   private TopicSubscription begin(String topic) {
     ClientQueue queue = new ClientQueue(shares.first(), topics.getOrDefault(topic, 0));
-    return TopicSubscription.begin(client, config, wakeup, topic, queue);
+    return TopicSubscription.begin(client, config, wakeup, topic, queue, overflow);
   }
 
   /** Whether the subscriptions are there. */
@@ -120,7 +126,7 @@ final class PulsarSession {
    * @return whether they can be read now; if not, the signal says when to ask again
    */
   boolean resubscribe(int unsettled, long now) throws BrokerException {
-    if (permitsLost && unsettled == 0) {
+    if ((permitsLost && unsettled == 0) || shares.prefetched().needsNewConsumers(unsettled, now)) {
       leave();
     }
     topics.putAll(listed.appeared(now));
@@ -133,13 +139,16 @@ final class PulsarSession {
       idle.awaitLeft(clients);
       subscriptions.set(subscriptions.indexOf(idle), begin(idle.name()));
     }
+    int least = 0;
     for (TopicSubscription subscription : subscriptions) {
       if (!subscription.isReady()) {
         return false;
       }
       subscription.await(clients, Duration.ZERO);
+      least += subscription.queue().least() + 1;
     }
-    return true;
+    shares.prefetched().keepsAtLeast(least);
+    return !shares.prefetched().hasOverflowed();
   }
 
   /**
@@ -239,6 +248,9 @@ final class PulsarSession {
       int source = (turn + i) % subscriptions.size();
 
       Message<byte[]> message = subscriptions.get(source).take(clients);
+      if (message != null && !overflow.taken(message)) {
+        return null;
+      }
       if (message != null) {
         turn = source;
         permitsLost |=
@@ -300,11 +312,4 @@ final class PulsarSession {
   void close() {
     PulsarClients.close(client);
   }
-
-  /**
-   * A message and where it came from.
-   *
-   * @param source see {@link AckHandle#source}
-   */
-  record Taken(String source, Message<byte[]> message) {}
 }

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.pulsar;
 
+import com.babelqueue.connect.source.PrefetchedBytes;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.UsualSize;
 import java.time.Duration;
@@ -23,14 +24,6 @@ final class ReceiverShares {
 
   private static final int FOR_ALL = 2;
 
-  /**
-   * Permits cannot be taken back when messages turn out larger than those before. So a topic has no
-   * more than the client's own default, or than a tenth of very many slots.
-   */
-  private static final int USUAL_QUEUE = 1_000;
-
-  private static final int FOR_ONE_OF_MANY_SLOTS = 10;
-
   /** How many times more a topic gets that has used up its share between two looks. */
   private static final int GROWTH = 8;
 
@@ -42,6 +35,7 @@ final class ReceiverShares {
   private final int topics;
   private final boolean pattern;
   private final UsualSize size = new UsualSize();
+  private final PrefetchedBytes prefetched;
 
   /** Ticker value of the last look at many topics. */
   private long lookedAt;
@@ -52,6 +46,12 @@ final class ReceiverShares {
     this.topics = config.queues().size();
     this.pattern = config.pattern() != null;
     this.lookedAt = now;
+    this.prefetched = new PrefetchedBytes(maxBytes);
+  }
+
+  /** What the client holds of all topics. */
+  PrefetchedBytes prefetched() {
+    return prefetched;
   }
 
   /** Learns the size of a message. */
@@ -74,7 +74,7 @@ final class ReceiverShares {
   }
 
   private int among(int busy) {
-    int most = Math.max(USUAL_QUEUE, maxMessages / FOR_ONE_OF_MANY_SLOTS);
+    int most = prefetched.mostMessages() / Math.max(1, busy);
     return Math.min(most, slots() / Math.max(FOR_ONE, FOR_ALL * busy));
   }
 

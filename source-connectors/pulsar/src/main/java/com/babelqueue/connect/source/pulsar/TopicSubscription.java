@@ -82,7 +82,8 @@ final class TopicSubscription {
       PulsarSourceConfig config,
       WakeupSignal wakeup,
       String topic,
-      ClientQueue queue) {
+      ClientQueue queue,
+      OverflowInterceptor overflow) {
     ConsumerBuilder<byte[]> builder =
         client
             .newConsumer()
@@ -94,6 +95,8 @@ final class TopicSubscription {
             .subscriptionType(config.subscriptionType())
             .subscriptionInitialPosition(config.initialPosition())
             .receiverQueueSize(queue.size())
+            .poolMessages(false)
+            .intercept(new OverflowInterceptor[] {overflow})
             .startPaused(true)
             .enableBatchIndexAcknowledgment(true)
             // Acknowledgements come in lists already, and the answer says whether they are stored.

@@ -254,4 +254,23 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
     assertThat(receiver.receive(1, PLENTY, Duration.ofSeconds(1))).isEmpty();
     waker.get(10, TimeUnit.SECONDS);
   }
+
+  /** More is pushed than the client may keep, while nobody takes anything. */
+  @Test
+  void largeMessagesBehindSmallOnesComeWholeAndInTheirOrder() throws Exception {
+    broker.send(topic, numbers(1, 1_000));
+    open(Map.of());
+    receiver.accept(receive(1_000));
+    String padding = " ".repeat(250_000);
+    broker.send(topic, numbers(1, 200).stream().map(number -> number + padding).toList());
+    Await.until("all are pushed", LIMIT, () -> broker.ready(topic) == 0);
+
+    for (String number : numbers(1, 200)) {
+      List<Delivery> next = receive(1);
+      assertThat(next.get(0).body()).hasSize(number.length() + padding.length());
+      assertThat(body(next.get(0)).strip()).isEqualTo(number);
+      assertThat(next.get(0).deliveryCount()).isEqualTo(1);
+      receiver.accept(next);
+    }
+  }
 }

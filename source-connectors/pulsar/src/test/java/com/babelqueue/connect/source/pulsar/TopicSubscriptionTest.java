@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.pulsar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.source.PrefetchedBytes;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashMap;
@@ -51,7 +52,13 @@ class TopicSubscriptionTest {
     ConsumerBuilder<byte[]> builder =
         (ConsumerBuilder<byte[]>) proxy(ConsumerBuilder.class, "subscribeAsync", subscribing);
     PulsarClient client = (PulsarClient) proxy(PulsarClient.class, "newConsumer", builder);
-    return TopicSubscription.begin(client, config(), wakeup, "orders", new ClientQueue(10, 0));
+    return TopicSubscription.begin(
+        client,
+        config(),
+        wakeup,
+        "orders",
+        new ClientQueue(10, 0),
+        new OverflowInterceptor(new PrefetchedBytes(1)));
   }
 
   private static Consumer<byte[]> consumer(CompletableFuture<Message<byte[]>> receiving) {
