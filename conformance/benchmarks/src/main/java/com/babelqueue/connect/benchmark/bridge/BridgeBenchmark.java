@@ -108,10 +108,8 @@ public final class BridgeBenchmark {
         tasks(2);
         tasks(MOST_TASKS);
       }
-      case "large" -> {
-        largeMessages(0);
-        largeMessages(SMALL_BEFORE);
-      }
+      case "large" -> largeMessages(0);
+      case "growing" -> largeMessages(SMALL_BEFORE);
       case "once" -> exactlyOnce();
       default -> throw new IllegalArgumentException("no such part: " + part);
     }
