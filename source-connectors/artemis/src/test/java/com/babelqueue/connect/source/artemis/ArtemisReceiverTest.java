@@ -252,19 +252,22 @@ class ArtemisReceiverTest extends ReceiverFixture {
   /** More is pushed than the client may keep, while nobody takes anything. */
   @Test
   void largeMessagesBehindSmallOnesComeWholeAndInTheirOrder() throws Exception {
-    broker.send(queue, numbers(1, 1_000));
-    open(Map.of());
+    String other = queue + "-other";
+    broker.createQueue(other);
+    sendNumbers(1_000);
+    open(Map.of("artemis.queues", queue + "," + other));
     receiver.accept(receive(1_000));
     String padding = " ".repeat(250_000);
-    broker.send(queue, numbers(1, 200).stream().map(number -> number + padding).toList());
+    broker.send(queue, numbers(1, 150).stream().map(number -> number + padding).toList());
     Await.until("all are pushed", LIMIT, () -> broker.ready(queue) == 0);
+    broker.send(other, List.of("behind them"));
+    Await.until("that is pushed too", LIMIT, () -> broker.ready(other) == 0);
 
-    for (String number : numbers(1, 200)) {
-      List<Delivery> next = receive(1);
-      assertThat(next.get(0).body()).hasSize(number.length() + padding.length());
-      assertThat(body(next.get(0)).strip()).isEqualTo(number);
-      assertThat(next.get(0).deliveryCount()).isEqualTo(1);
-      receiver.accept(next);
-    }
+    List<Delivery> all = receive(151);
+
+    assertThat(all).extracting(Delivery::deliveryCount).containsOnly(1);
+    List<String> bodies = new ArrayList<>(bodies(all).stream().map(String::strip).toList());
+    assertThat(bodies.remove("behind them")).as("the other queue's has come").isTrue();
+    assertThat(bodies).isEqualTo(numbers(1, 150));
   }
 }

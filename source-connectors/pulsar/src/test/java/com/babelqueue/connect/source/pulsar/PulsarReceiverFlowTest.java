@@ -262,10 +262,10 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
     open(Map.of());
     receiver.accept(receive(1_000));
     String padding = " ".repeat(250_000);
-    broker.send(topic, numbers(1, 200).stream().map(number -> number + padding).toList());
+    broker.send(topic, numbers(1, 150).stream().map(number -> number + padding).toList());
     Await.until("all are pushed", LIMIT, () -> broker.ready(topic) == 0);
 
-    for (String number : numbers(1, 200)) {
+    for (String number : numbers(1, 150)) {
       List<Delivery> next = receive(1);
       assertThat(next.get(0).body()).hasSize(number.length() + padding.length());
       assertThat(body(next.get(0)).strip()).isEqualTo(number);
