@@ -41,14 +41,9 @@ abstract class SourceChaos extends SourceExactlyOnce {
     return crashing;
   }
 
-  /** Whether chaos waits for {@link Variant}'s switch. */
-  protected boolean hasChaosAsAVariant() {
-    return false;
-  }
-
   @Test
   void nothingIsLostInChaos() throws Exception {
-    assumeVariantsUnless(!hasChaosAsAVariant());
+
     Stage stage = stage();
     createOrderedQueue(broker, Chaos.NAME);
     stage.createTopic(Chaos.NAME);

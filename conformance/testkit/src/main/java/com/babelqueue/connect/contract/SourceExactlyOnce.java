@@ -1,6 +1,7 @@
 package com.babelqueue.connect.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.PluginJar;
@@ -68,6 +69,10 @@ abstract class SourceExactlyOnce extends SourceTest {
     return false;
   }
 
+  private void assumeWanted() {
+    assumeTrue(alwaysTriesExactlyOnce() || Boolean.getBoolean("variants"), "needs -Dvariants");
+  }
+
   /** Settings with which locks of a crashed task end soon; none where there are no locks. */
   protected Map<String, String> shortLocks() {
     return Map.of();
@@ -93,7 +98,7 @@ abstract class SourceExactlyOnce extends SourceTest {
    */
   @Test
   void eachMessageIsInKafkaOnceWhateverCrashes() throws Exception {
-    assumeVariantsUnless(alwaysTriesExactlyOnce());
+    assumeWanted();
     List<TopicReader> readers = new ArrayList<>();
     List<TopicReader> deadLetters = new ArrayList<>();
     for (String queue : QUEUES) {
@@ -220,7 +225,7 @@ abstract class SourceExactlyOnce extends SourceTest {
   /** The second one is received, and its worker dies before it is in Kafka. */
   @Test
   void theSameMessageSentAgainOnPurposeArrivesAgain(@TempDir Path folder) throws Exception {
-    assumeVariantsUnless(alwaysTriesExactlyOnce());
+    assumeWanted();
     broker.createQueue(AGAIN);
     transactional().createTopic(AGAIN);
     Map<String, String> settings = exactlyOnce(AGAIN, broker.address());

@@ -1,7 +1,5 @@
 package com.babelqueue.connect.contract;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import com.babelqueue.connect.harness.ConnectRest;
 import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.harness.TestBroker;
@@ -93,11 +91,6 @@ abstract class SourceTest {
     } else if (broker != null) {
       broker.close();
     }
-  }
-
-  /** Skips a test that waits for {@link Variant}'s switch. */
-  static void assumeVariantsUnless(boolean always) {
-    assumeTrue(always || Boolean.getBoolean("variants"), "needs -Dvariants");
   }
 
   final void connect(String queue) throws Exception {

@@ -7,8 +7,9 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Marks a promise that is tried a second time: on streams, topics, another product, or in a worker
- * after a test without one. These take long, so they run with {@code -Dvariants} only, as in CI.
+ * Marks a promise that is tried a second time: on streams, topics, sessions, FIFO queues, another
+ * product, or in a worker after a test without one. These take long, so they run with {@code
+ * -Dvariants} only, as in CI.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -2,11 +2,13 @@ package com.babelqueue.connect.sink.sqs;
 
 import com.babelqueue.connect.contract.SinkContract;
 import com.babelqueue.connect.contract.UnfitQueue;
+import com.babelqueue.connect.contract.Variant;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import java.util.Map;
 
 /** The promises of every sink on FIFO queues, order included. */
+@Variant
 class SqsFifoContractIT extends SinkContract {
   @Override
   protected TestBroker startBroker() {

@@ -58,7 +58,7 @@ class PulsarTestBrokerTest {
 
   @Test
   void aGivenAddressComesFirstAndIsLeftAlone() throws Exception {
-    try (PulsarTestBroker running = PulsarTestBroker.start()) {
+    try (PulsarTestBroker running = PulsarTestBroker.shared()) {
       InetSocketAddress address = running.address();
       System.setProperty(BrokerChoice.PROPERTY, "");
       System.setProperty(
