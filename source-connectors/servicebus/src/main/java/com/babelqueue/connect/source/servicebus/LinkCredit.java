@@ -95,7 +95,8 @@ final class LinkCredit {
     for (int i = 0; i < links.size(); i++) {
       Link link = links.get((i + turn) % links.size());
       boolean idle = !link.hasBrought(since);
-      int share = Math.max(1, Math.min(most, idle ? ofIdle : slots / busy));
+      // A link's first message may have come since they were counted.
+      int share = Math.max(1, Math.min(most, idle ? ofIdle : slots / Math.max(1, busy)));
       int wanted = Math.min(share - link.outstanding(), Math.max(1, room));
       // One message may come of each: who is asked first must not keep the others out for ever.
       if (wanted > 0 && (room > 0 || (link.outstanding() == 0 && !link.isWaitedFor()))) {

@@ -29,6 +29,23 @@ class LinkCreditTest {
   }
 
   @Test
+  void aFirstMessageMayComeWhileSlotsAreDealt() {
+    List<FakeLink> one = links(1);
+    credit.deal(one, SLOTS, () -> 0, now);
+
+    credit.deal(
+        one,
+        SLOTS,
+        () -> {
+          bring(one.get(0), 1);
+          return 1;
+        },
+        now);
+
+    assertThat(one.get(0).outstanding).isEqualTo(MOST);
+  }
+
+  @Test
   void everyLinkIsAskedForOneMessageHoweverManyThereAre() {
     List<FakeLink> many = links(3 * SLOTS);
 
