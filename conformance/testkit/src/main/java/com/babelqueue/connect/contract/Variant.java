@@ -11,7 +11,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * product, or in a worker after a test without one. These take long, so they run with {@code
  * -Dvariants} only, as in CI.
  */
-@Target(ElementType.TYPE)
+@Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @EnabledIfSystemProperty(named = "variants", matches = "true", disabledReason = "needs -Dvariants")
 public @interface Variant {}
