@@ -24,7 +24,7 @@ public final class ConnectWorkerProcess implements RunningWorker {
   private static final List<String> FRUGAL =
       List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=256m");
 
-  /** Saves a tenth of a start. CI has the bytecode of the plugin jars verified. */
+  /** For a quicker start. CI has the bytecode of the plugin jars verified. */
   private static final List<String> UNVERIFIED =
       List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
 
