@@ -26,10 +26,16 @@ public final class Benchmarks {
   /**
    * Brings each JVM sooner to where it would be after an hour. A virtual machine may take seconds
    * for each GiB that is touched for the first time, and between two runs the compiler would forget
-   * what it has not got round to.
+   * what it has not got round to. It would also put off what runs once for ten messages, such as a
+   * call of the AWS SDK, for minutes, and the longer, the more code a JVM has.
    */
   public static final List<String> SOON_WARM =
-      List.of("-XX:+AlwaysPreTouch", "-XX:TieredCompileTaskTimeout=600000");
+      List.of(
+          "-XX:+AlwaysPreTouch",
+          "-XX:TieredCompileTaskTimeout=600000",
+          "-XX:CompileThresholdScaling=0.1",
+          "-XX:Tier3LoadFeedback=1000",
+          "-XX:Tier4LoadFeedback=1000");
 
   private static final String ROOT = "babelqueue.root";
   private static final int REASON_LINES = 6;

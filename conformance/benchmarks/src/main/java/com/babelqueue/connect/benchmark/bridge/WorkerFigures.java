@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** What the system tells of another process; stateless. */
 final class WorkerFigures {
   private static final int LOOK_MILLIS = 100;
-  private static final int MOST_LOOKS = 50;
+  private static final int MOST_LOOKS = 100;
 
   private WorkerFigures() {}
 
