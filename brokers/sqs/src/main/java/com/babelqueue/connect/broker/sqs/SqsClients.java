@@ -296,6 +296,7 @@ public final class SqsClients implements AutoCloseable {
   private static ClientOverrideConfiguration calls(SqsSettings settings) {
     return ClientOverrideConfiguration.builder()
         .retryStrategy(RetryMode.STANDARD)
+        .addExecutionInterceptor(new AnswerLength())
         .apiCallTimeout(settings.requestTimeout())
         .build();
   }

@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
+import com.babelqueue.connect.broker.sqs.AnswerLength;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsFailures;
@@ -15,6 +16,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -37,17 +39,19 @@ final class ReceiveCalls implements AutoCloseable {
   private final SqsClients clients;
   private final LongPolls longPolls;
   private final PollWaits waits;
+  private final AnswerRoom room;
   private final LineSpeed line;
   private final MessageReader messages;
 
-  /** Queues at which SQS throttles. */
+  /** Queues at which SQS throttles, or whose answer had no room. */
   private final Set<String> slowed = ConcurrentHashMap.newKeySet();
 
-  ReceiveCalls(SqsSourceConfig config, SqsClients clients, PollWaits waits, LineSpeed line) {
+  ReceiveCalls(SqsSourceConfig config, SqsClients clients, LineSpeed line) {
     this.config = config;
     this.clients = clients;
     this.longPolls = new LongPolls(clients, config);
-    this.waits = waits;
+    this.waits = new PollWaits(SqsSourceConfig.WAIT.of(config));
+    this.room = new AnswerRoom(SqsSourceConfig.MAX_IN_FLIGHT_BYTES.of(config));
     this.line = line;
     this.messages = new MessageReader(SqsSourceConfig.UNWRAP_SNS.of(config));
   }
@@ -56,14 +60,23 @@ final class ReceiveCalls implements AutoCloseable {
   List<Delivery> receive(ResolvedQueue queue, int max, Duration wait)
       throws BrokerException, InterruptedException {
     long begun = System.nanoTime();
-    try {
-      return answered(queue, begun, clients.sqs().receiveMessage(request(queue, max, wait)));
+    AnswerRoom.Reservation reservation = room.new Reservation();
+    try (reservation) {
+      return answered(
+          queue, begun, clients.sqs().receiveMessage(request(queue, max, wait, reservation)));
     } catch (AbortedException e) {
       InterruptedException interrupted = new InterruptedException("receive call abandoned");
       interrupted.initCause(e);
       throw interrupted;
     } catch (SdkException e) {
-      failed(queue, e);
+      if (!reservation.wasInVain()) {
+        failed(queue, e);
+      } else if (slowed.add(queue.name())) {
+        LOG.warn(
+            "Queue {} has sent more than {} has room for. What stays unread comes again after its visibility timeout",
+            queue.name(),
+            SqsSourceConfig.MAX_IN_FLIGHT_BYTES);
+      }
       return List.of();
     }
   }
@@ -72,7 +85,7 @@ final class ReceiveCalls implements AutoCloseable {
   CompletableFuture<List<Delivery>> longPoll(ResolvedQueue queue, int max, Duration wait) {
     long begun = System.nanoTime();
     return longPolls
-        .receive(request(queue, max, wait))
+        .receive(request(queue, max, wait, length -> {}))
         .thenApply(answer -> answered(queue, begun, answer))
         .exceptionallyCompose(
             failure -> {
@@ -96,7 +109,16 @@ final class ReceiveCalls implements AutoCloseable {
     if (slowed.remove(queue.name())) {
       LOG.info("Queue {} is read at full speed again", queue.name());
     }
-    return answer.messages().stream().map(message -> delivery(queue, message)).toList();
+    List<Delivery> deliveries =
+        answer.messages().stream().map(message -> delivery(queue, message)).toList();
+    room.received(deliveries);
+    return deliveries;
+  }
+
+  /** These are deleted, handed back, or left to their visibility timeout. */
+  void settled(List<Delivery> deliveries) {
+    waits.settled(deliveries);
+    room.settled(deliveries);
   }
 
   /**
@@ -116,7 +138,8 @@ final class ReceiveCalls implements AutoCloseable {
     }
   }
 
-  private ReceiveMessageRequest request(ResolvedQueue queue, int max, Duration wanted) {
+  private ReceiveMessageRequest request(
+      ResolvedQueue queue, int max, Duration wanted, LongConsumer beforeReading) {
     Duration wait = waits.bounded(queue.name(), wanted);
     return ReceiveMessageRequest.builder()
         .queueUrl(queue.url())
@@ -129,7 +152,9 @@ final class ReceiveCalls implements AutoCloseable {
         // otherwise their groups would stay locked until the visibility timeout is over.
         .receiveRequestAttemptId(queue.fifo() ? UUID.randomUUID().toString() : null)
         .overrideConfiguration(
-            call -> call.apiCallTimeout(line.limit(config.settings().requestTimeout()).plus(wait)))
+            call ->
+                call.apiCallTimeout(line.limit(config.settings().requestTimeout()).plus(wait))
+                    .putExecutionAttribute(AnswerLength.LISTENER, beforeReading))
         .build();
   }
 

@@ -71,16 +71,15 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
       for (int i = 0; i < found.size(); i++) {
         queues.put(config.queues().get(i), config.withTimeout(found.get(i)));
       }
-      PollWaits waits = new PollWaits(SqsSourceConfig.WAIT.of(config));
+
       session =
           new Session(
               clients,
               queues,
               Collections.min(
                   queues.values().stream().map(ResolvedQueue::visibilityTimeout).toList()),
-              new ReceiveCalls(config, clients, waits, line),
-              new SqsSettlement(clients, config),
-              waits);
+              new ReceiveCalls(config, clients, line),
+              new SqsSettlement(clients, config));
     } catch (BrokerException | RuntimeException e) {
       clients.close();
       throw e;
@@ -155,13 +154,13 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
 
   @Override
   public List<Unsettled> accept(List<Delivery> deliveries) throws BrokerException {
-    session.waits().settled(deliveries);
+    session.receives().settled(deliveries);
     return session.calls().delete(deliveries);
   }
 
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) {
-    session.waits().settled(deliveries);
+    session.receives().settled(deliveries);
     if (rejectionExplained.compareAndSet(false, true)) {
       ResolvedQueue queue = Receipt.of(deliveries.get(0)).queue();
       LOG.warn(
@@ -174,7 +173,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
 
   @Override
   public List<Unsettled> release(List<Delivery> deliveries) throws BrokerException {
-    session.waits().settled(deliveries);
+    session.receives().settled(deliveries);
     return session.calls().changeVisibility(deliveries, queue -> Duration.ZERO);
   }
 
@@ -211,8 +210,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
       Map<String, ResolvedQueue> queues,
       Duration shortestLock,
       ReceiveCalls receives,
-      SqsSettlement calls,
-      PollWaits waits) {
+      SqsSettlement calls) {
     ResolvedQueue queue(String reference) {
       return Objects.requireNonNull(queues.get(reference));
     }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.source.Delivery;
@@ -248,6 +249,36 @@ class SqsReceiverTest {
         catchThrowableOfType(BrokerException.class, () -> open("timeout-none"));
 
     assertThat(failure.setting()).isEqualTo(SqsSourceConfig.VISIBILITY_TIMEOUT.key());
+  }
+
+  /** The engine offers all slots, as it does after small messages, and settles nothing at first. */
+  @Test
+  void largeAnswersBeyondTheBoundInBytesStayUnreadAndComeLater() throws Exception {
+    int messages = 160;
+    broker.createQueue("growing", 8);
+    IntStream.range(0, messages).forEach(i -> broker.send("growing", List.of("x".repeat(240_000))));
+    open("growing", "max.in.flight.bytes", "1024");
+    List<Delivery> held = new ArrayList<>();
+
+    try (LogCapture log = LogCapture.of("has room for")) {
+      Await.until(
+          "an answer is given up",
+          LIMIT,
+          () -> {
+            held.addAll(receiver.receive(2_000, Duration.ofMillis(100)));
+            return !log.lines().isEmpty() || held.size() >= messages;
+          });
+    }
+
+    assertThat(held).as("16 MiB and two answers").hasSizeLessThan(100);
+    receiver.get().accept(held);
+    Await.until(
+        "the others are deleted too",
+        LIMIT,
+        () -> {
+          receiver.get().accept(receiver.receive(2_000, Duration.ofMillis(100)));
+          return broker.unsettled("growing") == 0;
+        });
   }
 
   private void open(String queues, String... pairs) throws BrokerException {
