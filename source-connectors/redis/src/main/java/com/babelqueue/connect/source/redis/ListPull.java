@@ -56,7 +56,7 @@ final class ListPull {
   /** The same, for any thread. */
   private volatile long waiting;
 
-  /** What the next elements are taken to have, in bytes. */
+  /** What the next elements are taken to have, in bytes; 0 before the first. */
   private long expectedSize;
 
   /**
@@ -69,7 +69,6 @@ final class ListPull {
     this.maxBytes = maxBytes;
     this.unmoved = unmoved;
     this.bringDue = laravel ? LaravelQueue.bringDue(lists.queue()) : null;
-    this.expectedSize = maxBytes / FIRST;
   }
 
   /** Has elements given out that are in the processing list already. Before the first pull. */
@@ -128,11 +127,13 @@ final class ListPull {
   }
 
   private void expect(long largest) {
-    expectedSize = Math.max(largest, expectedSize / 2);
+    expectedSize = Math.max(1, Math.max(largest, expectedSize / 2));
   }
 
   private int fitting() {
-    return (int) Math.max(1, Math.min(Integer.MAX_VALUE, maxBytes / Math.max(1, expectedSize)));
+    return expectedSize == 0
+        ? FIRST
+        : (int) Math.max(1, Math.min(Integer.MAX_VALUE, maxBytes / expectedSize));
   }
 
   private void look(Connection connection, boolean waits, List<byte[]> pulled) {

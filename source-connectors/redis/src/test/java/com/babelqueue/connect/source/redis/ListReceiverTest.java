@@ -208,6 +208,18 @@ class ListReceiverTest {
     }
   }
 
+  @Test
+  void smallElementsAreAskedForInLargeNumbersFromTheSecondPullOn() throws Exception {
+    broker.createQueue("tiny");
+    broker.send("tiny", IntStream.range(0, 1_000).mapToObj(Integer::toString).toList());
+
+    try (OpenReceiver receiver = OpenReceiver.of(broker, "tiny")) {
+      receiver.receive(20);
+
+      assertThat(receiver.get().receive(900, Long.MAX_VALUE, OpenReceiver.LIMIT)).hasSize(900);
+    }
+  }
+
   /** The time a settlement takes is RedisDrainBenchmark's; here it is what the server is asked. */
   @Test
   void theServerIsAskedAsOftenForAMessageWhateverTheBacklog() throws Exception {
