@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source;
 
+import com.babelqueue.connect.logging.EscapingLogger;
 import java.time.Duration;
 
 /**
@@ -22,6 +23,8 @@ public final class PrefetchedBytes {
 
   /** For so many messages an overflow is remembered. */
   private static final int CAUTIOUS_MESSAGES = 2_000;
+
+  private static final EscapingLogger LOG = EscapingLogger.of(PrefetchedBytes.class);
 
   private final long maxBytes;
   private int leastMessages = 1;
@@ -96,6 +99,11 @@ public final class PrefetchedBytes {
       cautiousMost =
           (int) Math.max(1, Math.min(Integer.MAX_VALUE, maxBytes / 2 / Math.max(1, largest)));
       cautiousFor = CAUTIOUS_MESSAGES;
+      LOG.info(
+          "The broker has pushed more than the {} bytes that may wait for the task. {} messages went back to their queues, and for a while it prefetches {} at a time",
+          maxBytes,
+          messages,
+          cautiousMost);
     }
     overflowed = false;
     noticed = false;

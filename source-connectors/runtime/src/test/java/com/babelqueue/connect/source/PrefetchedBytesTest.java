@@ -2,6 +2,7 @@ package com.babelqueue.connect.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.harness.LogCapture;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,18 @@ class PrefetchedBytesTest {
     assertThat(prefetched.needsNewConsumers(1, 0)).isFalse();
     assertThat(prefetched.needsNewConsumers(0, 0)).isTrue();
     assertThat(prefetched.needsNewConsumers(1, Duration.ofMinutes(1).toNanos())).isTrue();
+  }
+
+  @Test
+  void onlyAnOverflowIsLogged() {
+    try (LogCapture log = LogCapture.of("went back to their queues")) {
+      kept(1, MIB, true);
+      prefetched.consumersEnded();
+      kept(100, MIB, true);
+      prefetched.consumersEnded();
+
+      assertThat(log.lines()).singleElement().asString().contains("100 messages");
+    }
   }
 
   @Test
