@@ -131,13 +131,14 @@ final class ReceiveRoom {
    */
   private int readAhead() {
     long passed = ticker.getAsLong() - countedAt;
+    long taken = recordQueue.taken();
     if (passed >= AHEAD_NANOS) {
-      long taken = recordQueue.taken();
       lately = (taken - counted) * AHEAD_NANOS / passed;
       counted = taken;
       countedAt += passed;
     }
-    return (int) Math.max(batch, lately);
+    // After a lull it doubles with each round trip, and does not wait for the moment to end.
+    return (int) Math.max(batch, Math.max(lately, taken - counted));
   }
 
   /** Whether the broker is to go on delivering, be there room at this moment or not. */

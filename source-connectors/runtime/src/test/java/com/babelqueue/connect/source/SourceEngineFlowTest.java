@@ -138,6 +138,8 @@ class SourceEngineFlowTest {
     List<SourceRecord> records = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       records.addAll(walk.poll());
+      // So slowly that one is asked for at a time: this broker ignores the bytes that it is told.
+      walk.pass(Duration.ofMillis(200), Duration.ofMillis(200));
     }
 
     long size = ((byte[]) records.get(0).value()).length;
@@ -158,6 +160,16 @@ class SourceEngineFlowTest {
 
     assertThat(walk.recordQueue.size()).isEqualTo(3);
     assertThat(walk.broker.unackedCount()).isEqualTo(3);
+  }
+
+  @Test
+  void theReadAheadDoublesWithEachPollThatTakesAll() throws Exception {
+    EngineWalk walk = EngineWalk.over(SourceConfig.MAX_BATCH_RECORDS.key(), "3");
+    walk.broker.sendMany(100);
+
+    assertThat(List.of(walk.poll(), walk.poll(), walk.poll(), walk.poll()))
+        .extracting(List::size)
+        .containsExactly(3, 3, 6, 12);
   }
 
   @Test

@@ -15,7 +15,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that waits to be sent, one {@link DestinationQueue} per destination, so that a
@@ -34,8 +33,10 @@ final class DestinationQueues {
   private int messages;
   private long bytes;
 
-  /** Ticker value at which any destination took a message last; null before the first. */
-  private @Nullable Long tookAt;
+  /** Ticker value at which any destination took a message last, if one has. */
+  private long tookAt;
+
+  private boolean took;
 
   /**
    * @param backoffs makes a new queue's backoff
@@ -112,6 +113,7 @@ final class DestinationQueues {
   /** An attempt came back, and its message got through. */
   void gotThrough(PendingMessage pending, long now) {
     tookAt = now;
+    took = true;
     DestinationQueue queue = queue(pending);
     if (queue.told) {
       queue.told = false;
@@ -160,7 +162,7 @@ final class DestinationQueues {
 
   /** Whether some destination took a message in the last so many ns. */
   boolean tookWithin(long nanos, long now) {
-    return tookAt != null && now - tookAt < nanos;
+    return took && now - tookAt < nanos;
   }
 
   /** Logs the sums of warnings that are due. */

@@ -76,6 +76,12 @@ final class SendAttempt implements Send {
     }
   }
 
+  /** Attempts that are made together lie side by side in the set of those in flight. */
+  @Override
+  public int hashCode() {
+    return Long.hashCode(pending.sequence);
+  }
+
   /** For logs of senders: which record, never its content. */
   @Override
   public String toString() {

@@ -19,7 +19,9 @@ final class SendWindow {
   }
 
   void succeeded() {
-    size = Math.min(WIDE, size + (size < known ? 1 : 1 / size));
+    if (size < WIDE) {
+      size += size < known ? 1 : 1 / size;
+    }
   }
 
   /**
