@@ -79,6 +79,9 @@ public final class ServiceBusSinkConfig extends SinkConfig {
               "How many batches are under way at the same time: one for each session or partition key, or for each "
                   + "Kafka partition where there is neither.");
 
+  /** Connect reads a MiB of one partition after the other, and each sends one batch at a time. */
+  private static final int IN_FLIGHT = 10_000;
+
   /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
@@ -113,7 +116,7 @@ public final class ServiceBusSinkConfig extends SinkConfig {
         .add(SESSION_ID, PARTITION_KEY, BATCH_BYTES, SEND_CONCURRENCY);
     new ConfigSection(def, "Message").add(TIME_TO_LIVE, TO, REPLY_TO, HeaderTypes.SETTING);
     ServiceBusSettings.define(def);
-    return defineCommon(def);
+    return defineCommon(def, IN_FLIGHT);
   }
 
   @Override
