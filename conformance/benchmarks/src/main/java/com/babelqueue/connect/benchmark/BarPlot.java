@@ -68,7 +68,7 @@ final class BarPlot {
             "<rect x=\"%d\" y=\"%d\" width=\"%.1f\" height=\"18\" fill=\"%s\"/>%n",
             LABELS,
             y + 3,
-            ratio * scale,
+            Math.max(0, ratio) * scale,
             result.path("met").asBoolean(true) ? "#3b7dd8" : "#c8501e"));
     if (result.has("boundValue")) {
       double x = LABELS + result.get("boundValue").asDouble() * scale;

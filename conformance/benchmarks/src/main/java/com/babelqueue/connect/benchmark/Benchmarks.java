@@ -33,9 +33,10 @@ public final class Benchmarks {
       List.of(
           "-XX:+AlwaysPreTouch",
           "-XX:TieredCompileTaskTimeout=600000",
-          "-XX:CompileThresholdScaling=0.1",
+          "-XX:CompileThresholdScaling=0.25",
           "-XX:Tier3LoadFeedback=1000",
-          "-XX:Tier4LoadFeedback=1000");
+          "-XX:Tier4LoadFeedback=1000",
+          "-XX:-UseDynamicNumberOfCompilerThreads");
 
   private static final String ROOT = "babelqueue.root";
   private static final int REASON_LINES = 6;

@@ -27,6 +27,20 @@ public record Result(
     Bound bound,
     Map<String, Double> more) {
 
+  /** The same with one further figure instead of {@link #more}. */
+  public Result with(String name, double figure) {
+    return new Result(
+        subject,
+        condition,
+        reference,
+        unit,
+        value,
+        referenceValue,
+        ratio,
+        bound,
+        Map.of(name, figure));
+  }
+
   /** Whether the bound is reached; true without one. */
   public boolean met() {
     return bound == null || bound.isMetBy(ratio);

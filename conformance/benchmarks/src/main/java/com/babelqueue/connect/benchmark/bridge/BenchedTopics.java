@@ -18,7 +18,7 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** The topics that runs read or write, each of one partition. One thread. */
+/** The topics that runs read or write. One thread. */
 final class BenchedTopics implements AutoCloseable {
   private static final long ADMIN_SECONDS = 60;
 
@@ -30,8 +30,13 @@ final class BenchedTopics implements AutoCloseable {
     this.admin = kafka.admin();
   }
 
+  /** Makes one of a single partition, as {@link #size} needs it. */
   void create(String topic) {
-    kafka.createTopic(topic, 1, Map.of());
+    create(topic, 1);
+  }
+
+  void create(String topic, int partitions) {
+    kafka.createTopic(topic, partitions, Map.of());
   }
 
   void delete(String topic) throws InterruptedException, ExecutionException, TimeoutException {
@@ -47,9 +52,16 @@ final class BenchedTopics implements AutoCloseable {
   /** Puts records into their topics. */
   void fill(Stream<ProducerRecord<byte[], byte[]>> records)
       throws InterruptedException, ExecutionException, TimeoutException {
+    // An idempotent one whose first batch comes before a new partition is led never gets through.
     try (KafkaProducer<byte[], byte[]> producer =
         new KafkaProducer<>(
-            Map.of("bootstrap.servers", kafka.bootstrapServers(), "linger.ms", "20"),
+            Map.of(
+                "bootstrap.servers",
+                kafka.bootstrapServers(),
+                "linger.ms",
+                "20",
+                "enable.idempotence",
+                "false"),
             new ByteArraySerializer(),
             new ByteArraySerializer())) {
       List<Future<RecordMetadata>> sends = records.map(producer::send).toList();

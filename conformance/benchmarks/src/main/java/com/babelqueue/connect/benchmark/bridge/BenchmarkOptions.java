@@ -20,6 +20,7 @@ final class BenchmarkOptions {
     DEFAULTS.put("seconds", "5");
     DEFAULTS.put("warmup", "20");
     DEFAULTS.put("messages", "0");
+    DEFAULTS.put("partitions", "1");
     DEFAULTS.put("kib", "900");
     DEFAULTS.put("heap", "1g");
     DEFAULTS.put("folder", "");
@@ -99,6 +100,11 @@ final class BenchmarkOptions {
     return number("messages");
   }
 
+  /** How many partitions the topic has that a sink reads. */
+  int partitions() {
+    return number("partitions");
+  }
+
   /** The size of large messages. */
   int kib() {
     return number("kib");
@@ -159,12 +165,13 @@ final class BenchmarkOptions {
   }
 
   /**
-   * The name under which the results are kept: runs with another heap or other settings, or against
-   * loops that do less, are ones of their own.
+   * The name under which the results are kept: runs with another heap, topic or settings, or
+   * against loops that do less, are ones of their own.
    */
   String run(String broker) {
     return broker
         + (heap().equals(DEFAULTS.get("heap")) ? "" : "-" + heap())
+        + (partitions() == 1 ? "" : "-" + partitions() + "-partitions")
         + (connectorSettings().isEmpty() ? "" : "-tuned")
         + (bodiesOnly() ? "-bodies" : "");
   }

@@ -209,7 +209,10 @@ public final class BridgeBenchmark {
     add(
         Question.IDLE_QUEUES,
         limit("threads", at, (double) idle.threads(), "threads", MOST_THREADS));
-    add(Question.IDLE_QUEUES, limit("idle", at, idle.cpuPercent(), "% of a core", 2));
+    add(
+        Question.IDLE_QUEUES,
+        limit("idle", at, idle.cpuPercent(), "% of a core", 2)
+            .with("the worker's own % of a core, beside it", idle.ownPercent()));
   }
 
   /** As many queues as the most tasks, since a queue is read by one task. */

@@ -5,6 +5,7 @@ package com.babelqueue.connect.benchmark.bridge;
  *
  * @param seconds from posting the connector until the first message was in Kafka
  * @param threads how many more the worker has with it
- * @param cpuPercent of one core that the whole worker uses
+ * @param cpuPercent how much more of one core the worker uses with it
+ * @param ownPercent how much it uses without any connector
  */
-record Idleness(double seconds, long threads, double cpuPercent) {}
+record Idleness(double seconds, long threads, double cpuPercent, double ownPercent) {}

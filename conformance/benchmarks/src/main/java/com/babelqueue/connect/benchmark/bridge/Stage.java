@@ -223,7 +223,7 @@ final class Stage implements AutoCloseable {
 
   private void prepareSink(String run, int messages) throws Exception {
     broker.createQueue(run);
-    topics.create(run);
+    topics.create(run, options.partitions());
     topics.fill(run, Envelopes.SMALL, messages);
     WorkerFigures.awaitRest();
   }
@@ -244,19 +244,18 @@ final class Stage implements AutoCloseable {
     topics.create(run);
     queues.fill(last, 1);
     WorkerFigures.awaitRest();
+    double ownPercent = WorkerFigures.percentOfCore(worker.pid(), IDLE_SECONDS / 2);
     long begin = System.nanoTime();
     worker.post(run, sourceSettings(run, all), 1);
     Watch.until("the message arrived", () -> topics.size(run) > 0);
     double seconds = (System.nanoTime() - begin) / 1e9;
     queues.awaitSettled(last);
     TimeUnit.SECONDS.sleep(REST_SECONDS);
-    Duration cpu = WorkerFigures.cpu(worker.pid());
-    TimeUnit.SECONDS.sleep(IDLE_SECONDS);
-    cpu = WorkerFigures.cpu(worker.pid()).minus(cpu);
+    double percent = WorkerFigures.percentOfCore(worker.pid(), IDLE_SECONDS);
     long threads = WorkerFigures.threads(worker.pid()) - ownThreads;
     worker.remove(run);
     topics.delete(run);
-    return new Idleness(seconds, threads, cpu.toMillis() / (10.0 * IDLE_SECONDS));
+    return new Idleness(seconds, threads, percent - ownPercent, ownPercent);
   }
 
   /** Has the bare loop see what the connector wrote, the first time that it wrote something. */

@@ -13,7 +13,12 @@ record Widening(int underWay, Pace pace) {
   /** How much faster a step has to make it for another one to be tried. */
   static final double GAIN = 1.05;
 
-  /** Ten calls of SQS at a time, or one small window of another broker. */
+  /**
+   * A smaller gain may be the machine's, or the compiler's, and leave the loop too wide for good.
+   */
+  private static final double BEYOND_DOUBT = 1.5;
+
+  /** A few calls of SQS at a time, or one small window of another broker. */
   static final int FIRST = 100;
 
   static final int STEP = 4;
@@ -33,6 +38,9 @@ record Widening(int underWay, Pace pace) {
     double rate = pace.find(loop.apply(first), name + "-" + first, warmUp).rate();
     for (int wider = first * STEP; wider <= MOST; wider *= STEP) {
       double widerRate = pace.find(loop.apply(wider), name + "-" + wider, 0).rate();
+      if (widerRate >= rate * GAIN && widerRate < rate * BEYOND_DOUBT) {
+        rate = Math.max(rate, pace.find(loop.apply(best), name + "-" + best + "-again", 0).rate());
+      }
       if (widerRate < rate * GAIN) {
         break;
       }

@@ -8,12 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** What the system tells of another process; stateless. */
 final class WorkerFigures {
   private static final int LOOK_MILLIS = 100;
-  private static final int MOST_LOOKS = 100;
+  private static final int MOST_LOOKS = 50;
 
   private WorkerFigures() {}
 
@@ -44,11 +45,40 @@ final class WorkerFigures {
     }
   }
 
+  /**
+   * Watches how much of a core a JVM uses, without its compilers where the system tells their part:
+   * they come to an end, which a worker of a few minutes has not reached.
+   */
+  static double percentOfCore(long pid, int seconds) throws InterruptedException {
+    Duration before = cpu(pid).minus(compiling(pid));
+    TimeUnit.SECONDS.sleep(seconds);
+    return cpu(pid).minus(compiling(pid)).minus(before).toMillis() / (10.0 * seconds);
+  }
+
+  private static Duration compiling(long pid) {
+    Duration used = Duration.ZERO;
+    for (Path thread : threadsOf(pid)) {
+      try {
+        if (Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
+          String nanos = Files.readString(thread.resolve("schedstat")).split(" ", 2)[0];
+          used = used.plusNanos(Long.parseLong(nanos));
+        }
+      } catch (IOException ended) {
+        // It was no compiler, since those stay.
+      }
+    }
+    return used;
+  }
+
   /** How many threads a process has; zero where the system does not tell. */
   static long threads(long pid) {
+    return threadsOf(pid).size();
+  }
+
+  private static List<Path> threadsOf(long pid) {
     Path tasks = Path.of("/proc", Long.toString(pid), "task");
     try (Stream<Path> threads = Files.isDirectory(tasks) ? Files.list(tasks) : Stream.empty()) {
-      return threads.count();
+      return threads.toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

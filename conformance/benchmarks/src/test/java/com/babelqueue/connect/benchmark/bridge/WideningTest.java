@@ -25,6 +25,19 @@ class WideningTest {
   }
 
   @Test
+  void aMachineThatGetsFasterIsNotTakenForAGain() throws Exception {
+    Widening widening =
+        Widening.of(
+            loop(width -> widths.size() == 1 ? 10_000 : 12_000),
+            Widening.FIRST,
+            new Pace(SECONDS, 700),
+            "x",
+            0);
+
+    assertThat(widening.underWay()).isEqualTo(100);
+  }
+
+  @Test
   void runsLastAsLongAsTheyShould() throws Exception {
     Widening widening =
         Widening.of(loop(width -> 10_000), Widening.FIRST, new Pace(SECONDS, 0), "x", 0);

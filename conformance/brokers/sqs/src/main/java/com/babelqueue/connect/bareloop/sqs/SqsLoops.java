@@ -48,15 +48,13 @@ public final class SqsLoops implements BareLoops {
   public void connect(Map<String, String> connection, int underWay) {
     this.underWay = Math.max(BATCH, underWay);
     URI endpoint = URI.create(connection.get("sqs.endpoint"));
-    // Receives and deletes have a call each.
-    int threads = 2 * this.underWay / BATCH;
+    int connections = this.underWay / BATCH;
     client =
         SqsTestBroker.connect(
             InetSocketAddress.createUnresolved(endpoint.getHost(), endpoint.getPort()),
-            ApacheHttpClient.builder().maxConnections(threads));
+            ApacheHttpClient.builder().maxConnections(connections));
     calls =
-        Executors.newFixedThreadPool(
-            threads,
+        Executors.newCachedThreadPool(
             work -> {
               Thread thread = new Thread(work, "sqs-calls");
               thread.setDaemon(true);
@@ -79,7 +77,8 @@ public final class SqsLoops implements BareLoops {
   public void source(String queue, int count, BareTopic topic) throws Exception {
     String url = url(queue);
     Deletes deletes = new Deletes(url, count);
-    for (int i = 0; i < underWay / BATCH; i++) {
+    // A message is also with Kafka, waits for a full batch and is deleted.
+    for (int i = 0; i < Math.max(2, underWay / BATCH / 4); i++) {
       call(() -> receive(url, topic, deletes), () -> {});
     }
     if (!deletes.settled.await(LIMIT_MINUTES, TimeUnit.MINUTES)) {
@@ -89,6 +88,7 @@ public final class SqsLoops implements BareLoops {
 
   private void receive(String url, BareTopic topic, Deletes deletes) {
     while (deletes.settled.getCount() > 0) {
+      deletes.room.acquireUninterruptibly(BATCH);
       List<Message> messages =
           client
               .receiveMessage(
@@ -101,6 +101,7 @@ public final class SqsLoops implements BareLoops {
                           .messageAttributeNames("All")
                           .messageSystemAttributeNamesWithStrings("All"))
               .messages();
+      deletes.room.release(BATCH - messages.size());
       for (Message message : messages) {
         topic.send(
             message.body().getBytes(StandardCharsets.UTF_8),
@@ -173,6 +174,10 @@ public final class SqsLoops implements BareLoops {
   private final class Deletes {
     private final String url;
     private final CountDownLatch settled;
+
+    /** Without it receives run ahead, and what is deleted after the last one is not timed. */
+    private final Semaphore room = new Semaphore(underWay);
+
     private final List<DeleteMessageBatchRequestEntry> batch = new ArrayList<>();
     private int left;
 
@@ -194,7 +199,10 @@ public final class SqsLoops implements BareLoops {
         batch.clear();
         call(
             () -> client.deleteMessageBatch(request -> request.queueUrl(url).entries(entries)),
-            () -> entries.forEach(entry -> settled.countDown()));
+            () -> {
+              entries.forEach(entry -> settled.countDown());
+              room.release(entries.size());
+            });
       }
     }
   }

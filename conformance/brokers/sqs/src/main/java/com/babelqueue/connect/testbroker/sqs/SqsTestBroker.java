@@ -213,13 +213,16 @@ public final class SqsTestBroker implements TestBroker {
   /** Sends bodies in this order to a FIFO queue, each in the group that its place gives. */
   public void send(String queue, List<String> bodies, IntFunction<String> group) {
     String url = url(queue);
-    for (int from = 0; from < bodies.size(); from += BATCH) {
-      List<SendMessageBatchRequestEntry> entries = new ArrayList<>();
-      for (int i = from; i < Math.min(from + BATCH, bodies.size()); i++) {
-        entries.add(entry(Integer.toString(i), bodies.get(i), group.apply(i)).build());
+    List<List<SendMessageBatchRequestEntry>> batches = new ArrayList<>();
+    for (int i = 0; i < bodies.size(); i++) {
+      if (i % BATCH == 0) {
+        batches.add(new ArrayList<>());
       }
-      sendBatch(url, entries);
+      batches.get(i / BATCH).add(entry(Integer.toString(i), bodies.get(i), group.apply(i)).build());
     }
+    // A standard queue has no order, and one call at a time takes longer than a benchmark's run.
+    boolean atOnce = bodies.size() > 1_000 && !name(queue).endsWith(FIFO);
+    (atOnce ? batches.parallelStream() : batches.stream()).forEach(batch -> sendBatch(url, batch));
   }
 
   @Override
