@@ -9,6 +9,7 @@ public enum Question {
   BUSY_QUEUES("Is a busy queue as fast among many as alone?"),
   IDLE_QUEUES("What do idle queues cost?"),
   LARGE_MESSAGES("Is the bound in bytes a bound?"),
+  LARGE_RECORDS("Is it one for sinks too?"),
   TASKS("What do more tasks gain?"),
   EXACTLY_ONCE("What does exactly once cost?"),
   TRANSFORMS("Is a transform as fast as a bare scan of the body?"),

@@ -47,8 +47,7 @@ final class BenchedQueues {
 
   /** Sends messages of about so many KiB, one by one, since batches have a limit too. */
   void fillLarge(String queue, int messages, int kib) throws Exception {
-    String body =
-        new String(Envelopes.SMALL, StandardCharsets.UTF_8).replace("ACME", "x".repeat(kib * 1024));
+    String body = new String(Envelopes.large(kib), StandardCharsets.UTF_8);
     for (int sent = 0; sent < messages; sent++) {
       broker.send(queue, List.of(body));
     }

@@ -5,8 +5,11 @@ import com.babelqueue.connect.harness.ConnectWorkerProcess;
 import com.babelqueue.connect.harness.ConnectorStatus;
 import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.harness.PluginJar;
+import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.harness.WorkerSettings;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +39,21 @@ final class BenchedWorker implements AutoCloseable {
         .withProperty("offset.flush.interval.ms", "60000")
         .withPlugin(
             PluginJar.of("source-connectors/" + broker), PluginJar.of("sink-connectors/" + broker));
+  }
+
+  /** The settings of a source that reads these queues into a topic. */
+  static Map<String, String> source(
+      TestBroker broker, InetSocketAddress address, List<String> queues, String topic) {
+    Map<String, String> settings = new HashMap<>(broker.source(String.join(",", queues), address));
+    settings.put("kafka.topic", topic);
+    return settings;
+  }
+
+  /** The settings of a sink from the topic to the queue of one name. */
+  static Map<String, String> sink(TestBroker broker, InetSocketAddress address, String name) {
+    Map<String, String> settings = new HashMap<>(broker.sink(name, address));
+    settings.put("topics", name);
+    return settings;
   }
 
   long pid() {

@@ -32,8 +32,11 @@ public final class BridgeBenchmark {
   /** Enough for a source to ask for as many at a time as it ever does. */
   private static final int SMALL_BEFORE = 20_000;
 
-  /** The bound in bytes, one message, 32 MiB, and the buffer of Connect's producer. */
-  private static final double MOST_MIB = 64 + 1 + 32 + 32;
+  /** The bound in bytes, one message, and 32 MiB. */
+  private static final double MOST_MIB = 64 + 1 + 32;
+
+  /** The buffer of Connect's producer, which a source has beside that. */
+  private static final double PRODUCER_MIB = 32;
 
   private static final int OFFSETS = 100_000;
 
@@ -110,6 +113,7 @@ public final class BridgeBenchmark {
       }
       case "large" -> largeMessages(0);
       case "growing" -> largeMessages(SMALL_BEFORE);
+      case "large-sink" -> largeRecords();
       case "once" -> exactlyOnce();
       default -> throw new IllegalArgumentException("no such part: " + part);
     }
@@ -149,21 +153,25 @@ public final class BridgeBenchmark {
 
   /** That the run ends is what counts; a full heap ends the worker. */
   private void largeMessages(int small) throws Exception {
-    int messages = options.messages() == 0 ? LARGE_MESSAGES : options.messages();
-    double held = stage.heldOfLarge(small, messages);
+    double held = stage.large().source(small, largeCount());
+    String condition = large() + (small == 0 ? "" : " behind small ones");
     add(
         Question.LARGE_MESSAGES,
-        limit(
-            "heap held",
-            "with "
-                + messages
-                + " waiting messages of "
-                + options.kib()
-                + " KiB"
-                + (small == 0 ? "" : " behind small ones"),
-            held,
-            "MiB",
-            MOST_MIB));
+        limit("source, heap held", condition, held, "MiB", MOST_MIB + PRODUCER_MIB));
+  }
+
+  private void largeRecords() throws Exception {
+    stage.distance(0);
+    double held = stage.large().sink(largeCount());
+    add(Question.LARGE_RECORDS, limit("sink, heap held", large(), held, "MiB", MOST_MIB));
+  }
+
+  private int largeCount() {
+    return options.messages() == 0 ? LARGE_MESSAGES : options.messages();
+  }
+
+  private String large() {
+    return "with " + largeCount() + " waiting messages of " + options.kib() + " KiB";
   }
 
   private Pace pace() {
@@ -198,20 +206,22 @@ public final class BridgeBenchmark {
     if (requests > 0) {
       add(
           Question.BUSY_QUEUES,
-          limit("requests", "all busy of " + at, requests, "per message", MOST_REQUESTS));
+          limit("source, requests", "all busy of " + at, requests, "per message", MOST_REQUESTS));
     }
   }
 
   private void idleQueues(int count, int millis) throws Exception {
     String at = count + " queues, round trip " + millis + " ms";
     Idleness idle = stage.idleness(count + "queues-idle", count);
-    add(Question.IDLE_QUEUES, limit("started", at, idle.seconds(), "s", MOST_START_SECONDS));
     add(
         Question.IDLE_QUEUES,
-        limit("threads", at, (double) idle.threads(), "threads", MOST_THREADS));
+        limit("source, started", at, idle.seconds(), "s", MOST_START_SECONDS));
     add(
         Question.IDLE_QUEUES,
-        limit("idle", at, idle.cpuPercent(), "% of a core", 2)
+        limit("source, threads", at, (double) idle.threads(), "threads", MOST_THREADS));
+    add(
+        Question.IDLE_QUEUES,
+        limit("source, idle", at, idle.cpuPercent(), "% of a core", 2)
             .with("the worker's own % of a core, beside it", idle.ownPercent()));
   }
 
@@ -247,7 +257,7 @@ public final class BridgeBenchmark {
     String condition = "with " + OFFSETS + " entries in the topic of offsets";
     add(
         Question.EXACTLY_ONCE,
-        limit("exactly once, started", condition, seconds, "s", MOST_START_SECONDS));
+        limit("source, exactly once, started", condition, seconds, "s", MOST_START_SECONDS));
   }
 
   /**
@@ -279,7 +289,7 @@ public final class BridgeBenchmark {
   /** A figure that has a limit. */
   private Result limit(String what, String condition, double value, String unit, double most) {
     return new Result(
-        options.run(broker) + " source, " + what,
+        options.run(broker) + " " + what,
         condition,
         "the limit",
         unit,

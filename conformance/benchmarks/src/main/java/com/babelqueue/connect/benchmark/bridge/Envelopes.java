@@ -17,4 +17,11 @@ final class Envelopes {
           .getBytes(StandardCharsets.UTF_8);
 
   private Envelopes() {}
+
+  /** The same of about so many KiB. */
+  static byte[] large(int kib) {
+    return new String(SMALL, StandardCharsets.UTF_8)
+        .replace("ACME", "x".repeat(kib * 1024))
+        .getBytes(StandardCharsets.UTF_8);
+  }
 }

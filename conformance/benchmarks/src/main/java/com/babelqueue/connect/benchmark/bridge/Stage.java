@@ -6,7 +6,6 @@ import com.babelqueue.connect.harness.TestBroker;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -122,32 +121,9 @@ final class Stage implements AutoCloseable {
     };
   }
 
-  /**
-   * Has large messages cross; returns by how many MiB the worker's live heap grew at the most.
-   *
-   * @param small how many small ones lie before them
-   */
-  double heldOfLarge(int small, int messages) throws Exception {
-    String run = "large-" + small;
-    broker.createQueue(run);
-    topics.create(run);
-    queues.fill(List.of(run), small);
-    queues.fillLarge(run, messages, options.kib());
-    double before = WorkerFigures.liveHeapMib(worker.pid());
-    double[] most = {before};
-    worker.post(run, sourceSettings(run, List.of(run)), 1);
-    Watch.until(
-        "all large messages arrived",
-        () -> {
-          most[0] = Math.max(most[0], WorkerFigures.liveHeapMib(worker.pid()));
-          TimeUnit.SECONDS.sleep(1);
-          worker.checkHealth(run);
-          return topics.size(run) >= small + messages;
-        });
-    queues.awaitSettled(List.of(run));
-    worker.remove(run);
-    topics.delete(run);
-    return most[0] - before;
+  /** What large messages take of the worker's heap. */
+  LargeRuns large() {
+    return new LargeRuns(broker, proxy, topics, queues, worker, options.kib());
   }
 
   /** What exactly once costs, beside the broker. */
@@ -163,7 +139,7 @@ final class Stage implements AutoCloseable {
     topics.create(run);
     queues.fill(full, messages);
     WorkerFigures.awaitRest();
-    worker.post(run, sourceSettings(run, read), tasks);
+    worker.post(run, BenchedWorker.source(broker, address, read, run), tasks);
     Move move = topics.arrivals(run, messages).watch(worker.pid(), () -> worker.checkHealth(run));
     learn("learn-source", run);
     queues.awaitSettled(full);
@@ -171,12 +147,6 @@ final class Stage implements AutoCloseable {
     queues.checkEmpty(full);
     topics.delete(run);
     return move;
-  }
-
-  private Map<String, String> sourceSettings(String topic, List<String> read) {
-    Map<String, String> settings = new HashMap<>(broker.source(String.join(",", read), address));
-    settings.put("kafka.topic", topic);
-    return settings;
   }
 
   /** A full queue runs into a topic, by the bare loop. */
@@ -196,9 +166,7 @@ final class Stage implements AutoCloseable {
   Side connectorSink() {
     return (run, messages) -> {
       prepareSink(run, messages);
-      Map<String, String> settings = new HashMap<>(broker.sink(run, address));
-      settings.put("topics", run);
-      worker.post(run, settings, 1);
+      worker.post(run, BenchedWorker.sink(broker, address, run), 1);
       Move move = arrivals(run, messages).watch(worker.pid(), () -> worker.checkHealth(run));
       worker.remove(run);
       learn("learn-sink", run);
@@ -246,7 +214,7 @@ final class Stage implements AutoCloseable {
     WorkerFigures.awaitRest();
     double ownPercent = WorkerFigures.percentOfCore(worker.pid(), IDLE_SECONDS / 2);
     long begin = System.nanoTime();
-    worker.post(run, sourceSettings(run, all), 1);
+    worker.post(run, BenchedWorker.source(broker, address, all, run), 1);
     Watch.until("the message arrived", () -> topics.size(run) > 0);
     double seconds = (System.nanoTime() - begin) / 1e9;
     queues.awaitSettled(last);
