@@ -20,16 +20,18 @@ final class BackPressure {
   private final int maxMessages;
   private final int maxBlocked;
   private final long maxBytes;
+  private final long maxBlockedBytes;
   private final SinkMetrics metrics;
   private boolean paused;
 
-  BackPressure(SinkTaskContext context, int maxMessages, long maxBytes, SinkMetrics metrics) {
+  BackPressure(SinkTaskContext context, SinkConfig config, SinkMetrics metrics) {
     this.context = context;
-    this.maxMessages = maxMessages;
+    this.maxMessages = SinkConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
     this.maxBlocked = Math.max(maxMessages, Math.min(MOST_BLOCKED, MORE_BLOCKED * maxMessages));
-    this.maxBytes = maxBytes;
+    this.maxBytes = config.flowingBytes();
+    this.maxBlockedBytes = config.blockedBytes();
     this.metrics = metrics;
-    metrics.bounds(maxMessages, maxBytes);
+    metrics.bounds(maxMessages, SinkConfig.MAX_IN_FLIGHT_BYTES.of(config));
   }
 
   /**
@@ -55,13 +57,13 @@ final class BackPressure {
 
   /**
    * Whether more may be read while so much waits. What is blocked has room of its own, so that it
-   * takes none from others: as many bytes as they have, and many more messages.
+   * takes none from others: more bytes than they have, and many more messages.
    */
   boolean isRoomFor(Backlog flowing, Backlog blocked) {
     return flowing.messages() < maxMessages
         && flowing.bytes() < maxBytes
         && blocked.messages() < maxBlocked
-        && blocked.bytes() < maxBytes;
+        && blocked.bytes() < maxBlockedBytes;
   }
 
   /** Partitions that were just assigned begin like the others, whatever Connect remembers. */

@@ -43,6 +43,9 @@ public abstract class SinkConfig extends SinkDefinition {
   /** Those of {@link #VARIABLES} that the connector's topics fill, and no record. */
   private static final Set<String> OWN_VARIABLES = Set.of(VARIABLE_TOPIC);
 
+  /** Several times as much is nothing to a heap, and a smaller part would hold few messages. */
+  private static final long UNDIVIDED_BYTES = 4L << 20;
+
   /** Senders ask for it with each message, and {@link #originals} copies all settings. */
   private final String connectorName;
 
@@ -151,6 +154,29 @@ public abstract class SinkConfig extends SinkDefinition {
   /** The connector's name; {@code unnamed} where Connect has not said. */
   public final String connectorName() {
     return connectorName;
+  }
+
+  /**
+   * How many bytes of messages may be unconfirmed (SINK-4): an eighth of {@code
+   * max.in.flight.bytes}, since a client holds up to five copies of what it sends.
+   */
+  public final long unconfirmedBytes() {
+    return partOfBytes(8);
+  }
+
+  /** How many may wait for their turn. */
+  final long flowingBytes() {
+    return partOfBytes(4);
+  }
+
+  /** How many may wait for destinations that take nothing. */
+  final long blockedBytes() {
+    return partOfBytes(2);
+  }
+
+  private long partOfBytes(int parts) {
+    long whole = MAX_IN_FLIGHT_BYTES.of(this);
+    return Math.max(Math.min(whole, UNDIVIDED_BYTES), whole / parts);
   }
 
   /** The number of the task; 0 for the connector itself. */

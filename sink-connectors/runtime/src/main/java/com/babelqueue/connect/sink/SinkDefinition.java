@@ -42,8 +42,9 @@ abstract class SinkDefinition extends AbstractConfig {
       Setting.number("max.in.flight.bytes", 64L * 1024 * 1024, Range.atLeast(1024))
           .medium(
               "Bytes in flight",
-              "The most bytes of messages one task has sent and not yet seen confirmed; a single larger message "
-                  + "travels alone.");
+              "The most bytes of messages one task holds: an eighth sent and not yet confirmed, a quarter "
+                  + "waiting for its turn, and half waiting for destinations that take nothing. No part is smaller than "
+                  + "4 MiB, or than a smaller setting. A single larger message travels alone.");
 
   public static final Setting<Duration> SEND_TIMEOUT =
       Setting.number("send.timeout.ms", 30_000, Range.atLeast(100))

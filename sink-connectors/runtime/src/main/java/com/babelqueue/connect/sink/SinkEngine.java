@@ -118,12 +118,7 @@ final class SinkEngine {
             pipeline,
             errant,
             metrics);
-    this.backPressure =
-        new BackPressure(
-            context,
-            SinkConfig.MAX_IN_FLIGHT_MESSAGES.of(config),
-            SinkConfig.MAX_IN_FLIGHT_BYTES.of(config),
-            metrics);
+    this.backPressure = new BackPressure(context, config, metrics);
   }
 
   /**

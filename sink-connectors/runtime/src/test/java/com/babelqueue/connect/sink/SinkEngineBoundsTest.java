@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** No more than the bounds is in flight, and what does not fit waits without being lost. */
 class SinkEngineBoundsTest {
@@ -74,6 +77,23 @@ class SinkEngineBoundsTest {
 
     assertThat(walk.sender.calls).containsExactly(List.of("a", "b", "c", "d", "e"));
     assertThat(walk.metrics.getInFlightBytes()).isEqualTo(5L * size);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false, 22", "false, true, 11", "true, false, 32"})
+  void allThatATaskHoldsOfLargeMessagesIsWithinTheBound(boolean refuses, boolean text, int held) {
+    SinkWalk walk = SinkWalk.over(SinkConfig.POISON_POLICY.key(), "forward").open(ORDERS_0);
+    walk.sender.reaction = refuses ? send -> send.retry("busy") : send -> {};
+    String mib = "x".repeat(1 << 20);
+
+    int taken = 0;
+    while (walk.context.paused.isEmpty() && taken < 100) {
+      SinkRecord record = Records.raw(ORDERS_0, taken++, mib);
+      walk.put(
+          List.of(text ? record.newRecord(record.topic(), 0, null, null, null, mib, 0L) : record));
+    }
+
+    assertThat(taken).as("MiB; text is held as bytes too").isEqualTo(held);
   }
 
   @Test

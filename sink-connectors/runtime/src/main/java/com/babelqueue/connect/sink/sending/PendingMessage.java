@@ -50,6 +50,8 @@ public final class PendingMessage {
     this.entry = entry;
     this.message = message;
     this.sequence = sequence;
-    this.size = message.size();
+    // A value that is text or a structure, or has another counter, is kept beside the body.
+    this.size =
+        message.size() + (record.value() == (Object) message.body() ? 0 : message.body().length);
   }
 }

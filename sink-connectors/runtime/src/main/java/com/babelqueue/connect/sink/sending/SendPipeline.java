@@ -59,7 +59,7 @@ public final class SendPipeline {
     this.inFlight =
         new InFlightSends(
             SinkConfig.MAX_IN_FLIGHT_MESSAGES.of(config),
-            SinkConfig.MAX_IN_FLIGHT_BYTES.of(config),
+            config.unconfirmedBytes(),
             SinkConfig.SEND_TIMEOUT.of(config),
             !config.destination().isFixed(),
             metrics);
