@@ -2,12 +2,16 @@ package com.babelqueue.connect.source.servicebus;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
+import com.babelqueue.connect.source.UsualSize;
 import java.util.List;
 
 /** Keeps the links of one entity open while there is demand. Owned by the engine's thread. */
 interface EntitySource {
   /** What is read. */
   EntityPath entity();
+
+  /** How large its messages are; those of others say nothing about them. */
+  UsualSize size();
 
   /**
    * Opens what should be open and lets go of what has ended.

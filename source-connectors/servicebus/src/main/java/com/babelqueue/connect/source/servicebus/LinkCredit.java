@@ -84,7 +84,8 @@ final class LinkCredit {
     }
     long since = now - IDLE.toNanos();
     int busy = (int) links.stream().filter(link -> link.hasBrought(since)).count();
-    int ofIdle = slots / FOR_IDLE_LINKS / Math.max(1, links.size() - busy);
+    int idleParts = FOR_IDLE_LINKS * Math.max(1, links.size() - busy);
+    int ofIdle = slots / idleParts;
     int room = slots;
     for (Link link : links) {
       room -= kept(link, ofIdle == 0 && !link.hasBrought(since));
@@ -96,7 +97,8 @@ final class LinkCredit {
       Link link = links.get((i + turn) % links.size());
       boolean idle = !link.hasBrought(since);
       // A link's first message may have come since they were counted.
-      int share = Math.max(1, Math.min(most, idle ? ofIdle : slots / Math.max(1, busy)));
+      int parts = idle ? idleParts : Math.max(1, busy);
+      int share = Math.max(1, Math.min(Math.min(most, slots / parts), link.fitting(parts)));
       int wanted = Math.min(share - link.outstanding(), Math.max(1, room));
       // One message may come of each: who is asked first must not keep the others out for ever.
       if (wanted > 0 && (room > 0 || (link.outstanding() == 0 && !link.isWaitedFor()))) {
@@ -128,6 +130,9 @@ final class LinkCredit {
 
     /** Whether it can be given credit: a request made earlier, or after its end, would get lost. */
     boolean isReady();
+
+    /** How many messages like its last ones fit into one of so many parts of the free bytes. */
+    int fitting(int parts);
 
     /** How many messages it was asked for that have not come. */
     int outstanding();

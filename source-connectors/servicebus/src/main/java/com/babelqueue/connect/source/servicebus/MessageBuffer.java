@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.servicebus;
 
 import com.azure.messaging.servicebus.ServiceBusReceivedMessage;
+import com.babelqueue.connect.broker.servicebus.ServiceBusBinding;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,7 +15,11 @@ import java.util.function.LongSupplier;
  * those that were asked for and have not come. Safe for any thread.
  */
 final class MessageBuffer {
+  /** So many bytes may come beyond those that are free, since a mean of sizes may be off. */
+  private static final long SPARE_BYTES = 16L << 20;
+
   private final LongSupplier ticker;
+  private final Overflow overflow = new Overflow();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
@@ -23,6 +28,12 @@ final class MessageBuffer {
 
   /** Messages asked for that have not come; guarded by {@link #lock}. */
   private int outstanding;
+
+  /** What the engine had free when it asked last; written by its thread, under {@link #lock}. */
+  private long freeBytes;
+
+  /** How much of that has come since, or was not taken then; guarded by {@link #lock}. */
+  private long arrivedBytes;
 
   /** Ticker value of the last request or arrival; guarded by {@link #lock}. */
   private long lastSign;
@@ -48,6 +59,25 @@ final class MessageBuffer {
     }
   }
 
+  /** The engine has so many bytes free, for what waits here and what is on its way. */
+  void free(long bytes) {
+    lock.lock();
+    try {
+      freeBytes = bytes;
+      arrivedBytes = buffer.stream().mapToLong(BufferedMessage::size).sum();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  long freeBytes() {
+    return freeBytes;
+  }
+
+  Overflow overflow() {
+    return overflow;
+  }
+
   /** So many more messages are on their way. */
   void asked(int count) {
     lock.lock();
@@ -59,14 +89,27 @@ final class MessageBuffer {
     }
   }
 
-  /** An SDK thread brings a message. */
+  /**
+   * An SDK thread brings a message. The first that a link brings of a request is kept whatever its
+   * size, or a large one would go back and forth until it is a dead letter.
+   */
   void add(MessageStream stream, ServiceBusReceivedMessage message) {
+    int size = ServiceBusBinding.body(message).length;
     lock.lock();
     try {
+      if (arrivedBytes + size - SPARE_BYTES > freeBytes && stream.hasAnswered()) {
+        stream.overflow();
+      }
       lastSign = ticker.getAsLong();
       // One that comes when its stream has ended was given up already.
       outstanding -= stream.arrived(lastSign) ? 1 : 0;
-      buffer.add(new BufferedMessage(stream, message));
+      if (stream.hasOverflowed()) {
+        overflow.add(stream, message, size);
+        signalled = true;
+      } else {
+        arrivedBytes += size;
+        buffer.add(new BufferedMessage(stream, message, size));
+      }
       changed.signalAll();
     } finally {
       lock.unlock();
@@ -183,6 +226,6 @@ final class MessageBuffer {
     }
   }
 
-  /** A message that came. */
-  record BufferedMessage(MessageStream stream, ServiceBusReceivedMessage message) {}
+  /** A message that came, with the bytes of its body. */
+  record BufferedMessage(MessageStream stream, ServiceBusReceivedMessage message, int size) {}
 }

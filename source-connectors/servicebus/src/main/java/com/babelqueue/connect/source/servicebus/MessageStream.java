@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.servicebus;
 
 import com.azure.messaging.servicebus.ServiceBusReceivedMessage;
 import com.azure.messaging.servicebus.ServiceBusReceiverAsyncClient;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ import reactor.core.publisher.BaseSubscriber;
  */
 final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
     implements LinkCredit.Link {
+  /** After so long without a message, what was asked for is not on its way. */
+  static final Duration QUIET = Duration.ofMillis(150);
+
   private final EntitySource source;
   private final ServiceBusReceiverAsyncClient client;
   private final MessageBuffer messages;
@@ -40,6 +44,12 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
 
   /** Whether there was one; the same. */
   private volatile boolean used;
+
+  /** Whether one has come since the last request; set by an SDK thread, cleared by the engine's. */
+  private volatile boolean answered;
+
+  /** Whether it brings nothing but {@link Overflow} any more; set by an SDK thread. */
+  private volatile boolean overflowed;
 
   /** Ticker value of the last request, of which there was one; owned by the engine's thread. */
   private long lastRequest;
@@ -106,7 +116,25 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
 
   @Override
   public boolean isReady() {
-    return subscribed && !ended;
+    return subscribed && !ended && !overflowed;
+  }
+
+  boolean hasAnswered() {
+    return answered;
+  }
+
+  /** This message has no room, and none behind it may overtake it. An SDK thread. */
+  void overflow() {
+    overflowed = true;
+  }
+
+  boolean hasOverflowed() {
+    return overflowed;
+  }
+
+  @Override
+  public int fitting(int parts) {
+    return source.size().fitting(messages.freeBytes() / parts, Integer.MAX_VALUE);
   }
 
   @Override
@@ -132,6 +160,7 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
   @Override
   public void ask(int count, long now) {
     asked = true;
+    answered = false;
     lastRequest = now;
     outstanding.addAndGet(count);
     messages.asked(count);
@@ -151,6 +180,7 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
   boolean arrived(long now) {
     lastArrival = now;
     used = true;
+    answered = true;
     return outstanding.getAndUpdate(count -> Math.max(0, count - 1)) > 0;
   }
 

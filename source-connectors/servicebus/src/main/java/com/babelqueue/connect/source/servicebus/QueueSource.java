@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.servicebus;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
+import com.babelqueue.connect.source.UsualSize;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,9 @@ final class QueueSource implements EntitySource {
   private final ServiceBusSourceConfig config;
   private final ServiceBusClients clients;
   private final MessageBuffer messages;
+  private final LongSupplier ticker;
   private final EntityPause pause;
+  private final UsualSize size = new UsualSize();
 
   /** Null while closed. */
   private @Nullable MessageStream stream;
@@ -31,6 +34,7 @@ final class QueueSource implements EntitySource {
     this.config = config;
     this.clients = clients;
     this.messages = messages;
+    this.ticker = ticker;
     this.pause = new EntityPause(entity, config.failures(), ticker);
   }
 
@@ -40,11 +44,23 @@ final class QueueSource implements EntitySource {
   }
 
   @Override
+  public UsualSize size() {
+    return size;
+  }
+
+  @Override
   public List<MessageStream> advance() throws BrokerException {
     if (stream != null && !stream.isOpen()) {
       pause.begin(
           "receiving from",
           stream.failure().orElseGet(() -> new IllegalStateException("its link was closed")));
+      close();
+    }
+    // What comes to a link that is gone stays locked, so that is waited for.
+    if (stream != null
+        && stream.hasOverflowed()
+        && (stream.outstanding() == 0
+            || !stream.hasBrought(ticker.getAsLong() - MessageStream.QUIET.toNanos()))) {
       close();
     }
     if (!pause.isOver()) {

@@ -49,9 +49,6 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
 
   private static final long ONLY_EPOCH = 0;
 
-  /** After so long without a message, what was asked for is not on its way. */
-  private static final Duration QUIET = Duration.ofMillis(150);
-
   /** A lock of which less is left when the engine sees the message is renewed first. */
   private static final double FRESH = 0.75;
 
@@ -127,6 +124,7 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
       throws BrokerException, InterruptedException {
     long end = ticker.getAsLong() + wait.toNanos();
     int slots = Math.min(maxMessages, Math.max(1, size.fitting(maxBytes, maxMessages)));
+    messages.free(maxBytes);
     if (credit.dealToBusy(slots, messages::size, ticker.getAsLong())) {
       messages.await(Math.min(wait.toNanos(), LinkCredit.ROUND.toNanos()));
     } else {
@@ -135,6 +133,7 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
         for (EntitySource source : connected(session).sources()) {
           streams.addAll(source.advance());
         }
+        messages.overflow().handBack(connected(session).calls());
         credit.deal(streams, slots, messages::size, ticker.getAsLong());
       } while (messages.await(end - ticker.getAsLong()));
     }
@@ -151,6 +150,7 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
       buffered.stream().handOn();
       Delivery delivery = DeliveryFactory.of(buffered, epoch);
       size.seen(delivery.size());
+      buffered.stream().source().size().seen(delivery.size());
       all.add(delivery);
       if (isStale(buffered.message())) {
         stale.add(delivery);
@@ -188,6 +188,7 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
   /** Messages that were on their way when their link was closed. */
   @Override
   public List<Delivery> late() throws BrokerException {
+    messages.overflow().handBack(connected(session).calls());
     return deliveries(messages.take(Integer.MAX_VALUE));
   }
 
@@ -197,10 +198,10 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
    */
   @Override
   public List<Delivery> drain(Duration wait) throws BrokerException, InterruptedException {
-    messages.awaitQuiet(QUIET.toNanos(), wait.toNanos());
+    messages.awaitQuiet(MessageStream.QUIET.toNanos(), wait.toNanos());
     suspend();
     drained = true;
-    return deliveries(messages.take(Integer.MAX_VALUE));
+    return late();
   }
 
   @Override

@@ -158,7 +158,8 @@ final class SessionSlot {
       busyAt = now;
       handedOnBefore = held.handedOn();
     }
-    return now - busyAt >= ServiceBusSourceConfig.SESSION_IDLE.of(config).toNanos();
+    return (held.hasOverflowed() && !isBusy(held))
+        || now - busyAt >= ServiceBusSourceConfig.SESSION_IDLE.of(config).toNanos();
   }
 
   private boolean isBusy(MessageStream held) {

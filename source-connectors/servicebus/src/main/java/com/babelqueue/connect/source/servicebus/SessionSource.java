@@ -4,6 +4,7 @@ import com.azure.messaging.servicebus.ServiceBusSessionReceiverAsyncClient;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
+import com.babelqueue.connect.source.UsualSize;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ final class SessionSource implements EntitySource {
   private final EntityPath entity;
   private final ServiceBusSessionReceiverAsyncClient client;
   private final EntityPause pause;
+  private final UsualSize size = new UsualSize();
   private final List<SessionSlot> slots = new ArrayList<>();
 
   SessionSource(
@@ -37,6 +39,11 @@ final class SessionSource implements EntitySource {
   @Override
   public EntityPath entity() {
     return entity;
+  }
+
+  @Override
+  public UsualSize size() {
+    return size;
   }
 
   @Override

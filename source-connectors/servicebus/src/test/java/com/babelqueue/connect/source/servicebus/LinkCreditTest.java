@@ -119,6 +119,17 @@ class LinkCreditTest {
     assertThat(credit.dealToBusy(200, () -> 0, now)).as("with a link that has ended").isFalse();
   }
 
+  @Test
+  void aLinkOfLargeMessagesIsAskedForFewBesideOneOfSmallOnes() {
+    List<FakeLink> two = links(2);
+    two.forEach(link -> bring(link, 0));
+    two.get(1).fitting = 6;
+
+    credit.deal(two, 100, () -> 0, now);
+
+    assertThat(two).extracting(link -> link.outstanding).containsExactly(50, 3);
+  }
+
   private static List<FakeLink> links(int count) {
     return IntStream.range(0, count).mapToObj(i -> new FakeLink()).toList();
   }
@@ -135,11 +146,17 @@ class LinkCreditTest {
     private boolean used;
     private long askedAt;
     private int looks;
+    private int fitting = Integer.MAX_VALUE;
     private boolean ended;
 
     @Override
     public boolean isReady() {
       return !ended;
+    }
+
+    @Override
+    public int fitting(int parts) {
+      return fitting / parts;
     }
 
     @Override
