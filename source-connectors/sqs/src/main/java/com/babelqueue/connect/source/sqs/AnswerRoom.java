@@ -52,25 +52,38 @@ final class AnswerRoom {
     }
   }
 
-  private synchronized void take(long bytes) throws InterruptedException {
-    long end = System.nanoTime() + LONGEST.toNanos();
-    while (bytes > SMALL && held >= maxBytes && end - System.nanoTime() > 0) {
-      TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+  /** Returns how long it has waited, in ns. */
+  private synchronized long take(long bytes) throws InterruptedException {
+    long begun = System.nanoTime();
+    long waited = 0;
+    while (bytes > SMALL && held >= maxBytes && waited < LONGEST.toNanos()) {
+      TimeUnit.NANOSECONDS.timedWait(this, LONGEST.toNanos() - waited);
+      waited = System.nanoTime() - begun;
     }
     held += bytes;
+    return waited;
   }
 
   /** The room for the answer to one call, until it is read. Owned by the caller's thread. */
   final class Reservation implements LongConsumer, AutoCloseable {
+    private final long patienceNanos;
     private long reserved;
     private boolean inVain;
+
+    /**
+     * @param visibilityTimeout of the answer's messages. It runs during the wait, and the engine
+     *     renews it after another half
+     */
+    Reservation(Duration visibilityTimeout) {
+      this.patienceNanos = visibilityTimeout.toNanos() / 3;
+    }
 
     /** Waits for room for so many bytes; an interrupt is left for the SDK, which ends the call. */
     @Override
     public void accept(long bytes) {
       close();
       try {
-        take(bytes);
+        inVain = take(bytes) > patienceNanos;
         reserved = bytes;
       } catch (InterruptedException e) {
         inVain = true;
@@ -78,7 +91,7 @@ final class AnswerRoom {
       }
     }
 
-    /** Whether the call ended while it waited for room. */
+    /** Whether the call ended while it waited for room, or its messages might come twice by now. */
     boolean wasInVain() {
       return inVain;
     }

@@ -11,7 +11,7 @@ import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.sqs.SqsReceiver.Receipt;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,8 +43,8 @@ final class ReceiveCalls implements AutoCloseable {
   private final LineSpeed line;
   private final MessageReader messages;
 
-  /** Queues at which SQS throttles, or whose answer had no room. */
-  private final Set<String> slowed = ConcurrentHashMap.newKeySet();
+  /** Queues that the log says are slowed, and why; it says so once for each cause. */
+  private final Map<String, Slowdown> slowed = new ConcurrentHashMap<>();
 
   ReceiveCalls(SqsSourceConfig config, SqsClients clients, LineSpeed line) {
     this.config = config;
@@ -60,10 +60,13 @@ final class ReceiveCalls implements AutoCloseable {
   List<Delivery> receive(ResolvedQueue queue, int max, Duration wait)
       throws BrokerException, InterruptedException {
     long begun = System.nanoTime();
-    AnswerRoom.Reservation reservation = room.new Reservation();
+    AnswerRoom.Reservation reservation = room.new Reservation(queue.visibilityTimeout());
     try (reservation) {
-      return answered(
-          queue, begun, clients.sqs().receiveMessage(request(queue, max, wait, reservation)));
+      ReceiveMessageResponse answer =
+          clients.sqs().receiveMessage(request(queue, max, wait, reservation));
+      if (!reservation.wasInVain()) {
+        return answered(queue, begun, answer);
+      }
     } catch (AbortedException e) {
       InterruptedException interrupted = new InterruptedException("receive call abandoned");
       interrupted.initCause(e);
@@ -71,14 +74,16 @@ final class ReceiveCalls implements AutoCloseable {
     } catch (SdkException e) {
       if (!reservation.wasInVain()) {
         failed(queue, e);
-      } else if (slowed.add(queue.name())) {
-        LOG.warn(
-            "Queue {} has sent more than {} has room for. What stays unread comes again after its visibility timeout",
-            queue.name(),
-            SqsSourceConfig.MAX_IN_FLIGHT_BYTES);
+        return List.of();
       }
-      return List.of();
     }
+    if (slowed.put(queue.name(), Slowdown.NO_ROOM) != Slowdown.NO_ROOM) {
+      LOG.warn(
+          "Queue {} has sent more than {} has room for. What stays unread comes again after its visibility timeout",
+          queue.name(),
+          SqsSourceConfig.MAX_IN_FLIGHT_BYTES);
+    }
+    return List.of();
   }
 
   /** The same without a thread that waits; a throttled queue rests before it is asked again. */
@@ -106,7 +111,7 @@ final class ReceiveCalls implements AutoCloseable {
   private List<Delivery> answered(ResolvedQueue queue, long begun, ReceiveMessageResponse answer) {
     line.answered(Duration.ofNanos(System.nanoTime() - begun), config.settings().requestTimeout());
     waits.received(queue.name(), answer.messages().size());
-    if (slowed.remove(queue.name())) {
+    if (slowed.remove(queue.name()) != null) {
       LOG.info("Queue {} is read at full speed again", queue.name());
     }
     List<Delivery> deliveries =
@@ -133,7 +138,7 @@ final class ReceiveCalls implements AutoCloseable {
     if (throttling == null) {
       throw clients.failure("receiving from queue " + queue.name(), failure);
     }
-    if (slowed.add(queue.name())) {
+    if (slowed.put(queue.name(), Slowdown.THROTTLED) != Slowdown.THROTTLED) {
       LOG.warn("Queue {} is read more slowly, since SQS says {}", queue.name(), throttling);
     }
   }
@@ -169,5 +174,10 @@ final class ReceiveCalls implements AutoCloseable {
   @Override
   public void close() {
     longPolls.close();
+  }
+
+  private enum Slowdown {
+    THROTTLED,
+    NO_ROOM
   }
 }
