@@ -3,6 +3,8 @@ package com.babelqueue.connect.bareloop;
 import com.babelqueue.connect.harness.TestBroker;
 import java.io.IOException;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.Consumer;
 
 /**
@@ -35,6 +37,18 @@ public interface BareLoops extends AutoCloseable {
 
   /** Moves so many records into a queue; returns when the last one is confirmed. */
   void sink(String queue, int count, Consumer<byte[], byte[]> consumer) throws Exception;
+
+  /**
+   * Takes room for so many messages. Every loop has a bound: the clock stops with the last message
+   * that arrives, so settlements that lag behind would not be timed.
+   *
+   * @throws IllegalStateException when none is given back for twenty minutes
+   */
+  static void take(Semaphore room, int messages) throws InterruptedException {
+    if (!room.tryAcquire(messages, 20, TimeUnit.MINUTES)) {
+      throw new IllegalStateException("what is under way gets no answer");
+    }
+  }
 
   /** Ends this JVM at once, and with it the run; for callbacks, which nobody else hears of. */
   static void fail(Throwable failure) {

@@ -23,7 +23,6 @@ import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.qpid.jms.JmsConnectionFactory;
@@ -33,7 +32,6 @@ public final class ArtemisLoops implements BareLoops {
   /** Session mode of Qpid JMS: each message is settled by itself. */
   private static final int INDIVIDUAL_ACKNOWLEDGE = 101;
 
-  private static final long LIMIT_MINUTES = 20;
   private static final long RECEIVE_MILLIS = 10_000;
 
   private Connection connection;
@@ -95,17 +93,21 @@ public final class ArtemisLoops implements BareLoops {
     BlockingQueue<Message> acknowledged = new LinkedBlockingQueue<>();
     try (Session session = connection.createSession(false, INDIVIDUAL_ACKNOWLEDGE);
         MessageConsumer consumer = session.createConsumer(session.createQueue(queue))) {
-      consumer.setMessageListener(message -> send(message, topic, acknowledged));
+      Semaphore room = new Semaphore(underWay);
+      consumer.setMessageListener(message -> send(message, room, topic, acknowledged));
       for (int settled = 0; settled < count; settled++) {
         acknowledged.take().acknowledge();
+        room.release();
       }
     }
   }
 
-  private static void send(Message message, BareTopic topic, Queue<Message> acknowledged) {
+  private static void send(
+      Message message, Semaphore room, BareTopic topic, Queue<Message> acknowledged) {
     try {
+      BareLoops.take(room, 1);
       topic.send(message.getBody(String.class).getBytes(UTF_8), () -> acknowledged.add(message));
-    } catch (JMSException e) {
+    } catch (JMSException | InterruptedException e) {
       BareLoops.fail(e);
     }
   }
@@ -120,14 +122,12 @@ public final class ArtemisLoops implements BareLoops {
       int sent = 0;
       while (sent < count) {
         for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(100))) {
-          room.acquire();
+          BareLoops.take(room, 1);
           producer.send(message(session, record.value()), completions);
           sent++;
         }
       }
-      if (!room.tryAcquire(underWay, LIMIT_MINUTES, TimeUnit.MINUTES)) {
-        throw new IOException("not everything was confirmed in queue " + queue);
-      }
+      BareLoops.take(room, underWay);
     }
   }
 

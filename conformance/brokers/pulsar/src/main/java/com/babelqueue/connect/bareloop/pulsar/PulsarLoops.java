@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.pulsar.client.api.Consumer;
@@ -67,15 +68,13 @@ public final class PulsarLoops implements BareLoops {
             .acknowledgmentGroupTime(0, TimeUnit.MILLISECONDS)
             .isAckReceiptEnabled(true)
             .subscribe()) {
-      Acknowledgements acknowledgements = new Acknowledgements(consumer, count);
+      Acknowledgements acknowledgements = new Acknowledgements(consumer, count, underWay);
       for (int i = 0; i < count; i++) {
+        BareLoops.take(acknowledgements.room, 1);
         Message<byte[]> message = consumer.receive();
         topic.send(message.getData(), () -> acknowledgements.add(message.getMessageId()));
       }
-      if (!acknowledgements.settled.await(LIMIT_MINUTES, TimeUnit.MINUTES)) {
-        throw new IOException(
-            "topic " + queue + " is not settled after " + LIMIT_MINUTES + " minutes");
-      }
+      BareLoops.take(acknowledgements.room, underWay);
     }
   }
 
@@ -96,8 +95,7 @@ public final class PulsarLoops implements BareLoops {
         for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(100))) {
           report(
               producer.newMessage().value(record.value()).properties(properties).sendAsync(),
-              1,
-              confirmed);
+              confirmed::countDown);
           sent++;
         }
       }
@@ -107,16 +105,14 @@ public final class PulsarLoops implements BareLoops {
     }
   }
 
-  private static void report(CompletableFuture<?> answer, int messages, CountDownLatch done) {
+  private static void report(CompletableFuture<?> answer, Runnable done) {
     CompletableFuture<?> unused =
         answer.whenComplete(
             (result, failure) -> {
               if (failure != null) {
                 BareLoops.fail(failure);
               }
-              for (int i = 0; i < messages; i++) {
-                done.countDown();
-              }
+              done.run();
             });
   }
 
@@ -128,13 +124,13 @@ public final class PulsarLoops implements BareLoops {
   /** Gathers what Kafka has acknowledged, on the producer's thread. */
   private static final class Acknowledgements {
     private final Consumer<byte[]> consumer;
-    private final CountDownLatch settled;
+    private final Semaphore room;
     private List<MessageId> gathered = new ArrayList<>();
     private int left;
 
-    Acknowledgements(Consumer<byte[]> consumer, int count) {
+    Acknowledgements(Consumer<byte[]> consumer, int count, int underWay) {
       this.consumer = consumer;
-      this.settled = new CountDownLatch(count);
+      this.room = new Semaphore(underWay);
       this.left = count;
     }
 
@@ -142,7 +138,8 @@ public final class PulsarLoops implements BareLoops {
       gathered.add(id);
       left--;
       if (gathered.size() == ACK_EACH || left == 0) {
-        report(consumer.acknowledgeAsync(gathered), gathered.size(), settled);
+        int messages = gathered.size();
+        report(consumer.acknowledgeAsync(gathered), () -> room.release(messages));
         gathered = new ArrayList<>();
       }
     }

@@ -120,9 +120,7 @@ public final class ServiceBusLoops implements BareLoops {
         }
         send(sender, batch, room);
       }
-      if (!room.tryAcquire(underWay, LIMIT_MINUTES, TimeUnit.MINUTES)) {
-        throw new IOException("not everything was confirmed in queue " + queue);
-      }
+      BareLoops.take(room, underWay);
     }
   }
 
@@ -131,7 +129,7 @@ public final class ServiceBusLoops implements BareLoops {
       throws InterruptedException {
     int messages = batch.getCount();
     if (messages > 0) {
-      room.acquire(messages);
+      BareLoops.take(room, messages);
       sender
           .sendMessages(batch)
           .subscribe(nothing -> {}, BareLoops::fail, () -> room.release(messages));

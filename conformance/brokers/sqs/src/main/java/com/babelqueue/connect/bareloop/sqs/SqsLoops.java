@@ -86,9 +86,9 @@ public final class SqsLoops implements BareLoops {
     }
   }
 
-  private void receive(String url, BareTopic topic, Deletes deletes) {
+  private void receive(String url, BareTopic topic, Deletes deletes) throws InterruptedException {
     while (deletes.settled.getCount() > 0) {
-      deletes.room.acquireUninterruptibly(BATCH);
+      BareLoops.take(deletes.room, BATCH);
       List<Message> messages =
           client
               .receiveMessage(
@@ -118,7 +118,7 @@ public final class SqsLoops implements BareLoops {
     int polled = 0;
     while (polled < count) {
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(100))) {
-        room.acquire();
+        BareLoops.take(room, 1);
         batch.add(
             SendMessageBatchRequestEntry.builder()
                 .id(Integer.toString(batch.size()))
@@ -135,22 +135,20 @@ public final class SqsLoops implements BareLoops {
         }
       }
     }
-    if (!room.tryAcquire(underWay, LIMIT_MINUTES, TimeUnit.MINUTES)) {
-      throw new IOException("not everything was sent to queue " + queue);
-    }
+    BareLoops.take(room, underWay);
   }
 
   private String url(String queue) {
     return client.getQueueUrl(request -> request.queueName(queue)).queueUrl();
   }
 
-  private void call(Runnable call, Runnable done) {
+  private void call(Call call, Runnable done) {
     calls.execute(
         () -> {
           try {
             call.run();
             done.run();
-          } catch (RuntimeException e) {
+          } catch (RuntimeException | InterruptedException e) {
             BareLoops.fail(e);
           }
         });
@@ -170,12 +168,15 @@ public final class SqsLoops implements BareLoops {
     client.close();
   }
 
+  private interface Call {
+    void run() throws InterruptedException;
+  }
+
   /** Gathers what Kafka has acknowledged, on the producer's thread, into batches to delete. */
   private final class Deletes {
     private final String url;
     private final CountDownLatch settled;
 
-    /** Without it receives run ahead, and what is deleted after the last one is not timed. */
     private final Semaphore room = new Semaphore(underWay);
 
     private final List<DeleteMessageBatchRequestEntry> batch = new ArrayList<>();
