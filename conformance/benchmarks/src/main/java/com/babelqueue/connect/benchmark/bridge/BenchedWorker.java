@@ -84,8 +84,15 @@ final class BenchedWorker implements AutoCloseable {
     }
   }
 
+  /**
+   * Prints what the worker has warned of: a run that lost its connection measured something else.
+   */
   @Override
   public void close() {
-    process.close();
+    try {
+      process.warnings().forEach(System.out::println);
+    } finally {
+      process.close();
+    }
   }
 }
