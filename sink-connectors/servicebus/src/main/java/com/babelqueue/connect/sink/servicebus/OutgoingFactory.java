@@ -32,6 +32,9 @@ final class OutgoingFactory {
   private final @Nullable NameTemplate replyTo;
   private final @Nullable NameTemplate timeToLive;
 
+  /** The last destination that was a name; most messages go where the one before went. */
+  private @Nullable String lastName;
+
   /**
    * @param clock says when delays begin
    */
@@ -50,7 +53,7 @@ final class OutgoingFactory {
    */
   @Nullable Outgoing outgoing(Send send) {
     OutboundMessage message = send.message();
-    if (!EntityPath.isName(message.destination())) {
+    if (!isName(message.destination())) {
       send.rejected(
           "destination",
           ServiceBusSinkConfig.ENTITY + " gives this record what is no name of a queue or topic");
@@ -85,6 +88,13 @@ final class OutgoingFactory {
       made.setTimeToLive(Duration.ofMillis(Long.parseLong(life)));
     }
     return new Outgoing(send, made, group(send, made));
+  }
+
+  private boolean isName(String destination) {
+    if (!destination.equals(lastName) && EntityPath.isName(destination)) {
+      lastName = destination;
+    }
+    return destination.equals(lastName);
   }
 
   static boolean isTimeToLive(String millis) {

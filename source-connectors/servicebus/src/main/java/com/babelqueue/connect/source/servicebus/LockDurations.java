@@ -4,7 +4,7 @@ import com.babelqueue.connect.broker.servicebus.EntityPath;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.OffsetDateTime;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +25,9 @@ final class LockDurations {
   private final Clock clock;
   private final Map<EntityPath, Duration> seen = new HashMap<>();
 
+  /** The shortest of those; it is asked for with each message, and there may be a thousand. */
+  private Duration learned = UNKNOWN;
+
   /**
    * @param configured zero to learn
    */
@@ -37,7 +40,11 @@ final class LockDurations {
   void observe(EntityPath entity, @Nullable OffsetDateTime lockedUntil) {
     if (lockedUntil != null && configured.isZero()) {
       Duration lock = Duration.between(clock.instant(), lockedUntil.toInstant());
-      seen.merge(entity, lock, (a, b) -> a.compareTo(b) > 0 ? a : b);
+      Duration before = seen.get(entity);
+      if (before == null || lock.compareTo(before) > 0) {
+        seen.put(entity, lock);
+        learned = Collections.min(seen.values());
+      }
     }
   }
 
@@ -45,7 +52,7 @@ final class LockDurations {
     if (!configured.isZero()) {
       return configured;
     }
-    Duration learned = seen.values().stream().min(Comparator.naturalOrder()).orElse(UNKNOWN);
+
     return learned.compareTo(SHORTEST) < 0 ? SHORTEST : learned;
   }
 }
