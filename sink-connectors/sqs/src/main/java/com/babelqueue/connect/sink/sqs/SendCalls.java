@@ -28,9 +28,6 @@ final class SendCalls implements AutoCloseable {
 
   private static final long LAST_PAUSE_MILLIS = 160;
 
-  /** No further call begins while so much is in calls: the SDK makes several copies of it. */
-  private static final long MOST_BYTES = 16L * 1024 * 1024;
-
   private final BatchCall call;
   private final SqsSinkConfig config;
   private final Consumer<BrokerException> lost;
@@ -46,9 +43,6 @@ final class SendCalls implements AutoCloseable {
 
   /** How many of them are in a call. Guarded by lock. */
   private int sending;
-
-  /** What their batches hold. Guarded by lock. */
-  private long sendingBytes;
 
   /** How often the engine has handed messages on. Guarded by lock. */
   private long calls;
@@ -108,7 +102,7 @@ final class SendCalls implements AutoCloseable {
     }
     // The last batch may not be full, and waits for a thread that is in a call: each is paid for.
     int wanted = Math.min(batches + Math.max(0, sending - 1), config.sendThreads());
-    for (; running < wanted && sendingBytes < MOST_BYTES; running++) {
+    for (; running < wanted; running++) {
       pool.execute(this::work);
     }
   }
@@ -153,19 +147,14 @@ final class SendCalls implements AutoCloseable {
   /** The next batch, of the queue whose turn it is; empty when this thread is not needed. */
   private List<BatchEntry> next() {
     synchronized (lock) {
-      List<BatchEntry> batch = ended || sendingBytes >= MOST_BYTES ? List.of() : take();
+      List<BatchEntry> batch = ended ? List.of() : take();
       if (batch.isEmpty()) {
         running--;
       } else {
         sending++;
-        sendingBytes += bytes(batch);
       }
       return batch;
     }
-  }
-
-  private static long bytes(List<BatchEntry> batch) {
-    return batch.stream().mapToLong(BatchEntry::bytes).sum();
   }
 
   private List<BatchEntry> take() {
@@ -193,7 +182,7 @@ final class SendCalls implements AutoCloseable {
     List<Again> again = new ArrayList<>(failed);
     synchronized (lock) {
       sending--;
-      sendingBytes -= bytes(batch);
+
       // A standard queue's backlog is gone when nothing waits in it.
       QueueBacklog backlog = queues.get(batch.get(0).queue().url());
       if (backlog != null) {

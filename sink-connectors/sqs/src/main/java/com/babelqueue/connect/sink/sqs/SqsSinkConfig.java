@@ -75,7 +75,7 @@ public final class SqsSinkConfig extends SinkConfig {
           .low(
               "Send threads",
               "How many batches are sent at the same time, if there are so many. A FIFO message group is never in two of "
-                  + "them. Fewer where sqs.max.connections is short, or they hold 16 MiB together.");
+                  + "them. Fewer where sqs.max.connections is short.");
 
   /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
