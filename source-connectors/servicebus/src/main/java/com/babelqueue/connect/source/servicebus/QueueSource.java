@@ -77,7 +77,7 @@ final class QueueSource implements EntitySource {
 
   @Override
   public void suspend() {
-    if (stream != null && stream.outstanding() > 0) {
+    if (stream != null && (stream.outstanding() > 0 || stream.hasOverflowed())) {
       close();
     }
   }
