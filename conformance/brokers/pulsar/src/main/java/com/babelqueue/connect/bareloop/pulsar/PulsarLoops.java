@@ -26,6 +26,10 @@ import org.apache.pulsar.client.api.SubscriptionType;
 /** A shared subscription with 100 messages acknowledged by one call; batched asynchronous sends. */
 public final class PulsarLoops implements BareLoops {
   private static final int ACK_EACH = 100;
+
+  /** An acknowledgement is answered when all of its batch are acknowledged, so one must fit. */
+  private static final int LARGEST_BATCH = 1_000;
+
   private static final long LIMIT_MINUTES = 20;
   private static final int RECEIVE_SECONDS = 10;
 
@@ -68,13 +72,14 @@ public final class PulsarLoops implements BareLoops {
             .acknowledgmentGroupTime(0, TimeUnit.MILLISECONDS)
             .isAckReceiptEnabled(true)
             .subscribe()) {
-      Acknowledgements acknowledgements = new Acknowledgements(consumer, count, underWay);
+      int unsettled = underWay + LARGEST_BATCH;
+      Acknowledgements acknowledgements = new Acknowledgements(consumer, count, unsettled);
       for (int i = 0; i < count; i++) {
         BareLoops.take(acknowledgements.room, 1);
         Message<byte[]> message = consumer.receive();
         topic.send(message.getData(), () -> acknowledgements.add(message.getMessageId()));
       }
-      BareLoops.take(acknowledgements.room, underWay);
+      BareLoops.take(acknowledgements.room, unsettled);
     }
   }
 
