@@ -94,7 +94,7 @@ final class MessageBuffer {
    * size, or a large one would go back and forth until it is a dead letter.
    */
   void add(MessageStream stream, ServiceBusReceivedMessage message) {
-    int size = ServiceBusBinding.body(message).length;
+    int size = size(message);
     lock.lock();
     try {
       if (arrivedBytes + size - SPARE_BYTES > freeBytes && stream.hasAnswered()) {
@@ -113,6 +113,15 @@ final class MessageBuffer {
       changed.signalAll();
     } finally {
       lock.unlock();
+    }
+  }
+
+  /** A body that cannot be read must not end its link here; the engine sets it aside. */
+  private static int size(ServiceBusReceivedMessage message) {
+    try {
+      return ServiceBusBinding.body(message).length;
+    } catch (RuntimeException | StackOverflowError e) {
+      return 0;
     }
   }
 
