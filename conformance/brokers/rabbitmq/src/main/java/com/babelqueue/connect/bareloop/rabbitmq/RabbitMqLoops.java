@@ -107,14 +107,12 @@ public final class RabbitMqLoops implements BareLoops {
     int sent = 0;
     while (sent < count) {
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(100))) {
-        room.acquire();
+        BareLoops.take(room, 1);
         channel.basicPublish("", queue, true, properties, record.value());
         sent++;
       }
     }
-    if (!room.tryAcquire(underWay, LIMIT_MINUTES, TimeUnit.MINUTES)) {
-      throw new IOException("not everything was confirmed in queue " + queue);
-    }
+    BareLoops.take(room, underWay);
     channel.close();
   }
 
