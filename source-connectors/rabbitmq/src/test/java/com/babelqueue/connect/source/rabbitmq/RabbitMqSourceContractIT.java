@@ -18,7 +18,8 @@ class RabbitMqSourceContractIT extends SourceContract {
 
   @Override
   protected void createOrderedQueue(TestBroker at, String name) throws Exception {
-    ((RabbitMqTestBroker) at).createQueue(name, Map.of("x-single-active-consumer", true));
+    ((RabbitMqTestBroker) at)
+        .createQueue(name, Map.of("x-queue-type", "quorum", "x-single-active-consumer", true));
   }
 
   @Override

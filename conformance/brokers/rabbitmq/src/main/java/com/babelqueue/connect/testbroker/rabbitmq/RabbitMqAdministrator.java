@@ -26,7 +26,14 @@ record RabbitMqAdministrator(RabbitMqTestBroker broker) implements Administrator
     String rejected = name + ".rejected";
     broker.createQueue(rejected);
     broker.createQueue(
-        name, Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", rejected));
+        name,
+        Map.of(
+            "x-queue-type",
+            "quorum",
+            "x-dead-letter-exchange",
+            "",
+            "x-dead-letter-routing-key",
+            rejected));
     return rejected;
   }
 

@@ -7,16 +7,14 @@ import com.babelqueue.connect.harness.TempDirectory;
 import com.babelqueue.connect.harness.TlsEndpoint;
 import com.babelqueue.connect.harness.TlsListener;
 import com.babelqueue.connect.harness.TlsMaterial;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * A rabbitmq-server of this machine as a child process: private data, cookie and ports, nothing of
@@ -28,8 +26,6 @@ import java.util.stream.Stream;
 final class RabbitMqProcess {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
   private static final String EPMD = "epmd";
-  // Debian puts a wrapper on the PATH that insists on a system user; the script behind it does not.
-  private static final Path DEBIAN = Path.of("/usr/lib/rabbitmq/bin/rabbitmq-server");
   private static final String ANSWER = "{ok, ";
 
   private final TempDirectory directory = TempDirectory.create("rabbitmq");
@@ -37,20 +33,14 @@ final class RabbitMqProcess {
   private final String node = "test" + port + "@localhost";
   private final String epmdPort = Integer.toString(FreePorts.next());
 
-  private RabbitMqProcess() {}
+  private final RabbitMqInstallation installation;
 
-  static boolean isInstalled() {
-    return script().isPresent() && ChildProcess.program(EPMD).isPresent();
+  private RabbitMqProcess(RabbitMqInstallation installation) {
+    this.installation = installation;
   }
 
-  private static Optional<Path> script() {
-    return Stream.concat(Stream.of(DEBIAN), ChildProcess.program("rabbitmq-server").stream())
-        .filter(Files::isExecutable)
-        .findFirst();
-  }
-
-  static RabbitMqServer start(TlsListener listener) {
-    RabbitMqProcess process = new RabbitMqProcess();
+  static RabbitMqServer start(RabbitMqInstallation installation, TlsListener listener) {
+    RabbitMqProcess process = new RabbitMqProcess(installation);
     try {
       return process.run(listener);
     } catch (RuntimeException e) {
@@ -61,8 +51,9 @@ final class RabbitMqProcess {
 
   private RabbitMqServer run(TlsListener listener) {
     Optional<TlsEndpoint> tls = configure(listener);
-    ChildProcess epmd = start(EPMD, EPMD, "-port", epmdPort, "-address", "127.0.0.1");
-    ChildProcess server = start("rabbitmq-server", script().orElseThrow().toString());
+    ChildProcess epmd =
+        start(EPMD, installation.program(EPMD), "-port", epmdPort, "-address", "127.0.0.1");
+    ChildProcess server = start("rabbitmq-server", installation.script().toString());
     Runnable stop =
         () -> {
           server.stop(STOP_LIMIT);
@@ -147,6 +138,8 @@ final class RabbitMqProcess {
         .environment()
         .putAll(
             Map.ofEntries(
+                Map.entry(
+                    "PATH", installation.erlang() + File.pathSeparator + System.getenv("PATH")),
                 Map.entry("HOME", directory.path().toString()),
                 Map.entry("ERL_EPMD_PORT", epmdPort),
                 Map.entry("ERL_EPMD_ADDRESS", "127.0.0.1"),
@@ -162,7 +155,9 @@ final class RabbitMqProcess {
                 Map.entry("RABBITMQ_DIST_PORT", Integer.toString(FreePorts.next())),
                 Map.entry(
                     "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS",
-                    "-kernel inet_dist_use_interface {127,0,0,1} +S 2:2")));
+                    "-kernel inet_dist_use_interface {127,0,0,1} +S 2:2"
+                        // Idle schedulers would spin.
+                        + " +sbwt none +sbwtdcpu none +sbwtdio none")));
     return builder;
   }
 
@@ -173,7 +168,10 @@ final class RabbitMqProcess {
   /** Does what {@code rabbitmqctl eval} does, in a hundredth of its time. */
   private String evaluate(String expression) {
     try {
-      Process call = builder("erl_call", "-sname", node, "-e").redirectErrorStream(true).start();
+      Process call =
+          builder(installation.program("erl_call"), "-sname", node, "-e")
+              .redirectErrorStream(true)
+              .start();
       try (OutputStream in = call.getOutputStream()) {
         in.write((expression + ".\n").getBytes(StandardCharsets.UTF_8));
       }

@@ -31,7 +31,7 @@ record RabbitMqServer(
     Optional<TlsEndpoint> tls,
     Optional<UnaryOperator<String>> shell,
     Runnable stop) {
-  private static final String IMAGE = "rabbitmq:3.13.7";
+  private static final String IMAGE = "rabbitmq:4.2.5";
   private static final int IMAGE_PORT = 5672;
 
   /** A server takes a few seconds to start, and far longer on a machine that does much else. */
@@ -48,9 +48,8 @@ record RabbitMqServer(
         .offer(
             Kind.BINARY,
             () ->
-                RabbitMqProcess.isInstalled()
-                    ? Optional.of(RabbitMqProcess.start(tls))
-                    : Optional.empty())
+                RabbitMqInstallation.preferred()
+                    .map(installed -> RabbitMqProcess.start(installed, tls)))
         .offer(
             Kind.DOCKER,
             () ->

@@ -29,8 +29,9 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * RabbitMQ and its Java client. A queue is a durable classic one, and bound to a fanout exchange of
- * its name, so that it also gets what is published there with any routing key. One test thread.
+ * RabbitMQ and its Java client. A queue is a quorum queue with the server's defaults (on RabbitMQ 4
+ * a delivery limit of 20 and no dead-letter exchange), and bound to a fanout exchange of its name,
+ * so that it also gets what is published there with any routing key. One test thread.
  *
  * <p>The server is chosen as {@link BrokerChoice} says. One that is given by {@link
  * #ADDRESS_PROPERTY} is left alone, but for queues and exchanges of the tests' own.
@@ -76,6 +77,13 @@ public class RabbitMqTestBroker implements TestBroker {
   /** The same with a TLS listener, which only a server that is started here has. */
   public static RabbitMqTestBroker startRabbitMq(TlsListener tls) {
     return new RabbitMqTestBroker(rabbitMq(tls));
+  }
+
+  /** Starts the operating system's older RabbitMQ; aborts the tests where there is none. */
+  public static RabbitMqTestBroker startSystemPackage() {
+    Optional<RabbitMqInstallation> installed = RabbitMqInstallation.ofSystem();
+    Assumptions.assumeTrue(installed.isPresent(), "the system has no rabbitmq-server");
+    return new RabbitMqTestBroker(RabbitMqProcess.start(installed.orElseThrow(), TlsListener.NONE));
   }
 
   static RabbitMqServer rabbitMq(TlsListener tls) {
@@ -218,10 +226,10 @@ public class RabbitMqTestBroker implements TestBroker {
 
   @Override
   public void createQueue(String name) throws IOException {
-    createQueue(name, Map.of());
+    createQueue(name, isRabbitMq() ? Map.of("x-queue-type", "quorum") : Map.of());
   }
 
-  /** The same with arguments, such as {@code x-max-length}. */
+  /** The same with exactly these arguments: a classic queue, unless they name another type. */
   public void createQueue(String name, Map<String, Object> arguments) throws IOException {
     try {
       channel().queueDelete(name);
@@ -300,13 +308,19 @@ public class RabbitMqTestBroker implements TestBroker {
     if (ready > 0 || shell.isEmpty()) {
       return ready;
     }
+    // What a quorum queue reports as its info is up to five seconds old.
     return Long.parseLong(
         shell
             .get()
             .apply(
                 """
                 {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"%s">>)),
-                proplists:get_value(messages, rabbit_amqqueue:info(Q, [messages]))"""
+                case amqqueue:get_type(Q) of
+                  rabbit_quorum_queue ->
+                    element(2, ra:consistent_query(
+                      amqqueue:get_pid(Q), fun rabbit_fifo:query_messages_total/1, 60000));
+                  _ -> proplists:get_value(messages, rabbit_amqqueue:info(Q, [messages]))
+                end"""
                     .formatted(queue)));
   }
 

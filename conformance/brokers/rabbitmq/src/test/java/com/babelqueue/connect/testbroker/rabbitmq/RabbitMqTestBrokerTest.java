@@ -35,7 +35,9 @@ class RabbitMqTestBrokerTest {
   @ParameterizedTest
   @ValueSource(strings = {"binary", "docker", "embedded"})
   void aBrokerServesUntilItIsClosedAndLeavesNothingBehind(String kind) throws Exception {
-    assumeTrue(!kind.equals("binary") || RabbitMqProcess.isInstalled(), "no rabbitmq-server");
+    assumeTrue(
+        !kind.equals("binary") || RabbitMqInstallation.preferred().isPresent(),
+        "no rabbitmq-server");
     assumeTrue(
         !kind.equals("docker") || DockerClientFactory.instance().isDockerAvailable(), "no Docker");
     System.setProperty(BrokerChoice.PROPERTY, kind);

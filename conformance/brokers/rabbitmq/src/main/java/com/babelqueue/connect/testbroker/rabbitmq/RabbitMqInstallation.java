@@ -1,0 +1,45 @@
+package com.babelqueue.connect.testbroker.rabbitmq;
+
+import com.babelqueue.connect.harness.ChildProcess;
+import com.babelqueue.connect.harness.InstalledServers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A RabbitMQ that is installed on this machine.
+ *
+ * @param script starts a server
+ * @param erlang the folder with the programs of the Erlang that it was built for
+ */
+record RabbitMqInstallation(Path script, Path erlang) {
+  // Debian puts a wrapper on the PATH that insists on a system user; the script behind it does not.
+  private static final Path DEBIAN = Path.of("/usr/lib/rabbitmq/bin/rabbitmq-server");
+
+  /** The current version where it is installed, otherwise the operating system's. */
+  static Optional<RabbitMqInstallation> preferred() {
+    return InstalledServers.folder("rabbitmq-server")
+        .map(
+            folder ->
+                new RabbitMqInstallation(
+                    folder.resolve("lib/rabbitmq/sbin/rabbitmq-server"),
+                    folder.resolve("lib/erlang/bin")))
+        .or(RabbitMqInstallation::ofSystem);
+  }
+
+  /** The operating system's package, which is 3.10 on Debian 12. */
+  static Optional<RabbitMqInstallation> ofSystem() {
+    return Stream.concat(Stream.of(DEBIAN), ChildProcess.program("rabbitmq-server").stream())
+        .filter(Files::isExecutable)
+        .findFirst()
+        .flatMap(
+            script ->
+                ChildProcess.program("epmd")
+                    .map(epmd -> new RabbitMqInstallation(script, epmd.getParent())));
+  }
+
+  String program(String name) {
+    return erlang.resolve(name).toString();
+  }
+}
