@@ -150,6 +150,8 @@ public final class RabbitMqFailures {
    */
   public static boolean differsElsewhere(Throwable failure, String argument) {
     return unmet(failure)
+        // RabbitMQ 4 refuses an exchange type that it does not know with the same code.
+        .filter(said -> said.contains("inequivalent arg '"))
         .filter(said -> !said.contains("inequivalent arg '" + argument + "'"))
         .isPresent();
   }

@@ -114,7 +114,8 @@ class RabbitMqSenderOutageTest extends SenderFixture {
     send(again, small);
     assertThat(outcome(again).kind()).isEqualTo(Kind.REJECTED);
     assertThat(outcome(again).reason()).isEqualTo("too_large");
-    assertThat(outcome(again).detail()).contains(Integer.toString(128 * MIB));
+    assertThat(outcome(again).detail())
+        .contains((broker.isVersion3() ? 128 : 16) * MIB + " allowed");
     assertThat(outcome(small).kind()).isEqualTo(Kind.SENT);
   }
 

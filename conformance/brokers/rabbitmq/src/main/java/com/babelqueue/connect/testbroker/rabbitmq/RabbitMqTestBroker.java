@@ -100,6 +100,11 @@ public class RabbitMqTestBroker implements TestBroker {
     return describe().startsWith(PRODUCT);
   }
 
+  /** Whether it is RabbitMQ 3, whose defaults differ from those of the current version. */
+  public boolean isVersion3() {
+    return describe().startsWith(PRODUCT + " 3.");
+  }
+
   @Override
   public String name() {
     return "rabbitmq";
