@@ -43,6 +43,15 @@ public final class BrokerException extends Exception {
   }
 
   /**
+   * An outage of one queue, topic or exchange while others may work, as when its node is down.
+   *
+   * @param cause the client's exception; null when there is none
+   */
+  public static BrokerException unavailable(String message, @Nullable Throwable cause) {
+    return new BrokerException(true, true, null, message, cause);
+  }
+
+  /**
    * A failure that no retry can cure: wrong credentials, a missing queue, a refused TLS handshake.
    *
    * @param setting the key to change, without any value

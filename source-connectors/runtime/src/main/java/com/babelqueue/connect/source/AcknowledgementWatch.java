@@ -45,9 +45,14 @@ final class AcknowledgementWatch {
     }
   }
 
-  /** Whether all records are acknowledged, or nothing has come of the rest for long. */
-  boolean isOver() {
-    return silent || recordQueue.size() + recordQueue.withConnect() == 0;
+  /** Whether Connect has reported every record. */
+  boolean isDrained() {
+    return recordQueue.size() + recordQueue.withConnect() == 0;
+  }
+
+  /** Whether nothing has come of Connect's records for long. */
+  boolean isSilent() {
+    return silent;
   }
 
   /** Takes note of time that has passed. */

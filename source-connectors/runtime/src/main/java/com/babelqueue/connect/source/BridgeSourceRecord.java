@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source;
 
+import java.nio.ByteBuffer;
 import java.util.Map;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.header.Headers;
@@ -19,6 +20,9 @@ final class BridgeSourceRecord extends SourceRecord {
   /** What Connect stores with it; null where that has no meaning. Set before it is handed over. */
   private transient Map.@Nullable Entry<Map<String, String>, Map<String, Object>> place;
 
+  /** The part of a message that stands for the value; null for any other record. Likewise. */
+  private transient @Nullable ByteBuffer part;
+
   BridgeSourceRecord(
       Delivery delivery,
       Map<String, ?> sourcePartition,
@@ -26,7 +30,7 @@ final class BridgeSourceRecord extends SourceRecord {
       String topic,
       @Nullable Schema keySchema,
       @Nullable Object key,
-      byte[] value,
+      byte @Nullable [] value,
       @Nullable Long timestamp,
       Headers headers) {
     super(
@@ -36,7 +40,7 @@ final class BridgeSourceRecord extends SourceRecord {
         null,
         keySchema,
         key,
-        Schema.BYTES_SCHEMA,
+        value == null ? Schema.OPTIONAL_BYTES_SCHEMA : Schema.BYTES_SCHEMA,
         value,
         timestamp,
         headers);
@@ -45,6 +49,22 @@ final class BridgeSourceRecord extends SourceRecord {
 
   Delivery delivery() {
     return delivery;
+  }
+
+  /** Makes a range of a message the value, without a copy until Connect sends this record. */
+  BridgeSourceRecord withPart(byte[] content, int from, int to) {
+    part = ByteBuffer.wrap(content, from, to - from).slice();
+    return this;
+  }
+
+  @Override
+  public @Nullable Object value() {
+    if (part == null) {
+      return super.value();
+    }
+    byte[] copy = new byte[part.remaining()];
+    part.get(0, copy);
+    return copy;
   }
 
   /** It goes to Connect now, after those before it. Engine's thread. */

@@ -9,6 +9,8 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
@@ -87,6 +89,13 @@ public abstract class BridgeSourceTask extends SourceTask {
   /** How many of them are decided, which the engine is told with the next poll; likewise. */
   private long decided;
 
+  /**
+   * Messages whose record Connect has reported as dropped since the last poll began. It reports the
+   * same of records that a stop cuts off (CONNECT-2), and no poll follows those. Filled by any
+   * thread, emptied by the task's.
+   */
+  private final Queue<Delivery> dropped = new ConcurrentLinkedQueue<>();
+
   /** A new connector of the same kind, which parses settings and finds queues for this task. */
   protected abstract BridgeSourceConnector connector();
 
@@ -159,9 +168,10 @@ public abstract class BridgeSourceTask extends SourceTask {
     Duration taken = Duration.ofNanos(System.nanoTime() - madeAt);
     if (taken.compareTo(LONG_START) > 0) {
       LOG.warn(
-          "Task {} of {} waited {} s for the worker, which reads its offsets topic from the"
-              + " beginning: set segment.bytes of that topic to a few MiB, so that Kafka compacts"
-              + " it sooner",
+          "Task {} of {} waited {} s for the worker to read its offsets topic. After a crash that is"
+              + " normal: the open transaction has to time out first, which a lower"
+              + " producer.override.transaction.timeout.ms shortens. Only if every start is slow and that"
+              + " topic is large, set its segment.bytes to a few MiB",
           config.taskId(),
           config.connectorName(),
           taken.toSeconds());
@@ -186,6 +196,9 @@ public abstract class BridgeSourceTask extends SourceTask {
           ExactlyOnce.SUPPORT
               + "=required needs a worker with transactions: a distributed one with"
               + " exactly.once.source.support=enabled");
+    }
+    for (Delivery gone = dropped.poll(); gone != null; gone = dropped.poll()) {
+      current.outcome(gone, false);
     }
     current.pollBegins(decided);
     try {
@@ -252,10 +265,14 @@ public abstract class BridgeSourceTask extends SourceTask {
       return;
     }
     if (current != null && record instanceof BridgeSourceRecord own) {
-      if (exactlyOnce && metadata != null) {
+      if (metadata == null) {
+        dropped.add(own.delivery());
+        return;
+      }
+      if (exactlyOnce) {
         committed = own;
       }
-      current.outcome(own.delivery(), metadata != null);
+      current.outcome(own.delivery(), true);
     }
   }
 

@@ -30,10 +30,17 @@ public final class Delivery {
   private final @Nullable Object versionField;
   private final @Nullable Object attemptsField;
   private final int deliveryCount;
+  private final int deliveryLimit;
+  private final boolean keptAtLimit;
+  private final boolean nullBody;
+  private final long refusedBytes;
+  private final boolean outOfMemory;
+  private final byte @Nullable [] groupBytes;
   private final int size;
   private final @Nullable String fault;
   private final boolean whole;
   private final @Nullable String identity;
+  private final boolean identityFromSender;
   private final boolean redelivered;
   private final String batch;
   private final @Nullable Long position;
@@ -53,7 +60,8 @@ public final class Delivery {
   /** Empty unless it becomes an ordinary record; owned by the engine's thread. */
   private String idempotencyKey = "";
 
-  private final RecordProgress progress = new RecordProgress();
+  /** Replaced by the engine's thread, and only while Connect has no record of the message. */
+  private RecordProgress progress = new RecordProgress();
 
   /** What offsets know of its message; owned by the engine's thread. */
   private RecordedMessage recorded = RecordedMessage.NONE;
@@ -70,10 +78,17 @@ public final class Delivery {
     this.versionField = builder.versionField;
     this.attemptsField = builder.attemptsField;
     this.deliveryCount = builder.deliveryCount;
+    this.deliveryLimit = builder.deliveryLimit;
+    this.keptAtLimit = builder.keptAtLimit;
+    this.nullBody = builder.nullBody;
+    this.refusedBytes = builder.refusedBytes;
+    this.outOfMemory = builder.outOfMemory;
+    this.groupBytes = builder.groupBytes;
     this.size = body.length + builder.overhead;
     this.fault = builder.fault;
     this.whole = builder.whole;
     this.identity = builder.identity;
+    this.identityFromSender = builder.identityFromSender;
     this.redelivered = builder.redelivered;
     this.batch = builder.batch;
     this.position = builder.position;
@@ -109,6 +124,7 @@ public final class Delivery {
       reading.accept(builder);
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       builder.fault = "the client cannot read it: " + e.getClass().getSimpleName();
+      builder.outOfMemory = e instanceof OutOfMemoryError;
     }
     return builder.build();
   }
@@ -165,8 +181,13 @@ public final class Delivery {
     return identity;
   }
 
+  /** Whether its sender chose {@link #identity()}, so that another message may have it too. */
+  boolean isIdentityFromSender() {
+    return identityFromSender;
+  }
+
   /** Whether the broker says that it has delivered the message before; false where it does not. */
-  boolean isRedelivered() {
+  public boolean isRedelivered() {
     return redelivered;
   }
 
@@ -208,6 +229,44 @@ public final class Delivery {
   /** How often the broker has delivered it, this time included; 0 where the broker does not say. */
   public int deliveryCount() {
     return deliveryCount;
+  }
+
+  /** The delivery count after which the broker drops or dead-letters it; 0 where none is known. */
+  public int deliveryLimit() {
+    return deliveryLimit;
+  }
+
+  /**
+   * Whether it must not be requeued any more. The last quarter of the limit is left for what the
+   * task cannot prevent: crashes, restarts and lost connections.
+   */
+  boolean isNearDeliveryLimit() {
+    return deliveryLimit > 0 && deliveryCount >= deliveryLimit - Math.max(1, deliveryLimit / 4);
+  }
+
+  /** Whether the broker is known to dead-letter it at its delivery limit. */
+  boolean isKeptAtLimit() {
+    return keptAtLimit;
+  }
+
+  /** Whether its value is null, which {@link #body()} does not tell from an empty one. */
+  public boolean hasNullBody() {
+    return nullBody;
+  }
+
+  /** The size of a body that was too large to load; 0 for any other. */
+  public long refusedBytes() {
+    return refusedBytes;
+  }
+
+  /** Whether the heap ran out while it was read, which need not be this message's fault. */
+  boolean ranOutOfMemory() {
+    return outOfMemory;
+  }
+
+  /** The native ordering key as the broker has it, bytes or text; null if none. */
+  @Nullable Object groupKey() {
+    return groupBytes == null ? group : groupBytes;
   }
 
   /** Bytes this delivery holds in memory, for {@code max.in.flight.bytes}. */
@@ -264,6 +323,11 @@ public final class Delivery {
   /** Says what offsets know of its message. Engine's thread only. */
   void recorded(RecordedMessage message) {
     this.recorded = message;
+  }
+
+  /** Connect has dropped its records, and others are made of it. Engine's thread only. */
+  void restartProgress() {
+    progress = new RecordProgress();
   }
 
   /** How far its records are. */

@@ -19,10 +19,17 @@ public final class DeliveryBuilder {
   @Nullable Object versionField;
   @Nullable Object attemptsField;
   int deliveryCount;
+  int deliveryLimit;
+  boolean keptAtLimit;
+  boolean nullBody;
+  long refusedBytes;
+  boolean outOfMemory;
+  byte @Nullable [] groupBytes;
   int overhead;
   @Nullable String fault;
   boolean whole = true;
   @Nullable String identity;
+  boolean identityFromSender;
   boolean redelivered;
   String batch = "";
   @Nullable Long position;
@@ -38,6 +45,24 @@ public final class DeliveryBuilder {
     this.body = bytes == null ? NO_BODY : bytes;
     this.whole = true;
     return this;
+  }
+
+  /** Says that the message has a null value, not an empty one: its record is a tombstone. */
+  public DeliveryBuilder nullBody() {
+    this.nullBody = true;
+    return body(null);
+  }
+
+  /**
+   * Says that the body was not loaded because it exceeds {@link SourceConfig#largestMessage()}. The
+   * message is never acknowledged as delivered.
+   *
+   * @param size of the body in bytes, or as much as is known to be there
+   */
+  public DeliveryBuilder tooLarge(long size) {
+    this.body = NO_BODY;
+    this.refusedBytes = size;
+    return incomplete("its body is too large to load");
   }
 
   /**
@@ -74,6 +99,15 @@ public final class DeliveryBuilder {
   public DeliveryBuilder identity(@Nullable String own) {
     this.identity = own;
     return this;
+  }
+
+  /**
+   * The same where senders choose it, so that two messages may share it: a redelivery is then
+   * recognized by it and the content.
+   */
+  public DeliveryBuilder senderIdentity(@Nullable String chosen) {
+    this.identityFromSender = true;
+    return identity(chosen);
   }
 
   /**
@@ -115,6 +149,12 @@ public final class DeliveryBuilder {
     return this;
   }
 
+  /** A binary ordering key, which takes the place of {@link #group} as the record key. */
+  public DeliveryBuilder groupBytes(byte @Nullable [] key) {
+    this.groupBytes = key;
+    return this;
+  }
+
   /** What the version gate looks at; null when absent. */
   public DeliveryBuilder versionField(@Nullable Object value) {
     this.versionField = value;
@@ -130,6 +170,23 @@ public final class DeliveryBuilder {
   /** How often the message was delivered, this time included; 0 when unknown. */
   public DeliveryBuilder deliveryCount(int count) {
     this.deliveryCount = count;
+    return this;
+  }
+
+  /**
+   * The delivery count after which the broker drops or dead-letters the message; 0 when unknown.
+   */
+  public DeliveryBuilder deliveryLimit(int limit) {
+    this.deliveryLimit = limit;
+    return this;
+  }
+
+  /**
+   * Whether the broker is known to dead-letter a message at its {@link #deliveryLimit}, not drop
+   * it.
+   */
+  public DeliveryBuilder keptAtLimit(boolean kept) {
+    this.keptAtLimit = kept;
     return this;
   }
 

@@ -6,6 +6,7 @@ import com.babelqueue.connect.logging.ConnectErrors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Takes over what a broker delivered and decides what becomes of each message: a record, a dead
@@ -71,11 +72,9 @@ final class DeliveryProcessor {
     try {
       takeAll(received, requestedAt);
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-      if (received.get(0).position() != null) {
-        // Who reads a log goes on behind these, so only a new task would read them again.
-        throw ConnectErrors.fatal("Task " + name + " failed unexpectedly", e);
-      }
-      throw e;
+      // Nobody knows which of these have a record. They would keep their slots, and the reader of
+      // a log would go on behind them, so only a new task delivers them.
+      throw ConnectErrors.fatal("Task " + name + " failed unexpectedly; restart it", e);
     }
   }
 
@@ -86,8 +85,9 @@ final class DeliveryProcessor {
     for (Delivery delivery : received) {
       renewal.track(delivery, requestedAt);
       inFlight.add(delivery);
+      metrics.delivered(delivery);
       if (!recordQueue.hasFailed() && !isRecorded(delivery)) {
-        process(delivery, mapper.map(delivery), records);
+        process(delivery, mapper.map(delivery, () -> mayRetry(delivery)), records);
         if (records.size() == RECORDS_AT_ONCE && !deduplication.looksUp()) {
           deduplication.offer(records);
           records.clear();
@@ -95,6 +95,26 @@ final class DeliveryProcessor {
       }
     }
     deduplication.offer(records);
+  }
+
+  private boolean mayRetry(Delivery delivery) {
+    return delivery.position() == null
+        && !delivery.isNearDeliveryLimit()
+        && !held.wasReturned(delivery);
+  }
+
+  /** Connect has dropped the record, and {@code dropped.records} wants its message requeued. */
+  void requeueDropped(Delivery delivery) {
+    if (delivery.isNearDeliveryLimit()) {
+      // A transform may drop the dead letter too, so each attempt waits longer.
+      held.holdBeforeReturn(delivery, over -> decideAgain(over, mapper::atDeliveryLimit));
+      return;
+    }
+    warnings.warn(
+        "dropped",
+        "The record of {} was dropped; it goes back to its queue in {} s",
+        delivery,
+        held.holdBeforeReturn(delivery, settlements::release).toSeconds());
   }
 
   /** Whether the message has its record already, so that it only has to be settled. */
@@ -134,16 +154,27 @@ final class DeliveryProcessor {
     } else if (result instanceof RecordMappingResult.Reject reject) {
       notePoison(delivery, reject.poison(), "is rejected");
       settlements.reject(delivery, reject.poison().code());
-    } else if (result instanceof RecordMappingResult.Hold hold && delivery.position() != null) {
-      // Connect would store the numbers of later ones meanwhile. It stays in its log anyway.
+    } else if (result instanceof RecordMappingResult.Hold hold && !mayHold(delivery)) {
       process(delivery, mapper.afterHold(delivery, hold.poison()), records);
     } else if (result instanceof RecordMappingResult.Hold hold) {
       metrics.held.increment();
       notePoison(
           delivery, hold.poison(), "is kept on its queue for " + HOLD.toMinutes() + " minutes");
-      held.hold(delivery, HOLD, Duration.ZERO, over -> endHold(over, hold.poison()));
+      held.hold(
+          delivery,
+          HOLD,
+          Duration.ZERO,
+          over -> decideAgain(over, same -> mapper.afterHold(same, hold.poison())));
     } else if (result instanceof RecordMappingResult.Return back && delivery.position() != null) {
       process(delivery, new RecordMappingResult.Fail(back.poison()), records);
+    } else if (result instanceof RecordMappingResult.Return back && !mayRequeue(delivery)) {
+      held.holdBeforeReturn(delivery, over -> decideAgain(over, mapper::map));
+      notePoison(
+          delivery,
+          back.poison(),
+          "cannot be written to Kafka and stays unacknowledged, since its broker allows only "
+              + delivery.deliveryLimit()
+              + " deliveries");
     } else if (result instanceof RecordMappingResult.Return back) {
       Duration delay = held.holdBeforeReturn(delivery, settlements::release);
       notePoison(delivery, back.poison(), "goes back to its queue in " + delay.toSeconds() + " s");
@@ -156,9 +187,31 @@ final class DeliveryProcessor {
     }
   }
 
-  private void endHold(Delivery delivery, Poison poison) {
+  /**
+   * Any reconnect during a hold costs a delivery, so where they are limited a message is held once.
+   * With a log, Connect would store the numbers of later messages meanwhile.
+   */
+  private static boolean mayHold(Delivery delivery) {
+    return delivery.position() == null
+        && (delivery.deliveryLimit() == 0 || delivery.deliveryCount() <= 1);
+  }
+
+  /** What can never be written to Kafka is best left to the broker's own dead-letter queue. */
+  private static boolean mayRequeue(Delivery delivery) {
+    return delivery.isWhole()
+        ? !delivery.isNearDeliveryLimit()
+        : delivery.deliveryLimit() == 0 || delivery.isKeptAtLimit();
+  }
+
+  private void decideAgain(Delivery delivery, Function<Delivery, RecordMappingResult> decision) {
+    delivery.restartProgress();
     List<BridgeSourceRecord> records = new ArrayList<>();
-    process(delivery, mapper.afterHold(delivery, poison), records);
+    try {
+      process(delivery, decision.apply(delivery), records);
+    } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+      // It is no longer held, and would keep its slot for ever.
+      process(delivery, new RecordMappingResult.Return(Poison.of(e)), records);
+    }
     deduplication.offer(records);
   }
 

@@ -93,6 +93,11 @@ final class HeldDeliveries {
     return time;
   }
 
+  /** Whether this task has requeued the message before, as far as it remembers. */
+  boolean wasReturned(Delivery delivery) {
+    return returns.containsKey(Identity.of(delivery));
+  }
+
   private static Duration shorter(Duration one, Duration other) {
     return one.compareTo(other) < 0 ? one : other;
   }

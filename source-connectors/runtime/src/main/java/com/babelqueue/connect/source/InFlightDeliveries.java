@@ -75,6 +75,11 @@ final class InFlightDeliveries {
     return maxMessages - open.size() - unanswered;
   }
 
+  /** Whether every slot is free. */
+  boolean isIdle() {
+    return freeMessages() == maxMessages;
+  }
+
   /** Zero or less when the bound is reached. */
   long freeBytes() {
     return maxBytes - bytes;

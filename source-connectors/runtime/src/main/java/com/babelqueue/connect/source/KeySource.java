@@ -60,7 +60,7 @@ final class KeySource {
       case NONE -> null;
       case ID -> envelope == null ? null : envelope.id();
       case TRACE_ID -> envelope == null ? null : envelope.traceId();
-      case GROUP -> delivery.group();
+      case GROUP -> delivery.groupKey();
       case HEADER -> headerOf(delivery);
       case DATA -> envelope == null ? null : PayloadReader.text(envelope, path);
     };

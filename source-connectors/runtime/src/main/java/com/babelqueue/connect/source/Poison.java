@@ -20,6 +20,7 @@ record Poison(String code, String detail) {
   static final String TIMESTAMP = "timestamp_out_of_range";
   static final String TOO_LARGE = "record_too_large";
 
+  static final String DELIVERY_LIMIT = "delivery_limit";
   static final String UNREADABLE = "unreadable";
   static final String INTERNAL = "internal_error";
 

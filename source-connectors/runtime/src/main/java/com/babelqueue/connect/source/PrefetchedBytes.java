@@ -10,7 +10,8 @@ import java.time.Duration;
  *
  * <p>From the first message beyond the bound on, the client keeps no body. The receiver then hands
  * on nothing more and replaces its consumers, which returns all that they had to the queues, in its
- * order. For a while the new ones get as few as fit of the largest message.
+ * order. The new ones prefetch only as many as fit of the largest message, until no requeued
+ * message comes any more, so none is requeued twice (SOURCE-14).
  *
  * <p>Thread-safe: the client's threads bring, the engine's takes. All fields are guarded by this.
  */
@@ -21,7 +22,7 @@ public final class PrefetchedBytes {
   /** Unsettled messages may come twice if consumers end sooner; a held one may last for ever. */
   private static final Duration SETTLING = Duration.ofSeconds(2);
 
-  /** For so many messages an overflow is remembered. */
+  /** An overflow is remembered until so many messages in a row were first deliveries. */
   private static final int CAUTIOUS_MESSAGES = 2_000;
 
   private static final EscapingLogger LOG = EscapingLogger.of(PrefetchedBytes.class);
@@ -49,7 +50,16 @@ public final class PrefetchedBytes {
    * @param maxInFlightBytes the task's bound, of which a client may hold half as much again
    */
   public PrefetchedBytes(long maxInFlightBytes) {
-    this.maxBytes = Math.max(LEAST_BYTES, maxInFlightBytes / 2);
+    this(maxInFlightBytes, LEAST_BYTES);
+  }
+
+  /**
+   * The same for a client that needs less than the usual minimum.
+   *
+   * @param leastBytes what it may hold however low the task's limit is
+   */
+  public PrefetchedBytes(long maxInFlightBytes, long leastBytes) {
+    this.maxBytes = Math.max(Math.min(LEAST_BYTES, leastBytes), maxInFlightBytes / 2);
   }
 
   /**
@@ -67,11 +77,22 @@ public final class PrefetchedBytes {
     return !overflowed;
   }
 
-  /** Counts a message that was taken from the client, as {@link #keeps} did. */
-  public synchronized void taken(int size, boolean apart) {
+  /** The same as below where the broker does not mark redeliveries. */
+  public void taken(int size, boolean apart) {
+    taken(size, apart, false);
+  }
+
+  /**
+   * Counts a message that was taken from the client, as {@link #keeps} did.
+   *
+   * @param redelivered whether the broker has delivered it before
+   */
+  public synchronized void taken(int size, boolean apart, boolean redelivered) {
     messages = Math.max(0, messages - (apart ? 1 : 0));
     bytes = Math.max(0, bytes - size);
-    cautiousFor = Math.max(0, cautiousFor - 1);
+    if (cautiousFor > 0) {
+      cautiousFor = redelivered ? Math.max(cautiousFor, CAUTIOUS_MESSAGES) : cautiousFor - 1;
+    }
   }
 
   /** Whether a message may be without its body. To be asked after it was taken from the client. */
@@ -97,8 +118,8 @@ public final class PrefetchedBytes {
   public synchronized void consumersEnded() {
     if (overflowed) {
       cautiousMost =
-          (int) Math.max(1, Math.min(Integer.MAX_VALUE, maxBytes / 2 / Math.max(1, largest)));
-      cautiousFor = CAUTIOUS_MESSAGES;
+          (int) Math.max(1, Math.min(mostMessages(), maxBytes / 2 / Math.max(1, largest)));
+      cautiousFor = Math.max(CAUTIOUS_MESSAGES, messages);
       LOG.info(
           "The broker has pushed more than the {} bytes that may wait for the task. {} messages went back to their queues, and for a while it prefetches {} at a time",
           maxBytes,
@@ -115,6 +136,11 @@ public final class PrefetchedBytes {
   /** So many messages are kept whatever their size: those that the smallest prefetch brings. */
   public synchronized void keepsAtLeast(int count) {
     leastMessages = count;
+  }
+
+  /** Whether so many messages of this size can be held. */
+  public boolean canHold(int count, int size) {
+    return (long) count * size <= maxBytes;
   }
 
   /** The most messages that all consumers together should prefetch, by the last overflow. */

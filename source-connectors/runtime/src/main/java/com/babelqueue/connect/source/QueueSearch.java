@@ -3,15 +3,18 @@ package com.babelqueue.connect.source;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.LogContext;
 import com.babelqueue.connect.logging.EscapingLogger;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +42,11 @@ final class QueueSearch implements AutoCloseable {
   /** One for each time that a queue was refused, after which it looks at once. */
   private final Semaphore refusals = new Semaphore(0);
 
+  /**
+   * Whether the task keeps failing to connect, perhaps over one queue. Set by the engine's thread.
+   */
+  private final AtomicBoolean unavailable = new AtomicBoolean();
+
   private volatile boolean closed;
 
   /** The task's settings with the queues to read, if any. Written by the search's thread. */
@@ -53,6 +61,10 @@ final class QueueSearch implements AutoCloseable {
 
   private Set<String> seenBefore = Set.of();
   private final Set<String> refused = new HashSet<>();
+
+  /** Queues that the log has named as unreadable. */
+  private final Set<String> reported = new HashSet<>();
+
   private int looks;
   private boolean failing;
 
@@ -101,6 +113,11 @@ final class QueueSearch implements AutoCloseable {
     refusals.release();
   }
 
+  /** Hears of an outage, which may be one queue's alone; the next listing finds out. Any thread. */
+  void unavailable() {
+    unavailable.set(true);
+  }
+
   /** Ends the thread, for which it does not wait. */
   @Override
   public void close() {
@@ -112,7 +129,7 @@ final class QueueSearch implements AutoCloseable {
     try {
       boolean doubtful = false;
       while (!closed) {
-        tryToLook(doubtful);
+        tryToLook(unavailable.getAndSet(false) || doubtful);
         if (found == null) {
           // The engine connects only where there is something to read.
           metrics.connected(!failing);
@@ -154,6 +171,7 @@ final class QueueSearch implements AutoCloseable {
   private void look(boolean doubtful) throws BrokerException, InterruptedException {
     if (++looks % LOOKS_OF_A_REFUSAL == 0) {
       refused.clear();
+      reported.clear();
     }
     Set<String> seen = patterns.in(listing, config);
     seen.removeIf(queue -> QueueReader.of(queue, config) == null);
@@ -169,13 +187,16 @@ final class QueueSearch implements AutoCloseable {
       }
     }
     seenBefore = seen;
-    if (doubtful) {
-      List<String> good = readable(List.copyOf(now));
-      // Were none left, the fault would be no queue's own.
-      now.retainAll(good.isEmpty() ? now : good);
-    }
     fresh.removeAll(refused);
-    now.addAll(readable(List.copyOf(fresh)));
+    if (doubtful) {
+      fresh.addAll(now);
+    }
+    List<String> good = readable(List.copyOf(fresh));
+    // Were none left, the fault would be no queue's own.
+    if (doubtful && !good.isEmpty()) {
+      now.clear();
+    }
+    now.addAll(good);
     if (!now.equals(before)) {
       read(now);
       known = now;
@@ -215,46 +236,35 @@ final class QueueSearch implements AutoCloseable {
     if (fresh.isEmpty()) {
       return fresh;
     }
-    List<String> good = new ArrayList<>();
-    BrokerException failure = sort(listing.withoutDeadLetters(config, fresh), good);
-    boolean news = refused.addAll(fresh);
-    good.forEach(refused::remove);
-    if (failure != null && news) {
+    List<String> candidates = listing.withoutDeadLetters(config, fresh);
+    refused.addAll(fresh.stream().filter(Predicate.not(Set.copyOf(candidates)::contains)).toList());
+    Map<String, BrokerException> failures =
+        new QueueProbe(this::tryQueues, known == null ? List.of() : List.copyOf(known), looks)
+            .unreadable(candidates);
+    failures.forEach(
+        (queue, failure) -> {
+          if (!failure.isRetriable()) {
+            refused.add(queue);
+          }
+        });
+    List<String> news = failures.keySet().stream().filter(reported::add).toList();
+    if (!news.isEmpty()) {
       LOG.warn(
-          "Queues that fit the patterns of {} cannot be read and are left out, such as this one:"
-              + " {}",
+          "Queues that fit the patterns of {} cannot be read and are left out: {}. The first: {}",
           patterns.setting(),
-          failure.getMessage());
+          news,
+          Objects.requireNonNull(failures.get(news.get(0))).getMessage());
     }
-    return good;
+    return candidates.stream().filter(queue -> !failures.containsKey(queue)).toList();
   }
 
-  /**
-   * Tries queues together, and by halves where that fails.
-   *
-   * @param good takes those that can be read
-   * @return why one of the others cannot; null when all can
-   */
-  private @Nullable BrokerException sort(List<String> fresh, List<String> good)
-      throws BrokerException, InterruptedException {
-    if (fresh.isEmpty()) {
-      return null;
-    }
+  private void tryQueues(List<String> queues) throws BrokerException, InterruptedException {
     try {
-      connector.tryConnection(with(fresh));
-      good.addAll(fresh);
-      return null;
-    } catch (BrokerException e) {
-      if (!e.isOfPlace()) {
-        throw e;
-      }
-      int half = fresh.size() / 2;
-      if (half == 0) {
-        return e;
-      }
-      BrokerException first = sort(fresh.subList(0, half), good);
-      BrokerException second = sort(fresh.subList(half, fresh.size()), good);
-      return first == null ? second : first;
+      connector.tryConnection(with(queues));
+    } catch (ConfigException e) {
+      throw BrokerException.unusable(patterns.setting(), "does not allow the queue's name", e);
+    } catch (RuntimeException e) {
+      throw BrokerException.outage("the client failed unexpectedly: " + e, e);
     }
   }
 }

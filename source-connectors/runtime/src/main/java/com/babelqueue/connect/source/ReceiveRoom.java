@@ -24,6 +24,7 @@ final class ReceiveRoom {
   private final PollActivity pollActivity;
   private final InFlightDeliveries inFlight;
   private final Deduplication deduplication;
+  private final AcknowledgementWatch watch;
   private final int batch;
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
@@ -56,6 +57,7 @@ final class ReceiveRoom {
       PollActivity pollActivity,
       InFlightDeliveries inFlight,
       Deduplication deduplication,
+      AcknowledgementWatch watch,
       int batch,
       SourceMetrics metrics,
       LongSupplier ticker) {
@@ -66,6 +68,7 @@ final class ReceiveRoom {
     this.pollActivity = pollActivity;
     this.inFlight = inFlight;
     this.deduplication = deduplication;
+    this.watch = watch;
     this.batch = batch;
     this.countedAt = ticker.getAsLong();
     this.metrics = metrics;
@@ -119,7 +122,7 @@ final class ReceiveRoom {
 
   private int messages() {
     int ahead = readAhead() - recordQueue.size();
-    int free = inFlight.freeMessages();
+    int free = connection.isIsolating() ? (inFlight.isIdle() ? 1 : 0) : inFlight.freeMessages();
     metrics.intake(intake(free, ahead));
     return isOpen() ? Math.max(0, Math.min(free, ahead)) : 0;
   }
@@ -145,9 +148,19 @@ final class ReceiveRoom {
   private boolean isOpen() {
     return !recordQueue.hasFailed()
         && !connection.isOutdated()
+        && !receiver.needsReconnect()
+        && !awaitsKafka()
         && pollActivity.isRecent()
         && inFlight.freeBytes() > 0
         && !deduplication.isUndecided();
+  }
+
+  /**
+   * Whether a connection ended while Kafka was silent, and Kafka still is. Taking the same messages
+   * again would only spend their deliveries, once with each consumer timeout.
+   */
+  private boolean awaitsKafka() {
+    return watch.isSilent() && inFlight.isEmpty();
   }
 
   private Intake intake(int free, int ahead) {
@@ -161,6 +174,6 @@ final class ReceiveRoom {
     if (free <= 0 || inFlight.freeBytes() <= 0) {
       return Intake.BOUND_REACHED;
     }
-    return ahead <= 0 ? Intake.KAFKA_SLOW : Intake.RECEIVING;
+    return ahead <= 0 || awaitsKafka() ? Intake.KAFKA_SLOW : Intake.RECEIVING;
   }
 }

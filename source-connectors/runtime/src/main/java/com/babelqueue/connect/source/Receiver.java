@@ -201,6 +201,30 @@ public interface Receiver extends AutoCloseable {
   }
 
   /**
+   * How many prefetched messages the receiver itself has requeued since the last call, without the
+   * engine having seen them. None by default.
+   */
+  default long takeRequeued() {
+    return 0;
+  }
+
+  /**
+   * Whether the prefetch has overflowed and all that was kept of it has been received. The engine
+   * then receives nothing more, settles what it has, and reconnects, which requeues the rest in its
+   * order. Never, by default.
+   */
+  default boolean needsReconnect() {
+    return false;
+  }
+
+  /**
+   * Has the broker deliver one message at a time, from the next {@link #open()} on, or ends that at
+   * once (SOURCE-15). The engine asks for one at a time meanwhile, so only a receiver with a
+   * prefetch has anything to do.
+   */
+  default void isolate(boolean oneAtATime) {}
+
+  /**
    * What a receiver keeps between {@link #open()} and {@link #close()}. A call that begins late may
    * find that it is gone.
    *

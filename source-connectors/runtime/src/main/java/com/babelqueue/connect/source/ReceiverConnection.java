@@ -30,6 +30,7 @@ final class ReceiverConnection {
 
   private final Receiver receiver;
   private final Backoff backoff;
+  private final Isolation isolation;
   private final RepeatedWarnings warnings;
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
@@ -60,6 +61,7 @@ final class ReceiverConnection {
     this.search = search;
     this.receiver = receiver;
     this.backoff = backoff;
+    this.isolation = new Isolation(task, receiver, metrics);
     this.warnings = warnings;
     this.metrics = metrics;
     this.ticker = ticker;
@@ -73,6 +75,11 @@ final class ReceiverConnection {
   /** Whether there are other queues to read, which takes a new connection (SOURCE-11). */
   boolean isOutdated() {
     return search != null && search.hasChanged();
+  }
+
+  /** Whether messages are received one at a time (SOURCE-15). */
+  boolean isIsolating() {
+    return isolation.isOn();
   }
 
   /** Whether a delivery can still be settled. */
@@ -108,6 +115,7 @@ final class ReceiverConnection {
 
   /** Takes note of time that has passed, and of messages that are gone. */
   void look() {
+    metrics.requeued.add(receiver.takeRequeued());
     long deleted = receiver.takeDeleted();
     if (deleted > 0) {
       metrics.deletedUnread.add(deleted);
@@ -117,13 +125,17 @@ final class ReceiverConnection {
           task,
           deleted);
     }
-    if (backoff.failures() > 0 && open && ticker.getAsLong() - openedAt >= LASTING.toNanos()) {
+    if ((backoff.failures() > 0 || isolation.isOn())
+        && open
+        && ticker.getAsLong() - openedAt >= LASTING.toNanos()) {
       works();
+      isolation.end();
     }
   }
 
   /** A message went through. */
   void works() {
+    isolation.progress();
     if (backoff.failures() == 0) {
       return;
     }
@@ -142,8 +154,10 @@ final class ReceiverConnection {
    */
   BrokerException lost(BrokerException failure) {
     look();
-    if (search != null && !failure.isRetriable()) {
+    if (search != null && (!failure.isRetriable() || failure.isOfPlace())) {
       search.refused();
+    } else if (search != null && backoff.failures() > 0) {
+      search.unavailable();
     }
     BrokerException cause = backoff.judge(failure);
     boolean wasOpen = open;
@@ -165,6 +179,9 @@ final class ReceiverConnection {
               cause.getMessage());
     } else {
       LOG.debug("Task {} still cannot reach its broker: {}", task, cause.getMessage());
+    }
+    if (wasOpen && ticker.getAsLong() - openedAt < LASTING.toNanos()) {
+      isolation.lost(cause);
     }
     retryAt = ticker.getAsLong() + backoff.next().toNanos();
     return cause;

@@ -32,6 +32,7 @@ final class RecordHeaders {
   private final HeaderFormat format;
   private final HeaderFilter filter;
   private final boolean metadata;
+  private final HeaderFilter metadataFilter;
   private final String broker;
 
   /** Metadata without which nobody can decode a body that is no envelope, or say what it is. */
@@ -46,6 +47,7 @@ final class RecordHeaders {
         new HeaderFilter(
             SourceConfig.HEADERS_INCLUDE.of(config), SourceConfig.HEADERS_EXCLUDE.of(config));
     this.metadata = SourceConfig.HEADERS_METADATA.of(config);
+    this.metadataFilter = new HeaderFilter(List.of("*"), SourceConfig.HEADERS_EXCLUDE.of(config));
     this.broker = binding.broker();
     this.aboutBody =
         Stream.of("content.type", "content.encoding", "correlation.id", "type")
@@ -99,7 +101,8 @@ final class RecordHeaders {
       add(headers, DeadLetterHeaders.MESSAGE_ID, delivery.messageId());
     }
     for (NativeHeader header : delivery.metadata()) {
-      if (metadata || aboutBody.contains(header.name())) {
+      if ((metadata && metadataFilter.carries(header.name()))
+          || aboutBody.contains(header.name())) {
         add(headers, header.name(), header.value());
       }
     }
@@ -148,7 +151,9 @@ final class RecordHeaders {
     }
     if (metadata) {
       for (NativeHeader header : delivery.metadata()) {
-        add(headers, header.name(), header.value());
+        if (metadataFilter.carries(header.name())) {
+          add(headers, header.name(), header.value());
+        }
       }
     }
   }

@@ -16,11 +16,11 @@ import com.babelqueue.connect.source.SourceConfig.TimestampSource;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.header.ConnectHeaders;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +37,13 @@ final class RecordMapper {
   /** Parts that are smaller are not worth their headers, in bytes. */
   private static final int SMALLEST_PART = 256;
 
+  private static final RecordMappingResult OUT_OF_MEMORY =
+      new RecordMappingResult.Return(
+          new Poison(
+              Poison.INTERNAL,
+              "The worker ran out of memory; raise its heap or lower "
+                  + SourceConfig.MAX_IN_FLIGHT_BYTES));
+
   private final BrokerBinding binding;
   private final Clock clock;
   private final EnvelopeScanner scanner = new EnvelopeScanner();
@@ -47,6 +54,7 @@ final class RecordMapper {
   private final TimestampSource timestamp;
   private final long maxAheadMillis;
   private final int maxRecordBytes;
+  private final long largestMessage;
   private final int maxDeliveries;
   private final PoisonPolicy poisonPolicy;
   private final OversizePolicy oversizePolicy;
@@ -72,6 +80,7 @@ final class RecordMapper {
     this.timestamp = config.timestamp();
     this.maxAheadMillis = SourceConfig.TIMESTAMP_MAX_AHEAD.of(config);
     this.maxRecordBytes = SourceConfig.MAX_RECORD_BYTES.of(config);
+    this.largestMessage = config.largestMessage();
     this.maxDeliveries = SourceConfig.MAX_DELIVERIES.of(config);
     this.poisonPolicy = config.poisonPolicy();
     this.oversizePolicy = config.oversizePolicy();
@@ -81,10 +90,26 @@ final class RecordMapper {
 
   /** Decides about a delivery, whatever is in it: no exception of one message comes out. */
   RecordMappingResult map(Delivery delivery) {
+    return map(delivery, () -> false);
+  }
+
+  /**
+   * The same where the message can be requeued.
+   *
+   * @param mayRetry whether it gets another delivery if the heap runs out, which anything in the
+   *     worker may have caused
+   */
+  RecordMappingResult map(Delivery delivery, BooleanSupplier mayRetry) {
+    if (delivery.ranOutOfMemory() && mayRetry.getAsBoolean()) {
+      return OUT_OF_MEMORY;
+    }
     Poison fault;
     try {
       return mapped(delivery);
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+      if (e instanceof OutOfMemoryError && mayRetry.getAsBoolean()) {
+        return OUT_OF_MEMORY;
+      }
       LOG.debug("No record can be made of {}", delivery, e);
       fault = Poison.of(e);
     }
@@ -96,6 +121,9 @@ final class RecordMapper {
   }
 
   private RecordMappingResult mapped(Delivery delivery) {
+    if (delivery.refusedBytes() > 0) {
+      return notLoaded(delivery);
+    }
     if (delivery.fault() != null) {
       Poison unreadable = new Poison(Poison.UNREADABLE, delivery.fault());
       return delivery.isWhole() || poisonPolicy == PoisonPolicy.REJECT
@@ -118,6 +146,45 @@ final class RecordMapper {
       return poison(delivery, Poison.of(refusal));
     }
     return accepted(delivery, envelope);
+  }
+
+  private RecordMappingResult notLoaded(Delivery delivery) {
+    String detail =
+        "Its body of "
+            + delivery.refusedBytes()
+            + " bytes exceeds "
+            + SourceConfig.MAX_RECEIVE_BYTES
+            + "="
+            + largestMessage
+            + "; raise that and the worker's heap, or remove the message";
+    Poison tooLarge = new Poison(Poison.TOO_LARGE, detail);
+    if (oversizePolicy == OversizePolicy.FAIL) {
+      return new RecordMappingResult.Fail(tooLarge);
+    }
+    if (oversizePolicy == OversizePolicy.REJECT || poisonPolicy == PoisonPolicy.REJECT) {
+      return new RecordMappingResult.Reject(tooLarge);
+    }
+    // A log keeps the message, so a dead letter that says where it is loses nothing.
+    return delivery.position() == null
+        ? new RecordMappingResult.Return(tooLarge)
+        : deadLetter(
+            delivery,
+            new Poison(Poison.TOO_LARGE, "Left at offset " + delivery.position() + ". " + detail));
+  }
+
+  /** Decides about a message whose record was dropped and that must not be requeued any more. */
+  RecordMappingResult atDeliveryLimit(Delivery delivery) {
+    Poison limit =
+        new Poison(
+            Poison.DELIVERY_LIMIT,
+            "Its record was dropped on delivery "
+                + delivery.deliveryCount()
+                + ", and the broker allows "
+                + delivery.deliveryLimit());
+    delivery.idempotencyKey("");
+    return poisonPolicy == PoisonPolicy.REJECT
+        ? new RecordMappingResult.Reject(limit)
+        : deadLetter(delivery, limit);
   }
 
   private RecordMappingResult accepted(Delivery delivery, Envelope envelope) {
@@ -223,13 +290,14 @@ final class RecordMapper {
     List<BridgeSourceRecord> records = new ArrayList<>(parts);
     for (int part = 0; part < parts; part++) {
       int from = (int) (part * room);
-      byte[] value = Arrays.copyOfRange(content, from, (int) Math.min(content.length, from + room));
+      int to = (int) Math.min(content.length, from + room);
       records.add(
           deadLetter(
-              delivery,
-              partKey,
-              value,
-              headers.ofPart(delivery, carried, tooLarge, part + 1, parts)));
+                  delivery,
+                  partKey,
+                  new byte[0],
+                  headers.ofPart(delivery, carried, tooLarge, part + 1, parts))
+              .withPart(content, from, to));
     }
     delivery.progress().expect(parts);
     // Its id stands for an ordinary record, and would make the second part a duplicate.
@@ -257,7 +325,7 @@ final class RecordMapper {
             delivery,
             destination,
             keyFormat.encode(key.of(delivery, null)),
-            delivery.body(),
+            delivery.hasNullBody() ? null : delivery.body(),
             null,
             headers.ofRaw(delivery));
     Poison refusal = topics.refusalByKafka(destination, record.key() == null);
@@ -294,7 +362,7 @@ final class RecordMapper {
       Delivery delivery,
       String destination,
       SchemaAndValue recordKey,
-      byte[] value,
+      byte @Nullable [] value,
       @Nullable Long time,
       ConnectHeaders recordHeaders) {
     return new BridgeSourceRecord(

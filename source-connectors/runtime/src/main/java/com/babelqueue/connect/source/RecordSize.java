@@ -22,7 +22,7 @@ final class RecordSize {
   private RecordSize() {}
 
   static long upperBound(BridgeSourceRecord record) {
-    long size = RECORD_OVERHEAD + length(record.key()) + ((byte[]) record.value()).length;
+    long size = RECORD_OVERHEAD + length(record.key()) + length(record.value());
     for (Header header : record.headers()) {
       size += HEADER_OVERHEAD + length(header.key()) + length(header.value());
     }

@@ -1,7 +1,6 @@
 package com.babelqueue.connect.source;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.RepeatedWarnings;
 import com.babelqueue.connect.source.SettlementBatch.Kind;
 import com.babelqueue.connect.source.SourceConfig.DroppedRecords;
 import java.time.Duration;
@@ -9,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +33,9 @@ final class SettlementBatcher {
 
   private final Receiver receiver;
   private final InFlightDeliveries inFlight;
-  private final HeldDeliveries held;
+
   private final SettlementCalls calls;
-  private final RepeatedWarnings warnings;
+
   private final SourceMetrics metrics;
   private final DroppedRecords droppedRecords;
   private final LongSupplier ticker;
@@ -52,17 +52,15 @@ final class SettlementBatcher {
   SettlementBatcher(
       Receiver receiver,
       InFlightDeliveries inFlight,
-      HeldDeliveries held,
       SettlementCalls calls,
-      RepeatedWarnings warnings,
       SourceMetrics metrics,
       DroppedRecords droppedRecords,
       LongSupplier ticker) {
     this.receiver = receiver;
     this.inFlight = inFlight;
-    this.held = held;
+
     this.calls = calls;
-    this.warnings = warnings;
+
     this.metrics = metrics;
     this.droppedRecords = droppedRecords;
     this.ticker = ticker;
@@ -74,8 +72,12 @@ final class SettlementBatcher {
     duplicate(delivery);
   }
 
-  /** Kafka will never have the record: filtered, or its failure was tolerated (CONNECT-5). */
-  void dropped(Delivery delivery) {
+  /**
+   * Kafka will never have the record: filtered, or its failure was tolerated (CONNECT-5).
+   *
+   * @param requeue takes the message where it is to go back to its queue
+   */
+  void dropped(Delivery delivery, Consumer<Delivery> requeue) {
     metrics.dropped.increment();
     if (droppedRecords != DroppedRecords.SETTLE && !isCurrent(delivery)) {
       return;
@@ -83,12 +85,7 @@ final class SettlementBatcher {
     switch (droppedRecords) {
       case SETTLE -> duplicate(delivery);
       case REJECT -> reject(delivery, "dropped");
-      case RELEASE ->
-          warnings.warn(
-              "dropped",
-              "The record of {} was dropped; it goes back to its queue in {} s",
-              delivery,
-              held.holdBeforeReturn(delivery, this::release).toSeconds());
+      case RELEASE -> requeue.accept(delivery);
     }
   }
 

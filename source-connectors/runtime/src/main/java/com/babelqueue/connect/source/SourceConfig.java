@@ -36,6 +36,11 @@ public abstract class SourceConfig extends SourceDefinition {
   /** Those of {@link #TOPIC_VARIABLES} that the settings fill, and no message. */
   private static final Set<String> OWN_VARIABLES = Set.of(VARIABLE_QUEUE);
 
+  /**
+   * A client holds up to three copies of a body while it reads it, beside all that is in flight.
+   */
+  private static final int MESSAGES_PER_HEAP = 8;
+
   /** Asked for with each message, and {@link #originals} copies all settings. */
   private final boolean exactlyOnce;
 
@@ -96,6 +101,12 @@ public abstract class SourceConfig extends SourceDefinition {
   /** Whether each message is to be in Kafka exactly once, whatever crashes (SOURCE-10). */
   public final boolean isExactlyOnce() {
     return exactlyOnce;
+  }
+
+  /** The largest body in bytes that a receiver loads; see {@link DeliveryBuilder#tooLarge}. */
+  public final long largestMessage() {
+    long chosen = MAX_RECEIVE_BYTES.of(this);
+    return chosen > 0 ? chosen : Runtime.getRuntime().maxMemory() / MESSAGES_PER_HEAP;
   }
 
   /** The key of {@link #queues()}, so that a connector can deal queues out to tasks. */

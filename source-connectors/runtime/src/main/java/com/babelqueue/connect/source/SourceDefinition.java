@@ -116,6 +116,14 @@ abstract class SourceDefinition extends AbstractConfig {
                   + " the topic take. Keep it at or below the producer's max.request.size and the"
                   + " topic's max.message.bytes. Larger messages follow oversize.policy.");
 
+  public static final Setting<Long> MAX_RECEIVE_BYTES =
+      Setting.number("max.receive.bytes", 0, Range.atLeast(0))
+          .low(
+              "Largest message to load",
+              "The largest message body in bytes that a task loads into memory; 0 means an eighth of the"
+                  + " worker's heap. A larger message is logged and stays on its queue while the others are"
+                  + " delivered, unless oversize.policy or poison.policy rejects it or fails the task.");
+
   public static final Setting<Integer> MAX_IN_FLIGHT_MESSAGES =
       Setting.integer("max.in.flight.messages", 2000, Range.between(1, 60_000))
           .medium(
@@ -213,7 +221,7 @@ abstract class SourceDefinition extends AbstractConfig {
               "Native headers to leave behind, as names in which * stands for any text. Stronger than"
                   + " "
                   + HEADERS_INCLUDE
-                  + ".");
+                  + ". Also applies to the headers that headers.metadata adds.");
 
   static final Setting<Boolean> HEADERS_METADATA =
       Setting.flag("headers.metadata", false)
@@ -253,7 +261,7 @@ abstract class SourceDefinition extends AbstractConfig {
 
   private static void kafka(ConfigDef def) {
     topic(new ConfigSection(def, "Kafka"))
-        .add(KEY, TIMESTAMP, TIMESTAMP_MAX_AHEAD, MAX_RECORD_BYTES);
+        .add(KEY, TIMESTAMP, TIMESTAMP_MAX_AHEAD, MAX_RECORD_BYTES, MAX_RECEIVE_BYTES);
   }
 
   private static ConfigSection topic(ConfigSection kafka) {

@@ -87,8 +87,7 @@ final class SourceEngine {
     this.held = new HeldDeliveries(inFlight, ticker);
     this.calls = new SettlementCalls(receiver, settlers, inFlight, warnings, metrics);
     this.settlements =
-        new SettlementBatcher(
-            receiver, inFlight, held, calls, warnings, metrics, config.droppedRecords(), ticker);
+        new SettlementBatcher(receiver, inFlight, calls, metrics, config.droppedRecords(), ticker);
     this.renewal = new LockRenewal(receiver, inFlight, warnings, metrics, ticker);
     this.deduplication =
         new Deduplication(
@@ -115,6 +114,7 @@ final class SourceEngine {
             pollActivity,
             inFlight,
             deduplication,
+            watch,
             SourceConfig.MAX_BATCH_RECORDS.of(config),
             metrics,
             ticker);
@@ -149,7 +149,7 @@ final class SourceEngine {
       inFlight.now(ticker.getAsLong());
       // Something may have come in since it was drained; then this is only a look.
       boolean hadRoom = room.receive(this::pause);
-      if (hadRoom ? room.isStalled() : connection.isOutdated() && watch.isOver()) {
+      if (hadRoom ? room.isStalled() : isTimeToReconnect()) {
         endSession();
         connection.close();
         deduplication.dropClosed();
@@ -190,6 +190,18 @@ final class SourceEngine {
     } finally {
       close();
     }
+  }
+
+  /** A reconnect of our own choice waits for Kafka, since it requeues all that is unsettled. */
+  private boolean isTimeToReconnect() {
+    if (connection.isOutdated() && watch.isSilent()) {
+      // The topic of one queue must not keep the task from others.
+      return true;
+    }
+    return (connection.isOutdated() || receiver.needsReconnect())
+        && watch.isDrained()
+        && !deduplication.isUndecided()
+        && !recordQueue.hasFailed();
   }
 
   private void endSession() throws BrokerException, InterruptedException {
@@ -239,7 +251,7 @@ final class SourceEngine {
       settlements.acknowledged(delivery);
       deduplication.succeeded(delivery);
     } else {
-      settlements.dropped(delivery);
+      settlements.dropped(delivery, processor::requeueDropped);
       deduplication.failed(delivery);
     }
   }

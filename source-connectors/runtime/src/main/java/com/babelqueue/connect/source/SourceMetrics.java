@@ -33,6 +33,15 @@ final class SourceMetrics extends TaskState implements SourceMetricsMXBean {
   final LongAdder forgottenMessages = new LongAdder();
   final LongAdder deletedUnread = new LongAdder();
 
+  /**
+   * Prefetched messages that the receiver requeued; those that the engine did are {@link
+   * #released}.
+   */
+  final LongAdder requeued = new LongAdder();
+
+  /** Written by the engine's thread. */
+  private final AtomicLong highestDeliveryCount = new AtomicLong();
+
   /** Set before JMX shows it. */
   private volatile LongSupplier inDoubt = () -> 0;
 
@@ -153,6 +162,24 @@ final class SourceMetrics extends TaskState implements SourceMetricsMXBean {
   @Override
   public long getDeletedUnread() {
     return deletedUnread.sum();
+  }
+
+  /** Takes note of how often a message was delivered. Engine's thread. */
+  void delivered(Delivery delivery) {
+    int count = Math.max(delivery.deliveryCount(), delivery.isRedelivered() ? 2 : 1);
+    if (count > highestDeliveryCount.get()) {
+      highestDeliveryCount.set(count);
+    }
+  }
+
+  @Override
+  public long getHighestDeliveryCount() {
+    return highestDeliveryCount.get();
+  }
+
+  @Override
+  public long getCausedRedeliveries() {
+    return released.sum() + requeued.sum();
   }
 
   /** Notes which topic acknowledges nothing; empty when all do. Engine's thread. */

@@ -27,6 +27,18 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   /** Messages handed back to the queue. */
   long getReleased();
 
+  /**
+   * Redeliveries that this task caused: messages that it released, and prefetched ones that its
+   * flow control requeued. Most brokers count each against the message's delivery limit.
+   */
+  long getCausedRedeliveries();
+
+  /**
+   * The highest delivery count of any message since the task started; 1 for a first delivery. At
+   * most 2 where the broker only marks redeliveries.
+   */
+  long getHighestDeliveryCount();
+
   /** Messages sent the broker's own dead-letter way. */
   long getRejected();
 

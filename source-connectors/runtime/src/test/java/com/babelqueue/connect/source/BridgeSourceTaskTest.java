@@ -82,6 +82,29 @@ class BridgeSourceTaskTest {
     assertThat(broker.readyBodies()).isEqualTo(EngineWalk.bodies(records.subList(8, 20)));
   }
 
+  /** With errors.tolerance=all, a cancelled task's producer reports unsent records as dropped. */
+  @Test
+  void recordsThatAStopCutsOffAreNotAcknowledged() throws Exception {
+    broker.sendMany(2);
+    task.start(TestSourceConfig.settings());
+    List<SourceRecord> records = new ArrayList<>();
+    while (records.size() < 2) {
+      records.addAll(task.pollSome());
+    }
+    task.commitRecord(records.get(0), null);
+    task.pollOnce();
+    task.commitRecord(records.get(1), null);
+
+    task.stop();
+
+    assertThat(broker.settledBodies())
+        .as("filtered")
+        .isEqualTo(EngineWalk.bodies(records.subList(0, 1)));
+    assertThat(broker.readyBodies())
+        .as("cut off")
+        .isEqualTo(EngineWalk.bodies(records.subList(1, 2)));
+  }
+
   /** SOURCE-11: the task goes on, and nothing comes twice. */
   @Test
   void aNewQueueIsReadOnceAllIsDoneThatIsUnderWay() throws Exception {

@@ -77,4 +77,14 @@ class PrefetchedBytesTest {
     IntStream.range(0, 5_000).forEach(any -> prefetched.taken(1, true));
     assertThat(prefetched.mostMessages()).isEqualTo(Integer.MAX_VALUE);
   }
+
+  @Test
+  void thePrefetchStaysSmallForAsLongAsRequeuedMessagesCome() {
+    kept(100, MIB, true);
+    prefetched.consumersEnded();
+
+    IntStream.range(0, 50_000).forEach(any -> prefetched.taken(1, true, true));
+
+    assertThat(prefetched.mostMessages()).isEqualTo(16);
+  }
 }

@@ -122,6 +122,34 @@ class QueueSearchTest {
     assertThat(read()).as("where all are refused, it is no queue's fault").contains("orders-1");
   }
 
+  /** No client says of every error that it is one queue's. */
+  @Test
+  void aQueueWithAnyErrorIsSkippedAndReadAgainOnceItWorks() {
+    connector.refusal = BrokerException.outage("its node is down", null);
+    connector.unreadable = "-b";
+    listing.queues = List.of("orders-a", "orders-b1", "orders-c", "orders-d-b");
+    try (LogWarnings warnings = LogWarnings.collect()) {
+      start("orders-*");
+      awaitRead("orders-a", "orders-c");
+      listing.awaitLooks(3);
+      assertThat(warnings.lines())
+          .first()
+          .asString()
+          .contains("orders-b1", "orders-d-b", "its node is down");
+    }
+
+    connector.unreadable = "-c";
+    search.unavailable();
+    awaitRead("orders-a", "orders-b1", "orders-d-b");
+
+    connector.unreadable = "orders";
+    search.unavailable();
+    listing.awaitLooks(3);
+    assertThat(read())
+        .as("an outage of the broker")
+        .containsExactly("orders-a", "orders-b1", "orders-d-b");
+  }
+
   /** Tasks do not know of each other, so a queue that moved could be read by two at once. */
   @ParameterizedTest
   @CsvSource({"1,1", "4,1", "31,1", "4,3", "2,5"})

@@ -44,6 +44,10 @@ final class ScriptedBroker implements Receiver {
   int opens;
   int suspends;
   int closes;
+  boolean isolated;
+
+  /** Whether the prefetch has overflowed, until the next connection. */
+  boolean overflowed;
 
   ScriptedBroker(LongSupplier ticker) {
     this.queue = new ScriptedQueue(ticker);
@@ -166,6 +170,17 @@ final class ScriptedBroker implements Receiver {
       epoch++;
     }
     sessionLost = false;
+    overflowed = false;
+  }
+
+  @Override
+  public synchronized boolean needsReconnect() {
+    return overflowed;
+  }
+
+  @Override
+  public synchronized void isolate(boolean oneAtATime) {
+    isolated = oneAtATime;
   }
 
   @Override

@@ -11,6 +11,10 @@ final class ScriptedConnector extends BridgeSourceConnector {
   /** A part of the names of queues that the user may not read. */
   volatile String unreadable = "secret";
 
+  /** What the broker answers for those. */
+  volatile BrokerException refusal =
+      BrokerException.unusable("scripted.address", "may not be read", null);
+
   /** Null for a broker that cannot list its queues. */
   QueueListing listing;
 
@@ -50,7 +54,7 @@ final class ScriptedConnector extends BridgeSourceConnector {
   @Override
   protected void tryConnection(SourceConfig parsed) throws BrokerException {
     if (parsed.queues().stream().anyMatch(queue -> queue.contains(unreadable))) {
-      throw BrokerException.unusable("scripted.address", "may not be read", null);
+      throw refusal;
     }
     if (failure != null) {
       throw failure;

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
+import com.babelqueue.connect.harness.LogWarnings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 
@@ -24,9 +27,6 @@ class SourceEngineOddMessagesTest {
           },
           reading -> {
             throw new StackOverflowError();
-          },
-          reading -> {
-            throw new OutOfMemoryError("a number of two billion digits");
           });
 
   @Test
@@ -37,8 +37,8 @@ class SourceEngineOddMessagesTest {
 
     List<SourceRecord> records = walk.poll();
 
-    assertThat(EngineWalk.bodies(records)).containsExactly("odd", "odd", "odd", GOOD);
-    assertThat(records.subList(0, 3))
+    assertThat(EngineWalk.bodies(records)).containsExactly("odd", "odd", GOOD);
+    assertThat(records.subList(0, 2))
         .allSatisfy(
             record -> {
               assertThat(record.topic()).isEqualTo("orders.dlq");
@@ -46,7 +46,96 @@ class SourceEngineOddMessagesTest {
             });
     walk.acknowledge(records);
     walk.settleDue();
-    assertThat(walk.broker.settled).hasSize(4);
+    assertThat(walk.broker.settled).hasSize(3);
+  }
+
+  /** Anything in the worker may have filled the heap. */
+  @Test
+  void aMessageIsBlamedForRunningOutOfMemoryOnlyTheSecondTime() throws Exception {
+    EngineWalk walk = EngineWalk.over();
+    AtomicInteger readings = new AtomicInteger();
+    walk.broker.sendOdd(
+        GOOD,
+        reading -> {
+          if (readings.getAndIncrement() == 0) {
+            throw new OutOfMemoryError("Java heap space");
+          }
+        });
+    walk.broker.sendOdd(
+        "odd",
+        reading -> {
+          throw new OutOfMemoryError("a number of two billion digits");
+        });
+
+    assertThat(walk.poll()).isEmpty();
+    walk.pass(Duration.ofSeconds(2), Duration.ofMillis(500));
+    List<SourceRecord> records = walk.poll();
+
+    assertThat(EngineWalk.bodies(records)).containsExactly(GOOD, "odd");
+    assertThat(records).extracting(SourceRecord::topic).containsExactly("orders", "orders.dlq");
+    assertThat(header(records.get(1), DeadLetterHeaders.REASON)).isEqualTo("unreadable");
+    walk.acknowledge(records);
+    walk.settleDue();
+    assertThat(walk.broker.settled).hasSize(2);
+  }
+
+  @Test
+  void aMessageAboveTheSizeLimitIsRefusedByNameAndTheOthersPass() throws Exception {
+    EngineWalk walk = EngineWalk.over(SourceConfig.MAX_RECEIVE_BYTES.key(), "1000");
+    walk.broker.sendOdd("huge", reading -> reading.tooLarge(5_000));
+    walk.broker.send(GOOD);
+
+    try (LogWarnings warnings = LogWarnings.collect()) {
+      walk.acknowledge(walk.poll());
+      assertThat(warnings.lines())
+          .singleElement()
+          .asString()
+          .contains("5000 bytes", "max.receive.bytes=1000");
+    }
+    walk.pass(Duration.ofSeconds(2), Duration.ofMillis(500));
+
+    assertThat(walk.broker.settled).containsExactly(GOOD);
+    assertThat(walk.broker.released).contains("huge");
+  }
+
+  @Test
+  void aNullValueIsATombstoneAndABinaryKeyKeepsItsBytes() throws Exception {
+    EngineWalk walk =
+        EngineWalk.over(
+            "poison.policy",
+            "forward",
+            "kafka.key",
+            "group",
+            "key.converter",
+            "org.apache.kafka.connect.converters.ByteArrayConverter");
+    byte[] key = {0, -1, 7};
+    walk.broker.sendOdd("", reading -> reading.nullBody().groupBytes(key));
+    walk.broker.send("");
+
+    List<SourceRecord> records = walk.poll();
+
+    assertThat(records.get(0).value()).isNull();
+    assertThat(records.get(0).valueSchema().isOptional()).isTrue();
+    assertThat(records.get(0).key()).isEqualTo(key);
+    assertThat(records.get(1).value()).isEqualTo(new byte[0]);
+  }
+
+  @Test
+  void excludedHeadersAreLeftOutOfMetadataToo() throws Exception {
+    EngineWalk walk =
+        EngineWalk.over(
+            "headers.metadata", "true", "headers.include", "own", "headers.exclude", "*.count");
+    walk.broker.sendOdd(
+        GOOD,
+        reading ->
+            reading.metadata(
+                List.of(
+                    new NativeHeader("scripted.count", 3), new NativeHeader("scripted.time", 4))));
+
+    assertThat(walk.poll().get(0).headers())
+        .extracting(Header::key)
+        .contains("scripted.time")
+        .doesNotContain("scripted.count");
   }
 
   @Test

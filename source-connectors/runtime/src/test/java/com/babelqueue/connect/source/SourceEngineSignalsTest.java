@@ -31,13 +31,16 @@ class SourceEngineSignalsTest {
       assertThat(log.lines())
           .satisfiesExactly(
               line -> assertThat(line).contains("is connected"),
-              line -> assertThat(line).contains("lost its broker"));
-
+              line -> assertThat(line).contains("lost its broker"),
+              line ->
+                  assertThat(line)
+                      .startsWith("INFO")
+                      .contains("one message at a time", "the broker ended the connection"));
       walk.broker.whileReceiving(() -> {});
       walk.ticker.advance(Duration.ofSeconds(10));
       walk.acknowledge(walk.poll());
       walk.settleDue();
-      assertThat(log.lines()).hasSize(3).last().asString().contains("is connected again");
+      assertThat(log.lines()).hasSize(4).last().asString().contains("is connected again");
     }
   }
 
