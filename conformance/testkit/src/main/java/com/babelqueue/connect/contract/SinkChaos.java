@@ -11,6 +11,12 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /** Every sink under {@link Chaos}; a part of {@link SinkContract}. */
 abstract class SinkChaos extends SinkTest {
   @Test
+  @Variant
+  void nothingIsLostWhenAFrozenWorkerIsReplaced() throws Exception {
+    takeOver(at -> settings(Takeover.NAME, at)).assertAtLeastOnce(keepsOrder());
+  }
+
+  @Test
   @EnabledIfSystemProperty(named = Chaos.MINUTES, matches = ".+")
   void nothingIsLostInChaos() throws Exception {
     create(Chaos.NAME);

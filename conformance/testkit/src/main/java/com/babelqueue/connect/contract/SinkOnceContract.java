@@ -76,6 +76,12 @@ public abstract class SinkOnceContract extends SinkTest {
     rest().delete("once");
   }
 
+  @Test
+  @Variant
+  void eachRecordArrivesOnceWhenAFrozenWorkerIsReplaced() throws Exception {
+    takeOver(at -> once(Takeover.NAME, at)).assertExactlyOnce(true);
+  }
+
   /**
    * Somebody else in the group takes one partition, so that the other one goes to the other task.
    */

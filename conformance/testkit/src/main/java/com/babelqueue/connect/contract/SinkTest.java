@@ -6,10 +6,13 @@ import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConnectRest;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.PluginJar;
+import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TestBroker;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
@@ -92,6 +95,25 @@ abstract class SinkTest {
     settings.put("errors.deadletterqueue.topic.replication.factor", "1");
     settings.put("errors.deadletterqueue.context.headers.enable", "true");
     return settings;
+  }
+
+  /** Runs a {@link Takeover} of a sink with these settings for an address of its broker. */
+  final Arrivals takeOver(Function<InetSocketAddress, Map<String, String>> settings)
+      throws Exception {
+    create(Takeover.NAME);
+    try (TcpProxy proxy = TcpProxy.to(broker.address())) {
+      Takeover takeover =
+          new Takeover(Takeover.NAME, stage, proxy, new TopicToQueue(stage, broker, Takeover.NAME));
+      return takeover.run(
+          settings.apply(proxy.address()),
+          worker -> {
+            // With late confirmations the task has sent some records and buffers the others.
+            proxy.delayAnswers(Duration.ofMillis(500));
+            takeover.feed(5 * IN_FLIGHT);
+            takeover.awaitMore();
+            return new Takeover.Holding(() -> proxy.delayAnswers(Duration.ZERO), false);
+          });
+    }
   }
 
   /** Receives exactly so many. */

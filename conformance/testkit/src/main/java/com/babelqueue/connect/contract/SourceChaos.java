@@ -3,43 +3,19 @@ package com.babelqueue.connect.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.harness.Await;
-import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.TopicReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /** Every source under {@link Chaos}; a part of {@link SourceContract}. */
-abstract class SourceChaos extends SourceExactlyOnce {
+abstract class SourceChaos extends SourceTakeover {
   /** A task that stops in good order settles or hands back all it has. */
   private static final Set<Chaos.Fault> WITHOUT_DUPLICATES =
       Set.of(Chaos.Fault.PAUSE, Chaos.Fault.RESTART);
-
-  /** Null before the first test that needs it. */
-  private Stage crashing;
-
-  @AfterAll
-  final void stopWorker() {
-    if (crashing != null) {
-      crashing.close();
-    }
-  }
-
-  /**
-   * A worker that may be killed, with a Kafka of its own; started when first asked for. It has no
-   * transactions, like most people's: a restart of Kafka may leave one open for ever, and then no
-   * task starts.
-   */
-  final Stage stage() {
-    if (crashing == null) {
-      crashing = Stage.start(PluginJar.underTest());
-    }
-    return crashing;
-  }
 
   @Test
   void nothingIsLostInChaos() throws Exception {

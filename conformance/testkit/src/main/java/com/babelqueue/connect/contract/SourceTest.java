@@ -2,12 +2,15 @@ package com.babelqueue.connect.contract;
 
 import com.babelqueue.connect.harness.ConnectRest;
 import com.babelqueue.connect.harness.KafkaServer;
+import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.harness.TopicReader;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,6 +30,10 @@ abstract class SourceTest {
   KafkaServer kafka;
 
   private ConnectFixture<TestBroker> fixture;
+
+  // Each is null before the first test that needs it.
+  private Stage crashing;
+  private Stage transactional;
 
   /** Starts the broker, or finds it. */
   protected abstract TestBroker startBroker() throws Exception;
@@ -86,11 +93,31 @@ abstract class SourceTest {
 
   @AfterAll
   final void stop() {
+    Stream.of(crashing, transactional).filter(Objects::nonNull).forEach(Stage::close);
     if (fixture != null) {
       fixture.close();
     } else if (broker != null) {
       broker.close();
     }
+  }
+
+  /**
+   * A worker that may be killed, with a Kafka of its own; started when first asked for. It has no
+   * transactions, since tests restart this Kafka, whose version has KAFKA-20734.
+   */
+  final Stage stage() {
+    if (crashing == null) {
+      crashing = Stage.start(PluginJar.underTest());
+    }
+    return crashing;
+  }
+
+  /** The same with transactions; its Kafka must not be restarted. */
+  final Stage exactlyOnceStage() {
+    if (transactional == null) {
+      transactional = Stage.startExactlyOnce(PluginJar.underTest());
+    }
+    return transactional;
   }
 
   final void connect(String queue) throws Exception {

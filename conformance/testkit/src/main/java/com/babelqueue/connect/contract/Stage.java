@@ -19,9 +19,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ClassicGroupDescription;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ClassicGroupState;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -38,41 +42,46 @@ public final class Stage implements AutoCloseable {
   private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
 
   private final KafkaServer kafka;
+  private final WorkerSettings workerSettings;
   private final RunningWorker worker;
   private final KafkaProducer<byte[], byte[]> producer;
 
-  private Stage(KafkaServer kafka, RunningWorker worker, KafkaProducer<byte[], byte[]> producer) {
+  private Stage(KafkaServer kafka, WorkerSettings workerSettings, RunningWorker worker) {
     this.kafka = kafka;
     this.worker = worker;
-    this.producer = producer;
+    this.workerSettings = workerSettings;
+    this.producer = producer(kafka);
   }
 
   /** Starts Kafka and a worker with these plugin jars. */
   public static Stage start(Path... plugins) {
-    return start(Stage::process, plugins);
+    return start(UnaryOperator.identity(), Stage::process, plugins);
   }
 
   /** The same with a worker that has transactions for sources. */
   public static Stage startExactlyOnce(Path... plugins) {
-    return start(settings -> process(settings.withExactlyOnce()), plugins);
+    return start(WorkerSettings::withExactlyOnce, Stage::process, plugins);
   }
 
   /**
    * The same with a worker in this JVM, which starts in a fraction of the time and cannot crash.
    */
   public static Stage startWithoutCrashes(Path... plugins) {
-    return start(ConnectWorker::start, plugins);
+    return start(UnaryOperator.identity(), ConnectWorker::start, plugins);
   }
 
-  private static RunningWorker process(WorkerSettings settings) {
+  private static ConnectWorkerProcess process(WorkerSettings settings) {
     return ConnectWorkerProcess.start(settings, WORKER_HEAP);
   }
 
-  private static Stage start(Function<WorkerSettings, RunningWorker> starter, Path... plugins) {
+  private static Stage start(
+      UnaryOperator<WorkerSettings> more,
+      Function<WorkerSettings, RunningWorker> starter,
+      Path... plugins) {
     KafkaServer kafka = KafkaServer.startWithUsers();
     try {
-      RunningWorker worker = starter.apply(WorkerSettings.of(kafka).withPlugin(plugins));
-      return new Stage(kafka, worker, producer(kafka));
+      WorkerSettings settings = more.apply(WorkerSettings.of(kafka).withPlugin(plugins));
+      return new Stage(kafka, settings, starter.apply(settings));
     } catch (RuntimeException e) {
       kafka.close();
       throw e;
@@ -98,6 +107,21 @@ public final class Stage implements AutoCloseable {
   /** The worker, to be killed and restarted; not after {@link #startWithoutCrashes}. */
   public ConnectWorkerProcess worker() {
     return (ConnectWorkerProcess) worker;
+  }
+
+  /** Starts another worker in the same Connect group; the caller closes it. */
+  public ConnectWorkerProcess addWorker() {
+    return process(workerSettings);
+  }
+
+  /** Whether the Connect group has so many workers, and no rebalance is in progress. */
+  public boolean hasWorkers(int count) throws ExecutionException, InterruptedException {
+    String name = workerSettings.group();
+    try (Admin admin = kafka.admin()) {
+      ClassicGroupDescription group =
+          admin.describeClassicGroups(List.of(name)).all().get().get(name);
+      return group.state() == ClassicGroupState.STABLE && group.members().size() == count;
+    }
   }
 
   /** The worker's REST port; the same before and after a restart. */

@@ -21,12 +21,16 @@ import java.util.stream.Stream;
 public final class ChildProcess {
   private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
   private static final Duration CHILD_GRACE = Duration.ofSeconds(3);
+  private static final Duration SIGNAL_LIMIT = Duration.ofMinutes(1);
   private static final int TAIL_LINES = 60;
 
   private final String name;
   private final Process process;
   private final Path output;
   private final Thread endWithJvm;
+
+  /** Written by the test thread, read by the shutdown hook too. */
+  private volatile boolean frozen;
 
   private ChildProcess(String name, Process process, Path output) {
     this.name = name;
@@ -142,6 +146,30 @@ public final class ChildProcess {
     }
   }
 
+  /** Suspends the process by SIGSTOP; its connections stay open. */
+  public void freeze() {
+    frozen = true;
+    signal("STOP");
+  }
+
+  /** Resumes a frozen process by SIGCONT; nothing when it runs. */
+  public void thaw() {
+    if (frozen && isAlive()) {
+      signal("CONT");
+    }
+    frozen = false;
+  }
+
+  /** Java sends no other signals than SIGTERM and SIGKILL; every shell has kill built in. */
+  private void signal(String signal) {
+    ChildProcess kill =
+        start("kill", new ProcessBuilder("sh", "-c", "kill -" + signal + " " + pid()), output);
+    kill.awaitEnd(SIGNAL_LIMIT);
+    if (kill.process.exitValue() != 0) {
+      throw new HarnessException(name + " did not get SIG" + signal + ":\n" + outputTail());
+    }
+  }
+
   /** Returns the last lines of what the process printed. */
   public String outputTail() {
     List<String> lines = output();
@@ -168,7 +196,12 @@ public final class ChildProcess {
 
   private void destroyTree() {
     List<ProcessHandle> children = descendants();
-    process.destroy();
+    if (frozen) {
+      // It would not act on SIGTERM.
+      process.destroyForcibly();
+    } else {
+      process.destroy();
+    }
     children.forEach(ProcessHandle::destroy);
   }
 

@@ -164,7 +164,10 @@ public final class ConnectRest {
     for (JsonNode task : answer.path("tasks")) {
       tasks.add(
           new ConnectorStatus.Task(
-              task.path("id").asInt(), task.path("state").asText(), task.path("trace").asText("")));
+              task.path("id").asInt(),
+              task.path("state").asText(),
+              task.path("trace").asText(""),
+              task.path("worker_id").asText()));
     }
     JsonNode connector = answer.path("connector");
     return new ConnectorStatus(

@@ -126,6 +126,11 @@ public final class ConnectWorkerProcess implements RunningWorker {
     return running().outputTail();
   }
 
+  /** Returns all lines that the worker and its predecessors printed. */
+  public List<String> log() {
+    return running().output();
+  }
+
   /** Returns all lines at WARN and above that the worker and its predecessors printed. */
   public List<String> warnings() {
     return LogWarnings.of(running().output());
@@ -135,6 +140,16 @@ public final class ConnectWorkerProcess implements RunningWorker {
   public void kill() {
     running().kill();
     process = null;
+  }
+
+  /** Suspends the worker by SIGSTOP, as a long garbage collection or a paused machine would. */
+  public void freeze() {
+    running().freeze();
+  }
+
+  /** Resumes a frozen worker by SIGCONT; nothing when it runs. */
+  public void thaw() {
+    running().thaw();
   }
 
   /** Starts the worker again, after stopping it in good order where it runs. */
@@ -175,6 +190,7 @@ public final class ConnectWorkerProcess implements RunningWorker {
 
   private void stop() {
     if (process != null) {
+      process.thaw();
       process.closeInput();
       process.awaitEnd(STOP_LIMIT);
       process = null;

@@ -21,8 +21,9 @@ public record ConnectorStatus(String state, String trace, List<Task> tasks) {
    * State of one task.
    *
    * @param trace stack trace of a failed task; empty otherwise
+   * @param worker host and REST port of the worker that reported this
    */
-  public record Task(int id, String state, String trace) {}
+  public record Task(int id, String state, String trace, String worker) {}
 
   /** Says whether the connector and so many tasks have that state, and there are no more tasks. */
   public boolean allIn(String wanted, int taskCount) {

@@ -30,6 +30,11 @@ public final class ProducerGate implements ProducerInterceptor<byte[], byte[]> {
         file.toString());
   }
 
+  /** The file that holds up the producer in one worker's process only. */
+  public static Path of(Path file, long pid) {
+    return file.resolveSibling(file.getFileName() + "." + pid);
+  }
+
   @Override
   public void configure(Map<String, ?> settings) {
     file = Path.of(settings.get(FILE).toString());
@@ -37,6 +42,12 @@ public final class ProducerGate implements ProducerInterceptor<byte[], byte[]> {
 
   @Override
   public ProducerRecord<byte[], byte[]> onSend(ProducerRecord<byte[], byte[]> record) {
+    pass(file, record);
+    pass(of(file, ProcessHandle.current().pid()), record);
+    return record;
+  }
+
+  private static void pass(Path file, ProducerRecord<byte[], byte[]> record) {
     if (Files.exists(file)) {
       try {
         Files.writeString(file, record.topic());
@@ -45,7 +56,6 @@ public final class ProducerGate implements ProducerInterceptor<byte[], byte[]> {
       }
       Await.until("the gate opens", LIMIT, () -> !Files.exists(file));
     }
-    return record;
   }
 
   @Override

@@ -16,7 +16,13 @@ final class ProxySockets {
 
   /** Resets those that there are; one that comes meanwhile is spared. */
   void resetAll() {
-    Set.copyOf(open).forEach(this::reset);
+    laterReset().run();
+  }
+
+  /** Returns what resets those that there are now. */
+  Runnable laterReset() {
+    Set<Socket> now = Set.copyOf(open);
+    return () -> now.forEach(this::reset);
   }
 
   /** Closes by RST, as a crashed peer's system would. */

@@ -88,6 +88,11 @@ public final class TcpProxy implements AutoCloseable {
     sockets.resetAll();
   }
 
+  /** Returns what resets the connections that are open now, and spares all later ones. */
+  public Runnable laterDrop() {
+    return sockets.laterReset();
+  }
+
   /** Refuses new connections from the moment it returns; open ones stay. */
   public void refuse() {
     Thread ending;

@@ -87,6 +87,11 @@ public final class WorkerSettings {
     return new WorkerSettings(bootstrapServers, plugins, changed);
   }
 
+  /** The name of the workers' group in Kafka. */
+  public String group() {
+    return properties.get("group.id");
+  }
+
   List<Path> plugins() {
     return plugins;
   }
