@@ -15,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Looks for the queues that the settings name, or declares them (RMQ-1).
@@ -101,6 +102,16 @@ public final class QueueDeclaration {
   /** Whether queues are declared with an argument of this name. */
   public boolean hasArgument(String name) {
     return arguments.containsKey(name);
+  }
+
+  /** The value of an argument that queues are declared with; null for none. */
+  public @Nullable Object argumentOf(String name) {
+    return arguments.get(name);
+  }
+
+  /** Whether queues are declared as quorum queues. */
+  public boolean declaresQuorum() {
+    return declares() && type == QueueType.QUORUM;
   }
 
   /**

@@ -3,11 +3,15 @@ package com.babelqueue.connect.broker.rabbitmq;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.LogContext;
 import com.babelqueue.connect.logging.EscapingLogger;
+import com.rabbitmq.client.Address;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.SocketConfigurator;
 import com.rabbitmq.client.impl.DefaultExceptionHandler;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -31,6 +35,9 @@ public final class RabbitMqConnections {
   /** Whether the settings have been seen to work; owned by the calling thread. */
   private boolean proven;
 
+  /** How many of the listed nodes are tried last instead of first; likewise. */
+  private int passedOver;
+
   /**
    * @param name what the broker shows, such as connector and task
    */
@@ -43,6 +50,16 @@ public final class RabbitMqConnections {
   /** The failure table for these settings. */
   public RabbitMqFailures failures() {
     return failures;
+  }
+
+  /** How many nodes the settings list. */
+  public int nodes() {
+    return settings.nodes();
+  }
+
+  /** Makes later connections try the nodes from one further down the list, and around. */
+  public void preferNextNode() {
+    passedOver = (passedOver + 1) % nodes();
   }
 
   /**
@@ -72,7 +89,9 @@ public final class RabbitMqConnections {
     factory.setThreadFactory(this::thread);
     factory.setExceptionHandler(new Quiet());
     try {
-      Connection connection = factory.newConnection(settings.addresses(factory), name);
+      List<Address> nodes = new ArrayList<>(settings.addresses(factory));
+      Collections.rotate(nodes, -passedOver);
+      Connection connection = factory.newConnection(nodes, name);
       proven = true;
       return connection;
     } catch (IOException | TimeoutException | RuntimeException e) {
@@ -98,7 +117,9 @@ public final class RabbitMqConnections {
         connection.abort(LOOK_CLOSE_TIMEOUT_MS);
       }
     } catch (BrokerException e) {
-      throw e.isRetriable() ? BrokerException.misconfigured(asked, e.getMessage(), e) : e;
+      throw e.isRetriable() && !e.isOfPlace()
+          ? BrokerException.misconfigured(asked, e.getMessage(), e)
+          : e;
     }
   }
 

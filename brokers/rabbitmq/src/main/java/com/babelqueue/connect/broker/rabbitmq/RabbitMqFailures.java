@@ -4,6 +4,8 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.AuthenticationFailureException;
+import com.rabbitmq.client.ChannelContinuationTimeoutException;
+import com.rabbitmq.client.MalformedFrameException;
 import com.rabbitmq.client.Method;
 import com.rabbitmq.client.PossibleAuthenticationFailureException;
 import com.rabbitmq.client.ShutdownSignalException;
@@ -25,6 +27,9 @@ public final class RabbitMqFailures {
   private static final int BASIC = 60;
 
   private static final int CONSUME = 20;
+
+  /** How RabbitMQ begins a reply with that code; other brokers have it for missing queues only. */
+  private static final String NOT_FOUND = "NOT_FOUND - ";
 
   private final RabbitMqSettings settings;
 
@@ -78,15 +83,19 @@ public final class RabbitMqFailures {
     String what = "queue " + queue + ": " + refusal.text();
     return switch (refusal.code()) {
       case AMQP.NOT_FOUND ->
-          // So says a cluster whose node with the queue is away for now.
-          refusal.says("down or inaccessible")
-              ? outage(what, failure)
-              : BrokerException.unusable(queueSetting, what, failure);
+          // A cluster has this code, in many wordings, for a queue whose node is unavailable.
+          isMissing(failure)
+              ? BrokerException.unusable(queueSetting, what, failure)
+              : BrokerException.unavailable(what, failure);
       case AMQP.ACCESS_REFUSED -> accessRefused(refusal, queueSetting, what, failure);
-      case AMQP.RESOURCE_LOCKED -> BrokerException.misconfigured(queueSetting, what, failure);
+      case AMQP.RESOURCE_LOCKED -> BrokerException.unusable(queueSetting, what, failure);
       case AMQP.PRECONDITION_FAILED, AMQP.NOT_IMPLEMENTED, Refusal.INVALID_ARGUMENT ->
-          BrokerException.misconfigured(declarationSetting, what, failure);
-      default -> outage("cannot open queue " + queue, failure);
+          BrokerException.unusable(declarationSetting, what, failure);
+      default ->
+          // RabbitMQ waits up to a minute for a queue whose node has crashed.
+          Causes.find(failure, ChannelContinuationTimeoutException.class).isPresent()
+              ? BrokerException.unavailable("queue " + queue + " does not respond", failure)
+              : outage("cannot open queue " + queue, failure);
     };
   }
 
@@ -115,13 +124,54 @@ public final class RabbitMqFailures {
         }
       }
     }
-    return inUse("the channel was closed", signal);
+    BrokerException closed = inUse("the channel was closed", signal);
+    if (Refusal.in(signal).orElse(Refusal.NONE).code() != AMQP.INTERNAL_ERROR) {
+      return closed;
+    }
+    return BrokerException.outage(
+        closed.getMessage()
+            + ". RabbitMQ's log has the cause; if this repeats, it may be a message that was"
+            + " published over AMQP 1.0 with a uuid or char property, which RabbitMQ cannot"
+            + " deliver over AMQP 0-9-1",
+        signal);
+  }
+
+  /**
+   * Judges a failed attempt to consume from a queue that is known to be a stream. Its arguments are
+   * valid, so a failed precondition means that the connection's node has no running replica.
+   *
+   * @param streamSetting the key that names the stream
+   */
+  public BrokerException stream(String stream, String streamSetting, Throwable failure) {
+    return lacksReplica(failure)
+        ? BrokerException.unavailable(
+            "stream "
+                + stream
+                + " cannot be read on this node ("
+                + unmet(failure).orElse("")
+                + "); list a node that has replicas of all of the task's streams in "
+                + RabbitMqSettings.ADDRESSES
+                + ", or add a replica",
+            failure)
+        : queue(stream, streamSetting, failure);
+  }
+
+  /** Whether a failure that {@link #stream} has judged may not occur on another node. */
+  public static boolean lacksReplica(Throwable failure) {
+    return Causes.find(failure, ShutdownSignalException.class)
+        .filter(
+            signal ->
+                signal.getReason() instanceof AMQP.Channel.Close close
+                    && close.getReplyCode() == AMQP.PRECONDITION_FAILED
+                    && close.getClassId() == BASIC
+                    && close.getMethodId() == CONSUME)
+        .isPresent();
   }
 
   private BrokerException accessRefused(
       Refusal refusal, String queueSetting, String what, Throwable failure) {
     if (refusal.says("exclusive use")) {
-      return outage(what, failure);
+      return BrokerException.unavailable(what, failure);
     }
     return BrokerException.unusable(
         refusal.says("reserved prefix") ? queueSetting : settings.usernameKey(), what, failure);
@@ -159,7 +209,9 @@ public final class RabbitMqFailures {
   /** Whether the broker knows no queue or exchange of the name it was given. */
   public static boolean isMissing(Throwable failure) {
     return Refusal.in(failure)
-        .filter(refusal -> refusal.code() == AMQP.NOT_FOUND && refusal.says("no "))
+        .filter(refusal -> refusal.code() == AMQP.NOT_FOUND)
+        .map(Refusal::text)
+        .filter(text -> text.startsWith(NOT_FOUND + "no ") || !text.startsWith(NOT_FOUND))
         .isPresent();
   }
 
@@ -240,8 +292,17 @@ public final class RabbitMqFailures {
     return BrokerException.outage(doing + said, failure);
   }
 
+  /** Why the client gave up. Only a malformed frame's text is known to hold nothing but sizes. */
   private static String name(@Nullable Throwable failure) {
-    return failure == null ? "" : " (" + failure.getClass().getSimpleName() + ")";
+    if (failure == null) {
+      return "";
+    }
+    Throwable cause =
+        Causes.find(failure, ShutdownSignalException.class)
+            .map(Throwable::getCause)
+            .orElse(failure);
+    String detail = cause instanceof MalformedFrameException ? ": " + cause.getMessage() : "";
+    return " (" + cause.getClass().getSimpleName() + detail + ")";
   }
 
   /**

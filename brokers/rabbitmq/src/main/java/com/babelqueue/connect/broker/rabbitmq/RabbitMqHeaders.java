@@ -83,7 +83,7 @@ public final class RabbitMqHeaders {
   }
 
   /** AMQP's long strings are bytes by definition; those that are no text stay bytes. */
-  private static Object text(byte[] bytes) {
+  static Object text(byte[] bytes) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {

@@ -59,8 +59,11 @@ public final class RabbitMqProjection {
           "x-last-death-exchange",
           "x-last-death-queue",
           "x-last-death-reason",
+          "x-opt-deaths",
           "x-received-from",
+          "x-routed-by",
           "x-shovelled",
+          "x-shovelled-timestamp",
           "x-stream-offset");
 
   private RabbitMqProjection() {}

@@ -94,12 +94,23 @@ public final class RabbitMqSettings {
   private final @Nullable AmqpUri uri;
   private final TlsClient tls;
   private final OAuth2Login oauth2;
+  private final long largestBody;
 
   /**
    * @param config parsed with a definition that {@link #define} added the keys to
    * @throws ConfigException naming the setting at fault
    */
   public RabbitMqSettings(AbstractConfig config) {
+    this(config, LARGEST_MESSAGE_BYTES);
+  }
+
+  /**
+   * The same for connections that receive.
+   *
+   * @param largestBody in bytes; larger ones are not loaded, see {@link OversizeBodies}
+   */
+  public RabbitMqSettings(AbstractConfig config, long largestBody) {
+    this.largestBody = Math.min(largestBody, LARGEST_MESSAGE_BYTES);
     this.config = config;
     Password address = URI.of(config);
     this.uri = address == null ? null : AmqpUri.parse(URI.key(), address);
@@ -176,6 +187,10 @@ public final class RabbitMqSettings {
     return tls;
   }
 
+  int nodes() {
+    return Math.max(1, ADDRESSES.of(config).size());
+  }
+
   /**
    * The nodes to try, in this order.
    *
@@ -194,7 +209,7 @@ public final class RabbitMqSettings {
    *     is no token to log in with
    */
   ConnectionFactory factory() throws BrokerException {
-    ConnectionFactory factory = ReadableHeaders.connectionFactory();
+    ConnectionFactory factory = InboundFrames.connectionFactory(largestBody);
     int timeout = CONNECTION_TIMEOUT.of(config);
     factory.setHandshakeTimeout(timeout);
     factory.setShutdownTimeout(timeout);
@@ -233,7 +248,7 @@ public final class RabbitMqSettings {
     factory.setTopologyRecoveryEnabled(false);
     // The client's own limit kills the connection at each delivery of a message above it, for ever;
     // whether a message is too large is the runtime's to decide.
-    factory.setMaxInboundMessageBodySize(LARGEST_MESSAGE_BYTES);
+    factory.setMaxInboundMessageBodySize(LARGEST_MESSAGE_BYTES + 1);
     return factory;
   }
 

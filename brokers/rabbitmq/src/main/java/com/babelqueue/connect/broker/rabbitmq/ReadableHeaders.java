@@ -1,14 +1,5 @@
 package com.babelqueue.connect.broker.rabbitmq;
 
-import com.rabbitmq.client.AMQP;
-import com.rabbitmq.client.ConnectionFactory;
-import com.rabbitmq.client.MetricsCollector;
-import com.rabbitmq.client.impl.AMQConnection;
-import com.rabbitmq.client.impl.ConnectionParams;
-import com.rabbitmq.client.impl.Frame;
-import com.rabbitmq.client.impl.FrameHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
@@ -37,47 +28,12 @@ final class ReadableHeaders {
 
   private ReadableHeaders() {}
 
-  /** A factory whose connections read every message. */
-  static ConnectionFactory connectionFactory() {
-    return new ConnectionFactory() {
-      @Override
-      protected AMQConnection createConnection(
-          ConnectionParams params, FrameHandler frames, MetricsCollector metrics) {
-        return super.createConnection(params, repairing(frames), metrics);
-      }
-    };
-  }
-
-  private static FrameHandler repairing(FrameHandler frames) {
-    return (FrameHandler)
-        Proxy.newProxyInstance(
-            FrameHandler.class.getClassLoader(),
-            new Class<?>[] {FrameHandler.class},
-            (proxy, method, arguments) -> {
-              try {
-                Object result = method.invoke(frames, arguments);
-                return result instanceof Frame frame ? repaired(frame) : result;
-              } catch (InvocationTargetException e) {
-                throw e.getCause();
-              }
-            });
-  }
-
-  private static Frame repaired(Frame frame) {
-    if (frame.getType() != AMQP.FRAME_HEADER) {
-      return frame;
-    }
-    byte[] payload = frame.getPayload();
-    return repair(payload) ? new Frame(frame.getType(), frame.getChannel(), payload) : frame;
-  }
-
   /**
    * Changes the types of what the client could not read.
    *
    * @param contentHeader the payload of a frame; one that is malformed is left to the client
-   * @return whether there was anything to change
    */
-  static boolean repair(byte[] contentHeader) {
+  static void repair(byte[] contentHeader) {
     try {
       ByteBuffer in = ByteBuffer.wrap(contentHeader);
       in.position(FIXED_BYTES);
@@ -86,7 +42,7 @@ final class ReadableHeaders {
         more = in.getShort();
       }
       if ((flags & HEADERS) == 0) {
-        return false;
+        return;
       }
       if ((flags & CONTENT_TYPE) != 0) {
         skip(in, Byte.toUnsignedInt(in.get()));
@@ -94,9 +50,9 @@ final class ReadableHeaders {
       if ((flags & CONTENT_ENCODING) != 0) {
         skip(in, Byte.toUnsignedInt(in.get()));
       }
-      return fields(in, true, 0);
+      fields(in, true, 0);
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      return false;
+      // The client reports it.
     }
   }
 
@@ -106,35 +62,32 @@ final class ReadableHeaders {
    * @param named whether each value has a name before it, as in a table
    * @param depth of how many others it is part
    */
-  private static boolean fields(ByteBuffer in, boolean named, int depth) {
+  private static void fields(ByteBuffer in, boolean named, int depth) {
     int length = in.getInt();
     int end = in.position() + length;
-    boolean changed = false;
     while (in.position() < end) {
       if (named) {
         skip(in, Byte.toUnsignedInt(in.get()));
       }
-      changed |= value(in, depth + 1);
+      value(in, depth + 1);
     }
-    return changed;
   }
 
-  private static boolean value(ByteBuffer in, int depth) {
+  private static void value(ByteBuffer in, int depth) {
     int at = in.position();
     char type = (char) in.get();
     switch (type) {
       case 'F', 'A' -> {
         if (depth <= MAX_DEPTH) {
-          return fields(in, type == 'F', depth);
+          fields(in, type == 'F', depth);
+        } else {
+          in.put(at, (byte) 'x');
+          skip(in, in.getInt());
         }
-        in.put(at, (byte) 'x');
-        skip(in, in.getInt());
-        return true;
       }
       case 'L' -> {
         in.put(at, (byte) 'l');
         skip(in, Long.BYTES);
-        return true;
       }
       case 'S', 'x' -> skip(in, in.getInt());
       case 'l', 'd', 'T' -> skip(in, Long.BYTES);
@@ -145,7 +98,6 @@ final class ReadableHeaders {
       case 'V' -> {}
       default -> throw new IllegalArgumentException("unknown type");
     }
-    return false;
   }
 
   private static void skip(ByteBuffer in, int bytes) {

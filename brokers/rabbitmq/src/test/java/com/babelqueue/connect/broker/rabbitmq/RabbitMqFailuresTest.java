@@ -73,6 +73,10 @@ class RabbitMqFailuresTest {
     return Stream.of(
         Arguments.of(404, "NOT_FOUND - no queue 'q' in vhost '/'", "rabbitmq.queues"),
         Arguments.of(404, "NOT_FOUND - home node of queue 'q' is down or inaccessible", OUTAGE),
+        Arguments.of(
+            404, "NOT_FOUND - queue 'q' in vhost '/' process is stopped by supervisor", OUTAGE),
+        Arguments.of(404, "NOT_FOUND - queue 'no q' has crashed and failed to restart", OUTAGE),
+        Arguments.of(404, "Queue: 'q' not found on VirtualHost 'default'.", "rabbitmq.queues"),
         Arguments.of(403, "ACCESS_REFUSED - access to queue 'q' refused", "rabbitmq.username"),
         Arguments.of(403, "ACCESS_REFUSED - queue 'q' in exclusive use", OUTAGE),
         Arguments.of(
@@ -186,6 +190,8 @@ class RabbitMqFailuresTest {
     Exception other =
         closedChannel(406, "PRECONDITION_FAILED - inequivalent arg 'x-delayed-type' for ...");
 
+    Exception unknown = closedChannel(406, "PRECONDITION_FAILED - unknown exchange type 'x'");
+    assertThat(RabbitMqFailures.differsElsewhere(unknown, "type")).isFalse();
     assertThat(RabbitMqFailures.differsElsewhere(type, "type")).isFalse();
     assertThat(RabbitMqFailures.differsElsewhere(other, "type")).isTrue();
     assertThat(RabbitMqFailures.differsElsewhere(closedChannel(503, "x"), "type")).isFalse();

@@ -92,7 +92,18 @@ class RabbitMqProjectionTest {
 
   /** The broker would copy the message, or take its past in another queue for its own. */
   @ParameterizedTest
-  @ValueSource(strings = {"BCC", "CC", "x-death", "x-delivery-count", "x-delay"})
+  @ValueSource(
+      strings = {
+        "BCC",
+        "CC",
+        "x-death",
+        "x-delivery-count",
+        "x-delay",
+        "x-acquired-count",
+        "x-first-death-queue",
+        "x-last-death-reason",
+        "x-shovelled-timestamp"
+      })
   void headersThatTheBrokerActsOnAreLeftBehind(String header) throws Exception {
     assertThat(
             RabbitMqProjection.of(envelope(BODY), 0, List.of(new NativeHeader(header, "1")))

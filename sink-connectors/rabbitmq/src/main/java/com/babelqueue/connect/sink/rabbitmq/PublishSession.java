@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -94,15 +95,38 @@ final class PublishSession {
    */
   void publish(List<Send> sends) throws BrokerException {
     String reason = null;
+    Map<String, String> unavailable = new HashMap<>();
     for (Send send : sends) {
       // Once for all that follow: a later message must not overtake one that has to wait.
       reason = reason == null ? blocked : reason;
       if (reason == null) {
-        publish(send);
+        publishOrRefuse(send, unavailable);
       } else {
         send.retry("the broker has blocked the connection: " + reason);
       }
     }
+  }
+
+  /**
+   * Keeps the outage of a queue that a record chose from holding up the other destinations.
+   *
+   * @param unavailable why, by destination; later messages must not overtake the first
+   */
+  private void publishOrRefuse(Send send, Map<String, String> unavailable) throws BrokerException {
+    String destination = send.message().destination();
+    if (!unavailable.containsKey(destination)) {
+      try {
+        publish(send);
+        return;
+      } catch (BrokerException e) {
+        if (config.destination().isFixed() || !e.isRetriable() || !e.isOfPlace()) {
+          throw e;
+        }
+        unavailable.put(destination, e.getMessage());
+      }
+    }
+    // The code of a publish to that queue, had it not been declared first.
+    send.refused("nacked", Objects.requireNonNull(unavailable.get(destination)));
   }
 
   private void publish(Send send) throws BrokerException {

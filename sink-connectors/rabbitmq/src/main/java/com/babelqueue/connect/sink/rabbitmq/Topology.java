@@ -241,7 +241,7 @@ final class Topology {
   /** The same for a place that the record chose, which the user may have no right to either. */
   private static BrokerException ofChoice(BrokerException failure, String setting, String reason)
       throws UnfitMessageException {
-    if (failure.isOfPlace()) {
+    if (failure.isOfPlace() && !failure.isRetriable()) {
       throw new UnfitMessageException(reason, failure.getMessage());
     }
     return ofRecord(failure, setting, reason);

@@ -2,10 +2,13 @@ package com.babelqueue.connect.source.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.rabbitmq.Amqp10Value;
+import com.babelqueue.connect.broker.rabbitmq.OversizeBodies;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqBinding;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqHeaders;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqMetadata;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.DeliveryBuilder;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.DefaultConsumer;
@@ -16,6 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +44,7 @@ final class QueueConsumer extends DefaultConsumer {
   private final long epoch;
   private final DeliveryBuffer buffer;
   private final @Nullable Object streamOffset;
+  private final DeliveryLimit limit;
   private final CountDownLatch ended = new CountDownLatch(1);
 
   /** Null until it begins; owned by the engine's thread. */
@@ -59,7 +65,19 @@ final class QueueConsumer extends DefaultConsumer {
       long epoch,
       DeliveryBuffer buffer,
       @Nullable Object streamOffset) {
+    this(channel, queue, epoch, buffer, streamOffset, DeliveryLimit.NONE);
+  }
+
+  /** The same for a queue that may have a delivery limit. */
+  QueueConsumer(
+      Channel channel,
+      String queue,
+      long epoch,
+      DeliveryBuffer buffer,
+      @Nullable Object streamOffset,
+      DeliveryLimit limit) {
     super(channel);
+    this.limit = limit;
     this.queue = queue;
     this.epoch = epoch;
     this.buffer = buffer;
@@ -117,8 +135,10 @@ final class QueueConsumer extends DefaultConsumer {
                 Object offset = properties.getHeaders().get(STREAM_OFFSET);
                 reading.position((Long) Objects.requireNonNull(offset));
               }
+              AMQP.BasicProperties described = readBody(reading, properties, body);
               reading
-                  .body(body)
+                  .deliveryLimit(limit.count())
+                  .keptAtLimit(limit.deadLetters())
                   .messageId(properties.getMessageId())
                   .redelivered(envelope.isRedeliver())
                   .overhead(FIXED_OVERHEAD)
@@ -126,13 +146,36 @@ final class QueueConsumer extends DefaultConsumer {
               List<NativeHeader> headers = RabbitMqHeaders.read(properties.getHeaders());
               reading
                   .headers(headers)
-                  .metadata(RabbitMqMetadata.of(envelope, properties, consumerTag))
+                  .metadata(RabbitMqMetadata.of(envelope, described, consumerTag))
                   .versionField(value(headers, RabbitMqBinding.VERSION_HEADER))
                   .attemptsField(value(headers, RabbitMqBinding.ATTEMPTS_HEADER))
                   .deliveryCount(deliveryCount(envelope, headers))
                   .overhead(FIXED_OVERHEAD + weight(headers));
             });
     buffer.add(delivery, envelope.getDeliveryTag(), delivery.size());
+  }
+
+  /** Returns the properties that describe the body as the delivery has it. */
+  private static AMQP.BasicProperties readBody(
+      DeliveryBuilder reading, AMQP.BasicProperties properties, byte[] body) {
+    OptionalLong oversize = OversizeBodies.sizeOf(body);
+    if (oversize.isPresent()) {
+      reading.tooLarge(oversize.getAsLong());
+      return properties;
+    }
+    // Whatever decoding throws, the message is here in full.
+    reading.body(body);
+    Optional<Amqp10Value> value = Amqp10Value.of(properties.getType(), body);
+    if (value.isEmpty()) {
+      return properties;
+    }
+    byte[] decoded = value.get().bytes();
+    if (decoded == null) {
+      reading.nullBody();
+    } else {
+      reading.body(decoded);
+    }
+    return properties.builder().type(null).build();
   }
 
   /** The broker ended it: its queue was deleted, or moved to another node. */
@@ -167,14 +210,14 @@ final class QueueConsumer extends DefaultConsumer {
    * Only a redelivery is looked at: the header of a first delivery can but come from the publisher,
    * who republished a message of some other queue.
    */
-  private static int deliveryCount(Envelope envelope, List<NativeHeader> headers) {
+  private int deliveryCount(Envelope envelope, List<NativeHeader> headers) {
     if (envelope.isRedeliver()
         && value(headers, DELIVERY_COUNT_HEADER) instanceof Number failures
         && failures.longValue() >= 0
         && failures.longValue() < Integer.MAX_VALUE) {
       return failures.intValue() + 1;
     }
-    return 0;
+    return limit.count() > 0 && !envelope.isRedeliver() ? 1 : 0;
   }
 
   private static @Nullable Object value(List<NativeHeader> headers, String name) {

@@ -4,6 +4,7 @@ import static com.babelqueue.connect.source.rabbitmq.QueueProperties.DEAD_LETTER
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.rabbitmq.client.Channel;
@@ -12,12 +13,14 @@ import com.rabbitmq.client.DefaultConsumer;
 import com.rabbitmq.client.ShutdownSignalException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes sure that queues can be read without a loss: they are there, the user may read them, they
@@ -39,6 +42,8 @@ final class QueueInspection {
   /** A stream gives what it has at once; the rest is for the way of a large message. */
   private static final Duration ANSWER = Duration.ofSeconds(15);
 
+  private static final int NAMED_IN_WARNING = 10;
+
   private final RabbitMqSourceConfig config;
   private final RabbitMqFailures failures;
   private final Connection connection;
@@ -55,21 +60,54 @@ final class QueueInspection {
     this.connection = connection;
   }
 
+  /** Inspects all queues of the settings. */
+  void run() throws BrokerException {
+    run(config.queues());
+  }
+
   /**
-   * Looks at all queues.
+   * Inspects queues, and warns of those that can lose messages.
    *
+   * @param queues at least one
+   * @return the delivery limit of each
    * @throws BrokerException naming the setting at fault, or an outage; a queue that is missing is
    *     no fault where the settings have it declared
    */
-  void run() throws BrokerException {
+  Map<String, DeliveryLimit> run(List<String> queues) throws BrokerException {
     config.declaration().probeExchanges(connection, failures);
-    SideBySide.ask(config.queues(), "rabbitmq-look", this::look);
+    List<DeliveryLimit> found = SideBySide.ask(queues, "rabbitmq-look", this::inspect);
+    Map<String, DeliveryLimit> limits = new LinkedHashMap<>();
+    for (int i = 0; i < queues.size(); i++) {
+      limits.put(queues.get(i), found.get(i));
+    }
+    warnOfDrops(limits);
     if (!untold.isEmpty()) {
       LOG.warn(
           "The broker does not tell whether queues {} have a dead-letter exchange; without one it drops what {} rejects",
           untold,
           config.rejectingSetting());
     }
+    return limits;
+  }
+
+  private static void warnOfDrops(Map<String, DeliveryLimit> limits) {
+    List<String> dropping =
+        limits.entrySet().stream()
+            .filter(queue -> queue.getValue().drops())
+            .map(queue -> queue.getKey() + " (limit " + queue.getValue().count() + ")")
+            .toList();
+    if (dropping.isEmpty()) {
+      return;
+    }
+    int named = Math.min(dropping.size(), NAMED_IN_WARNING);
+    LOG.warn(
+        "Messages can be lost: RabbitMQ drops a message that exceeds the delivery limit of a quorum"
+            + " queue, for example through repeated crashes, and no dead-letter exchange was found for {}{}."
+            + " Declare the queue with {}, or set dead-letter-exchange in a policy and {}=true",
+        String.join(", ", dropping.subList(0, named)),
+        named < dropping.size() ? " and " + (dropping.size() - named) + " more" : "",
+        DEAD_LETTER_EXCHANGE,
+        RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY);
   }
 
   /** Whether any queue has messages ready. */
@@ -120,10 +158,10 @@ final class QueueInspection {
               + ", up to which it was read; if it was made anew, stop the connector, delete its"
               + " offsets and resume it";
       throw givesOthers
-          ? BrokerException.misconfigured(RabbitMqSourceConfig.QUEUES.key(), fault, null)
+          ? BrokerException.unusable(RabbitMqSourceConfig.QUEUES.key(), fault, null)
           : BrokerException.outage(fault, null);
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
-      throw failures.queue(stream, RabbitMqSourceConfig.QUEUES.key(), e);
+      throw failures.stream(stream, RabbitMqSourceConfig.QUEUES.key(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw BrokerException.outage("interrupted while it looked at stream " + stream, e);
@@ -139,51 +177,76 @@ final class QueueInspection {
     return given.size() > 0;
   }
 
-  private String look(String queue) throws BrokerException {
-    if (config.declaration().declares()) {
-      config.declaration().probe(connection, queue, RabbitMqSourceConfig.QUEUES.key(), failures);
+  private DeliveryLimit inspect(String queue) throws BrokerException {
+    QueueDeclaration declaration = config.declaration();
+    if (declaration.declares()) {
+      declaration.probe(connection, queue, RabbitMqSourceConfig.QUEUES.key(), failures);
     }
-    if (requireReadable(queue)) {
-      if (!config.readsLogs()) {
-        requireKeeping(queue);
+    Kind kind = requireReadable(queue);
+    if (kind == Kind.MISSING) {
+      boolean deadLetters = declaration.hasArgument(DEAD_LETTER_EXCHANGE);
+      if (drops() && !deadLetters) {
+        throw dropping(queue);
       }
-    } else if (drops() && !config.declaration().hasArgument(DEAD_LETTER_EXCHANGE)) {
-      throw dropping(queue);
+      Long argument =
+          declaration.argumentOf(DeliveryLimit.ARGUMENT) instanceof Long limit ? limit : null;
+      return declaration.declaresQuorum() ? limit(argument, deadLetters) : DeliveryLimit.NONE;
     }
-    return queue;
+    if (config.readsLogs()) {
+      return DeliveryLimit.NONE;
+    }
+    Optional<QueueProperties> properties =
+        kind == Kind.QUORUM
+            ? QueueProperties.ofQuorum(queue, connection, failures)
+            : QueueProperties.of(queue, connection, failures);
+    requireKeeping(queue, properties);
+    return kind == Kind.QUORUM
+        ? limit(
+            properties.map(QueueProperties::deliveryLimit).orElse(null),
+            properties.filter(QueueProperties::deadLetters).isPresent())
+        : DeliveryLimit.NONE;
   }
 
-  /** Whether the queue is there. */
-  private boolean requireReadable(String queue) throws BrokerException {
+  private DeliveryLimit limit(@Nullable Long argument, boolean deadLetters) {
+    String version = String.valueOf(connection.getServerProperties().get("version"));
+    return DeliveryLimit.of(
+        argument,
+        config.deliveryLimitByPolicy(),
+        !version.startsWith("3."),
+        deadLetters || RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY.of(config));
+  }
+
+  private Kind requireReadable(String queue) throws BrokerException {
     try (Channel channel = connection.createChannel()) {
       // For brokers that take any argument: what they deliver now goes back at once.
       channel.basicQos(1);
       channel.basicConsume(queue, false, FIT_NO_QUEUE, new DefaultConsumer(channel));
-      return true;
+      return Kind.OTHER;
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
       String said = RabbitMqFailures.unmet(e).orElse("");
       boolean isStream = said.contains("arg 'x-priority'");
       if (isStream || said.contains("arg 'x-stream-offset'")) {
         if (isStream != config.readsLogs()) {
-          throw BrokerException.misconfigured(
+          throw BrokerException.unusable(
               RabbitMqSourceConfig.STREAM_OFFSET.key(),
               isStream
                   ? "must say where to begin, since queue " + queue + " is a stream"
                   : "must be empty, since queue " + queue + " is no stream",
               e);
         }
-        return true;
+        // A long name pushes the type out of the reply; taking it for a quorum queue loses nothing.
+        return isStream || said.endsWith("rabbit_classic_queue") ? Kind.OTHER : Kind.QUORUM;
       }
       if (RabbitMqFailures.isMissing(e) && config.declaration().declares()) {
-        return false;
+        return Kind.MISSING;
       }
       throw failures.queue(queue, RabbitMqSourceConfig.QUEUES.key(), e);
     }
   }
 
   /** Makes sure that the queue keeps its messages, and what is rejected. */
-  private void requireKeeping(String queue) throws BrokerException {
-    Optional<QueueProperties> properties = QueueProperties.of(queue, connection, failures);
+  private void requireKeeping(String queue, Optional<QueueProperties> properties)
+      throws BrokerException {
     if (properties.isEmpty()) {
       if (drops()) {
         untold.add(queue);
@@ -191,7 +254,7 @@ final class QueueInspection {
       return;
     }
     if (properties.get().autoDelete()) {
-      throw BrokerException.misconfigured(
+      throw BrokerException.unusable(
           RabbitMqSourceConfig.QUEUES.key(),
           "queue "
               + queue
@@ -210,7 +273,7 @@ final class QueueInspection {
   }
 
   private BrokerException dropping(String queue) {
-    return BrokerException.misconfigured(
+    return BrokerException.unusable(
         config.rejectingSetting(),
         "queue "
             + queue
@@ -220,5 +283,11 @@ final class QueueInspection {
             + RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY
             + " where a policy does",
         null);
+  }
+
+  private enum Kind {
+    MISSING,
+    QUORUM,
+    OTHER
   }
 }

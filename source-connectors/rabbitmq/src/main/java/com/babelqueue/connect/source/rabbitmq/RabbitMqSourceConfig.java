@@ -56,7 +56,16 @@ public final class RabbitMqSourceConfig extends SourceConfig {
                   + " or "
                   + DROPPED_RECORDS
                   + " says reject, each queue must have the argument x-dead-letter-exchange. Set this to true "
-                  + "where a policy gives it one instead, which no client can see.");
+                  + "where a policy gives it one instead, which no client can see. That also ends "
+                  + "the warning about quorum queues that drop messages at their delivery limit.");
+
+  static final Setting<String> DELIVERY_LIMIT_BY_POLICY =
+      Setting.text("rabbitmq.delivery.limit.by.policy", "", new DeliveryLimit.Validator())
+          .low(
+              "Delivery limit by policy",
+              "The delivery-limit that a policy gives the quorum queues, which no client can see; -1 for unlimited. "
+                  + "Empty where no policy sets one: then the queue's x-delivery-limit applies, or RabbitMQ 4's default of 20. "
+                  + "A message close to the limit is written to Kafka instead of being requeued.");
 
   static final Setting<String> STREAM_OFFSET =
       Setting.text("rabbitmq.stream.offset", "", new StreamStart.Validator())
@@ -80,15 +89,14 @@ public final class RabbitMqSourceConfig extends SourceConfig {
    */
   public RabbitMqSourceConfig(Map<String, String> props) {
     super(CONFIG_DEF, props);
-    this.broker = new RabbitMqSettings(this);
+    this.broker = new RabbitMqSettings(this, largestMessage());
     this.declaration = new QueueDeclaration(this);
   }
 
   private static ConfigDef define() {
     ConfigDef def = new ConfigDef();
     new ConfigSection(def, "RabbitMQ")
-        .add(QUEUES, MANAGEMENT_URL, VERSION_GATE)
-        .addWith(REJECTING, DEAD_LETTERS_BY_POLICY)
+        .add(QUEUES, MANAGEMENT_URL, VERSION_GATE, DEAD_LETTERS_BY_POLICY, DELIVERY_LIMIT_BY_POLICY)
         .add(STREAM_OFFSET, QueueListing.REFRESH);
     RabbitMqSettings.define(def);
     QueueDeclaration.define(def);
@@ -121,6 +129,12 @@ public final class RabbitMqSourceConfig extends SourceConfig {
   /** Where to begin with a stream, as the client sends it; null where queues are no streams. */
   @Nullable Object streamStart() {
     return StreamStart.parse(STREAM_OFFSET.of(this));
+  }
+
+  /** Null where no policy sets one. */
+  @Nullable Long deliveryLimitByPolicy() {
+    String limit = DELIVERY_LIMIT_BY_POLICY.of(this);
+    return limit == null || limit.isEmpty() ? null : Long.valueOf(limit);
   }
 
   /** The first key that says reject; only where {@link #rejects()}. */

@@ -52,7 +52,9 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
   protected void tryConnection(SourceConfig parsed) throws BrokerException {
     RabbitMqSourceConfig config = (RabbitMqSourceConfig) parsed;
     new RabbitMqConnections(config.broker(), config.connectorName() + "-validation")
-        .look((connection, failures) -> new QueueInspection(config, failures, connection).run());
+        .look(
+            (connection, failures) ->
+                new QueueInspection(config, failures, connection).run(config.queues()));
   }
 
   @Override

@@ -88,13 +88,29 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     before.forEach(next::replace);
   }
 
+  /** RabbitMQ serves a stream only on nodes that have a replica of it, so all are tried. */
   @Override
   public void open() throws BrokerException {
+    for (int untried = connections.nodes() - 1; ; untried--) {
+      try {
+        openOnOneNode();
+        return;
+      } catch (BrokerException e) {
+        if (untried == 0 || !RabbitMqFailures.lacksReplica(e)) {
+          throw e;
+        }
+        close();
+        connections.preferNextNode();
+      }
+    }
+  }
+
+  private void openOnOneNode() throws BrokerException {
     Connection opened = connections.open();
     connection = opened;
     QueueInspection inspection = new QueueInspection(config, connections.failures(), opened);
     if (!inspected) {
-      inspection.run();
+      inspection.run(config.queues());
       inspected = true;
     }
     inspection.requireSame(positions());
@@ -141,7 +157,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
       buffer = pushed;
       begun = begun == null ? (Long) now : begun;
     } catch (IOException | ShutdownSignalException e) {
-      throw failures.queue(queue, RabbitMqSourceConfig.QUEUES.key(), e);
+      throw failures.stream(queue, RabbitMqSourceConfig.QUEUES.key(), e);
     }
   }
 

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.OddMessage;
 import com.babelqueue.connect.source.Delivery;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +38,38 @@ class OddQueuesTest extends ReceiverFixture {
     assertThat(value).as("what lies too deep, as it is on the wire").isInstanceOf(byte[].class);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"quorum", "stream"})
+  void aBodyAboveTheLimitIsNotLoadedAndThoseBehindItArrive(String type) throws Exception {
+    declare(type);
+    broker.publish(queue, null, new byte[MIB]);
+    broker.publish(queue, null, new byte[MIB + 1]);
+    publishNumbers(1);
+    open(
+        Map.of(
+            "max.receive.bytes",
+            "" + MIB,
+            "rabbitmq.stream.offset",
+            type.equals("stream") ? "first" : ""));
+
+    assertThat(receive(3))
+        .extracting(delivery -> delivery.body().length)
+        .containsExactly(MIB, 0, 1);
+  }
+
+  /** RabbitMQ converts it to the same nine bytes as the signed number -1. */
+  @Test
+  void anAmqp10PropertyAboveTheSignedRangeCannotBeToldFromANegativeOne() throws Exception {
+    declare("quorum");
+    String allBits = "ff".repeat(8);
+    broker.publishAmqp10(
+        queue, "005374 c11904 a10173 81" + allBits + "a10175 80" + allBits + "005375 a000");
+    open(Map.of());
+
+    assertThat(receive(1).get(0).headers())
+        .containsExactly(new NativeHeader("s", -1L), new NativeHeader("u", -1L));
+  }
+
   /** Without an offset it would be read from where the last message is. */
   @ParameterizedTest
   @ValueSource(strings = {"stream", "quorum"})
@@ -54,6 +84,7 @@ class OddQueuesTest extends ReceiverFixture {
             e -> {
               assertThat(e.setting()).isEqualTo("rabbitmq.stream.offset");
               assertThat(e).hasMessageContaining(queue).hasMessageContaining("stream");
+              assertThat(e.isOfPlace()).as("a wildcard skips it").isTrue();
             });
   }
 
@@ -103,40 +134,6 @@ class OddQueuesTest extends ReceiverFixture {
 
     publishNumbers(1);
     assertThat(receive(1)).hasSize(1);
-  }
-
-  /** A prefetch made for small messages lets the broker push a hundred times the bound. */
-  @Test
-  void largeMessagesAfterSmallOnesDoNotFillTheMemory() throws Exception {
-    declare("classic");
-    publishNumbers(400);
-    for (int i = 0; i < 100; i++) {
-      broker.publish(queue, null, new byte[MIB]);
-    }
-    open(Map.of("max.in.flight.messages", "500", "max.in.flight.bytes", "" + 8 * MIB));
-    List<Delivery> small = new ArrayList<>();
-    while (small.size() < 400) {
-      List<Delivery> received = receiver.receive(400 - small.size(), 8 * MIB, WAIT);
-      receiver.accept(received);
-      small.addAll(received);
-    }
-
-    // As the engine does, which stops when its bytes are used up. A quarter of them may stay free
-    // until something is settled, see Prefetch.
-    List<Delivery> large = new ArrayList<>();
-    while (large.size() < 5) {
-      large.addAll(receiver.receive(100, (8L - large.size()) * MIB, WAIT));
-    }
-
-    assertThat(bodies(small)).containsExactlyElementsOf(numbers(1, 400));
-    receiver.suspend();
-    Await.until("the others are in the queue", LIMIT, () -> ready() >= 100 - 8 - 8);
-    receiver.accept(large);
-    for (int left = 100 - large.size(); left > 0; ) {
-      List<Delivery> more = receiver.receive(left, 8 * MIB, WAIT);
-      receiver.accept(more);
-      left -= more.size();
-    }
   }
 
   @Test

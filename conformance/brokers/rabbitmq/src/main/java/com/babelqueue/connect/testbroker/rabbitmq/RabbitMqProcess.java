@@ -12,9 +12,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 
 /**
  * A rabbitmq-server of this machine as a child process: private data, cookie and ports, nothing of
@@ -31,46 +36,66 @@ final class RabbitMqProcess {
   private final TempDirectory directory = TempDirectory.create("rabbitmq");
   private final int port = FreePorts.next();
   private final String node = "test" + port + "@localhost";
-  private final String epmdPort = Integer.toString(FreePorts.next());
-
   private final RabbitMqInstallation installation;
 
-  private RabbitMqProcess(RabbitMqInstallation installation) {
+  /** The node whose port mapper and cookie it uses: itself, or the first of its cluster. */
+  private final RabbitMqProcess first;
+
+  private final String epmdPort = Integer.toString(FreePorts.next());
+  private final String distributionPort = Integer.toString(FreePorts.next());
+  private final String cookie = UUID.randomUUID().toString();
+
+  /** Null unless it runs here, like the next. */
+  private ChildProcess epmd;
+
+  private ChildProcess server;
+
+  /**
+   * @param first null for a single server, and for the first node of a cluster
+   */
+  RabbitMqProcess(RabbitMqInstallation installation, RabbitMqProcess first) {
     this.installation = installation;
+    this.first = first == null ? this : first;
   }
 
   static RabbitMqServer start(RabbitMqInstallation installation, TlsListener listener) {
-    RabbitMqProcess process = new RabbitMqProcess(installation);
+    RabbitMqProcess process = new RabbitMqProcess(installation, null);
     try {
-      return process.run(listener);
+      Optional<TlsEndpoint> tls = process.configure(listener, List.of());
+      process.launch();
+      return process.answering(tls, process::close);
     } catch (RuntimeException e) {
-      process.directory.close();
+      process.close();
       throw e;
     }
   }
 
-  private RabbitMqServer run(TlsListener listener) {
-    Optional<TlsEndpoint> tls = configure(listener);
-    ChildProcess epmd =
-        start(EPMD, installation.program(EPMD), "-port", epmdPort, "-address", "127.0.0.1");
-    ChildProcess server = start("rabbitmq-server", installation.script().toString());
-    Runnable stop =
-        () -> {
-          server.stop(STOP_LIMIT);
-          epmd.stop(STOP_LIMIT);
-        };
+  String node() {
+    return node;
+  }
+
+  int port() {
+    return port;
+  }
+
+  /** Starts the server, on the data that it had if it ran before, and does not wait for it. */
+  void launch() {
+    if (first == this && epmd == null) {
+      epmd = start(EPMD, installation.program(EPMD), "-port", epmdPort, "-address", "127.0.0.1");
+    }
+    server = start("rabbitmq-server", installation.script().toString());
+  }
+
+  /** Waits until it accepts connections. */
+  RabbitMqServer answering(Optional<TlsEndpoint> tls, Runnable stop) {
     try {
       return RabbitMqServer.answering(
           URI.create("amqp://guest:guest@127.0.0.1:" + port + "/%2F"),
           "rabbitmq-server process",
           tls,
           Optional.of(this::evaluate),
-          () -> {
-            stop.run();
-            directory.close();
-          });
+          stop);
     } catch (HarnessException e) {
-      stop.run();
       throw new HarnessException(
           e.getMessage()
               + "\n"
@@ -80,7 +105,37 @@ final class RabbitMqProcess {
     }
   }
 
-  private Optional<TlsEndpoint> configure(TlsListener listener) {
+  /** Stops the server cleanly. */
+  void stop() {
+    if (server != null) {
+      server.stop(STOP_LIMIT);
+      server = null;
+    }
+  }
+
+  /** Ends the server by SIGKILL; the child process is only the script around it. */
+  void kill() {
+    if (server != null) {
+      long pid = Long.parseLong(evaluate("list_to_integer(os:getpid())"));
+      ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
+      stop();
+    }
+  }
+
+  void close() {
+    stop();
+    if (epmd != null) {
+      epmd.stop(STOP_LIMIT);
+    }
+    directory.close();
+  }
+
+  /**
+   * Writes its configuration.
+   *
+   * @param cluster all nodes of the cluster that it forms; empty for a single server
+   */
+  Optional<TlsEndpoint> configure(TlsListener listener, List<RabbitMqProcess> cluster) {
     String configuration =
         """
         listeners.tcp.1 = 127.0.0.1:%d
@@ -91,6 +146,16 @@ final class RabbitMqProcess {
         log.file = false
         """
             .formatted(port);
+    for (int i = 0; i < cluster.size(); i++) {
+      configuration +=
+          "cluster_formation.classic_config.nodes.%d = %s\n".formatted(i + 1, cluster.get(i).node);
+    }
+    try {
+      Files.setPosixFilePermissions(
+          directory.write(".erlang.cookie", first.cookie), Set.of(PosixFilePermission.OWNER_READ));
+    } catch (IOException e) {
+      throw new HarnessException("Erlang's cookie could not be made private", e);
+    }
     TlsEndpoint tls = null;
     String plugins = "";
     if (listener != TlsListener.NONE) {
@@ -141,7 +206,7 @@ final class RabbitMqProcess {
                 Map.entry(
                     "PATH", installation.erlang() + File.pathSeparator + System.getenv("PATH")),
                 Map.entry("HOME", directory.path().toString()),
-                Map.entry("ERL_EPMD_PORT", epmdPort),
+                Map.entry("ERL_EPMD_PORT", first.epmdPort),
                 Map.entry("ERL_EPMD_ADDRESS", "127.0.0.1"),
                 Map.entry("RABBITMQ_NODENAME", node),
                 // A file that does not exist: the machine's own environment file would win.
@@ -152,7 +217,7 @@ final class RabbitMqProcess {
                 Map.entry("RABBITMQ_CONFIG_FILE", file("rabbitmq.conf")),
                 Map.entry("RABBITMQ_ENABLED_PLUGINS_FILE", file("enabled_plugins")),
                 Map.entry("RABBITMQ_PID_FILE", file("pid")),
-                Map.entry("RABBITMQ_DIST_PORT", Integer.toString(FreePorts.next())),
+                Map.entry("RABBITMQ_DIST_PORT", distributionPort),
                 Map.entry(
                     "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS",
                     "-kernel inet_dist_use_interface {127,0,0,1} +S 2:2"
@@ -166,7 +231,7 @@ final class RabbitMqProcess {
   }
 
   /** Does what {@code rabbitmqctl eval} does, in a hundredth of its time. */
-  private String evaluate(String expression) {
+  String evaluate(String expression) {
     try {
       Process call =
           builder(installation.program("erl_call"), "-sname", node, "-e")

@@ -276,6 +276,31 @@ public class RabbitMqTestBroker implements TestBroker {
     awaitConfirms();
   }
 
+  /**
+   * Publishes one message over AMQP 1.0, with the client that comes with RabbitMQ 4.
+   *
+   * @param sections the message as it is on the wire, in hexadecimal digits
+   */
+  public void publishAmqp10(String queue, String sections) {
+    Assumptions.assumeFalse(isVersion3(), "RabbitMQ 3 needs a plugin for AMQP 1.0");
+    // In a process of its own, whose mailbox has nothing of earlier calls.
+    evaluate(
+        """
+        {_, Done} = spawn_monitor(fun() ->
+          {ok, _} = application:ensure_all_started(amqp10_client),
+          {ok, C} = amqp10_client:open_connection(#{address => "127.0.0.1", port => %d,
+            container_id => <<"test">>, sasl => {plain, <<"guest">>, <<"guest">>}}),
+          {ok, S} = amqp10_client:begin_session(C),
+          {ok, L} = amqp10_client:attach_sender_link(S, <<"test">>, <<"/queues/%s">>, unsettled),
+          receive {amqp10_event, {link, L, credited}} -> ok after 60000 -> exit(no_credit) end,
+          ok = amqp10_client:send_msg(L, amqp10_raw_msg:new(false, 1, binary:decode_hex(<<"%s">>))),
+          receive {amqp10_disposition, {accepted, _}} -> ok after 60000 -> exit(not_accepted) end,
+          amqp10_client:close_connection(C)
+        end),
+        normal = receive {'DOWN', Done, _, _, Why} -> Why end"""
+            .formatted(server.uri().getPort(), queue, sections.replace(" ", "")));
+  }
+
   private void awaitConfirms() throws IOException, InterruptedException, TimeoutException {
     channel().waitForConfirmsOrDie(CONFIRM_MS);
   }

@@ -1,0 +1,200 @@
+package com.babelqueue.connect.broker.rabbitmq;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.babelqueue.connect.broker.NativeText;
+import java.math.BigInteger;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The body of a message that was published over AMQP 1.0 as a value or a sequence. RabbitMQ
+ * delivers it in AMQP 1.0's encoding, and says so in the {@code type} property.
+ *
+ * <p>Immutable; for any thread.
+ */
+public final class Amqp10Value {
+  private static final String TYPE = "amqp-1.0";
+
+  // The descriptors of a message's sections.
+  private static final long SEQUENCE = 0x76;
+  private static final long VALUE = 0x77;
+  private static final long FOOTER = 0x78;
+
+  private final @Nullable Object value;
+
+  private Amqp10Value(@Nullable Object value) {
+    this.value = value;
+  }
+
+  /**
+   * Decodes a body.
+   *
+   * @param type the message's property
+   * @return empty for any other body, and for a value that JSON cannot represent, such as a
+   *     described type or a decimal, or that is too large or too deep to decode
+   */
+  public static Optional<Amqp10Value> of(@Nullable String type, byte[] body) {
+    if (!TYPE.equals(type)) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(new Amqp10Value(new Decoder(body).sections()));
+    } catch (BufferUnderflowException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Text and binary values byte for byte, others as JSON or their text; null for AMQP's null. */
+  public byte @Nullable [] bytes() {
+    if (value == null || value instanceof byte[]) {
+      return (byte[]) value;
+    }
+    return NativeText.of(value).getBytes(UTF_8);
+  }
+
+  /** Reads the type system of AMQP 1.0 (part 1 of the standard). For one thread. */
+  private static final class Decoder {
+    private static final int MAX_DEPTH = 32;
+
+    /** An element may take no bytes on the wire, and takes dozens on the heap. */
+    private static final int MAX_ELEMENTS = 250_000;
+
+    private final ByteBuffer in;
+    private int elements;
+
+    Decoder(byte[] body) {
+      this.in = ByteBuffer.wrap(body);
+    }
+
+    @Nullable Object sections() {
+      long section = descriptor();
+      if (section == VALUE) {
+        Object value = value(code(), 0);
+        require(!in.hasRemaining() || descriptor() == FOOTER);
+        return value;
+      }
+      require(section == SEQUENCE);
+      List<@Nullable Object> joined = new ArrayList<>();
+      while (section == SEQUENCE) {
+        if (!(value(code(), 0) instanceof List<?> items)) {
+          throw new IllegalArgumentException("a sequence is a list");
+        }
+        joined.addAll(items);
+        section = in.hasRemaining() ? descriptor() : FOOTER;
+      }
+      require(section == FOOTER);
+      return joined;
+    }
+
+    private long descriptor() {
+      require(code() == 0);
+      Object descriptor = value(code(), 1);
+      if (descriptor instanceof Number number) {
+        return number.longValue();
+      }
+      return switch (String.valueOf(descriptor)) {
+        case "amqp:amqp-sequence:list" -> SEQUENCE;
+        case "amqp:amqp-value:*" -> VALUE;
+        case "amqp:footer:map" -> FOOTER;
+        default -> 0;
+      };
+    }
+
+    private @Nullable Object value(int code, int depth) {
+      require(depth <= MAX_DEPTH && ++elements <= MAX_ELEMENTS);
+      return switch (code) {
+        case 0x40 -> null;
+        case 0x41 -> true;
+        case 0x42 -> false;
+        case 0x56 -> in.get() != 0;
+        case 0x43, 0x44 -> 0;
+        case 0x50, 0x52, 0x53 -> code();
+        case 0x51, 0x54, 0x55 -> in.get();
+        case 0x60 -> Short.toUnsignedInt(in.getShort());
+        case 0x61 -> in.getShort();
+        case 0x70 -> Integer.toUnsignedLong(in.getInt());
+        case 0x71 -> in.getInt();
+        case 0x72 -> in.getFloat();
+        case 0x73 -> Character.toString(in.getInt());
+        case 0x80 -> new BigInteger(Long.toUnsignedString(in.getLong()));
+        case 0x81 -> in.getLong();
+        case 0x82 -> in.getDouble();
+        case 0x83 -> Instant.ofEpochMilli(in.getLong());
+        case 0x98 -> new UUID(in.getLong(), in.getLong());
+        case 0xa0, 0xb0 -> bytes(code);
+        case 0xa1, 0xb1, 0xa3, 0xb3 -> depth == 0 ? bytes(code) : text(bytes(code));
+        case 0x45 -> List.of();
+        case 0xc0, 0xd0, 0xe0, 0xf0 -> items(code, depth);
+        case 0xc1, 0xd1 -> map(items(code, depth));
+        default -> throw new IllegalArgumentException("no JSON for this type");
+      };
+    }
+
+    private byte[] bytes(int code) {
+      int length = number(code);
+      require(length <= in.remaining());
+      byte[] bytes = new byte[length];
+      in.get(bytes);
+      return bytes;
+    }
+
+    private static Object text(byte[] bytes) {
+      Object text = RabbitMqHeaders.text(bytes);
+      require(text instanceof String);
+      return text;
+    }
+
+    private List<@Nullable Object> items(int code, int depth) {
+      int size = number(code);
+      int end = in.position() + size;
+      int count = number(code);
+      // The elements of an array share one type code.
+      int shared = code >= 0xe0 && in.position() < end ? code() : -1;
+      List<@Nullable Object> items = new ArrayList<>();
+      for (int i = 0; i < count; i++) {
+        items.add(value(shared < 0 ? code() : shared, depth + 1));
+      }
+      require(in.position() == end);
+      return items;
+    }
+
+    private static Map<String, @Nullable Object> map(List<@Nullable Object> items) {
+      Map<String, @Nullable Object> map = new LinkedHashMap<>();
+      for (int i = 0; i + 1 < items.size(); i += 2) {
+        Object key = items.get(i);
+        // JSON escapes a nested key once more at each level, which doubles its size.
+        require(!(key instanceof Map || key instanceof List));
+        map.put(key == null ? "null" : NativeText.of(key), items.get(i + 1));
+      }
+      // Keys of different types may have the same text.
+      require(map.size() * 2 == items.size());
+      return map;
+    }
+
+    /** A size or a count: four bytes where the type code's upper half is odd, otherwise one. */
+    private int number(int code) {
+      int number = (code & 0x10) == 0 ? code() : in.getInt();
+      require(number >= 0);
+      return number;
+    }
+
+    private int code() {
+      return Byte.toUnsignedInt(in.get());
+    }
+
+    private static void require(boolean condition) {
+      if (!condition) {
+        throw new IllegalArgumentException("cannot be decoded");
+      }
+    }
+  }
+}
