@@ -1,0 +1,55 @@
+package com.babelqueue.connect.broker.redis;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.idempotency.Deduplicator;
+import com.babelqueue.connect.broker.idempotency.Deduplicator.Verdict;
+import com.babelqueue.connect.contract.GoldenFile;
+import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The frames and idempotency keys that release 1.0.0 left in Redis. */
+class RedisGoldenTest {
+  @Test
+  void frameIsUnchanged() {
+    GoldenFile golden = GoldenFile.of("redis-frame");
+    byte[] body = "{\"a\":\"é 😀 \\\" /\"}\n\u001f".getBytes(UTF_8);
+    List<NativeHeader> headers = List.of(new NativeHeader("a", "ü\t"), new NativeHeader("b", ""));
+
+    golden.assertUnchanged("frame", new String(RedisElement.of(body, headers), UTF_8));
+
+    RedisFrame read = RedisFrame.of(golden.get("frame").getBytes(UTF_8));
+    assertThat(read.body()).isEqualTo(body);
+    assertThat(read.headers()).isEqualTo(headers);
+  }
+
+  @Test
+  void idempotencyKeyIsUnchanged() throws Exception {
+    GoldenFile golden = GoldenFile.of("redis-idempotency");
+    String id = "id:{1} é";
+    try (RedisTestBroker redis = RedisTestBroker.start()) {
+      try (Deduplicator<String> task = deduplicator(redis)) {
+        task.lookUp(List.of(id));
+        task.admit(id, "message");
+        task.succeeded(id);
+        task.flush();
+      }
+      String key = redis.client().keys("*golden*").iterator().next();
+      golden.assertUnchanged("key", key);
+      golden.assertUnchanged("value", redis.client().get(key));
+
+      redis.client().set(golden.get("key"), golden.get("value"));
+      try (Deduplicator<String> task = deduplicator(redis)) {
+        task.lookUp(List.of(id));
+        assertThat(task.admit(id, "message")).isEqualTo(Verdict.DUPLICATE);
+      }
+    }
+  }
+
+  private static Deduplicator<String> deduplicator(RedisTestBroker redis) {
+    return StoreSettings.in(redis, "golden:{a}%").deduplicator(System::nanoTime);
+  }
+}

@@ -1,0 +1,74 @@
+package com.babelqueue.connect.sink;
+
+import com.babelqueue.connect.contract.GoldenFile;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Test;
+
+/** What sinks of release 1.0.0 wrote to retry and dead-letter topics, and derived ids from. */
+class RepublishedGoldenTest {
+  private final GoldenFile golden = GoldenFile.of("sink-retries-and-dead-letters");
+  private final ScriptedKafka kafka = new ScriptedKafka();
+
+  @Test
+  void retryRecordIsUnchanged() {
+    refuse(Refusals.body(0));
+
+    assertUnchanged("retry");
+  }
+
+  @Test
+  void retryRecordOfARawBodyIsUnchanged() {
+    refuse("raw", "poison.policy", "forward");
+
+    assertUnchanged("raw retry");
+  }
+
+  @Test
+  void deadLetterOfAnEnvelopeIsUnchanged() {
+    refuse(Refusals.body(99));
+
+    assertUnchanged("dead letter");
+  }
+
+  @Test
+  void deadLetterOfARawBodyIsUnchanged() {
+    refuse("raw");
+
+    assertUnchanged("raw dead letter");
+  }
+
+  /** SQS and Service Bus know a record by it. The text that names the record is part of it. */
+  @Test
+  void deduplicationIdOfARawBodyIsUnchanged() {
+    SinkWalk walk = SinkWalk.over("poison.policy", "forward").open(Records.ORDERS_0);
+    List<String> ids = new ArrayList<>();
+    walk.sender.reaction = send -> ids.add(send.message().deduplicationId());
+
+    walk.put(List.of(Records.raw(Records.ORDERS_0, 0, "raw é")));
+
+    GoldenFile.of("deduplication-ids").assertUnchanged("raw body at offset 0", ids.get(0));
+  }
+
+  private void refuse(String body, String... settings) {
+    Refusals.refuse(
+        kafka,
+        Records.raw(Records.ORDERS_0, 0, body, "tenant", Refusals.utf8("a")),
+        Refusals.settings(settings));
+  }
+
+  /** The wording of the detail is for people, and may change. */
+  private void assertUnchanged(String name) {
+    ProducerRecord<byte[], byte[]> record = kafka.only();
+    golden.assertUnchanged(name + " topic", record.topic());
+    golden.assertUnchanged(
+        name + " headers",
+        String.join(
+            " ",
+            ScriptedKafka.headers(record).stream()
+                .map(header -> header.replaceFirst("^(bq-error-detail=).*", "$1<text>"))
+                .toList()));
+    golden.assertUnchanged(name + " value", ScriptedKafka.text(record.value()));
+  }
+}

@@ -1,0 +1,123 @@
+package com.babelqueue.connect.source;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.idempotency.Deduplicator.Verdict;
+import com.babelqueue.connect.contract.GoldenFile;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.connect.json.JsonConverter;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.junit.jupiter.api.Test;
+
+/** The offsets that release 1.0.0 had Connect store, in Connect's own JSON. */
+class OffsetGoldenTest {
+  private static final Clock CLOCK =
+      Clock.fixed(Instant.parse("2026-03-01T09:30:00.123Z"), ZoneOffset.UTC);
+
+  private final GoldenFile golden = GoldenFile.of("source-offsets");
+  private final TransactionsOfConnect kafka = new TransactionsOfConnect();
+
+  private static Delivery numbered(String identity) {
+    return Delivery.read("q", 0, 0, reading -> reading.body(new byte[] {1}).identity(identity));
+  }
+
+  /** Each way in which a broker's id gets into an offset: as it is, or as a digest. */
+  private static List<Delivery> numbered() {
+    return Stream.of("1767225600000-7", "with a space", "é", "~tilde", "#hash", "x".repeat(65))
+        .map(OffsetGoldenTest::numbered)
+        .toList();
+  }
+
+  private static List<Delivery> unnumbered() {
+    byte[] body = "{\"ping\":1}".getBytes(UTF_8);
+    return List.of(
+        Delivery.of("q", body, 0, 0).redelivered(true).build(),
+        Delivery.of("q", body, 0, 0)
+            .redelivered(true)
+            .messageId("m-1")
+            .headers(
+                List.of(
+                    new NativeHeader("bytes", new byte[] {0, -1}),
+                    new NativeHeader("none", null),
+                    new NativeHeader("table", Map.of("b", List.of(1, 2L, 0.5), "a", true)),
+                    new NativeHeader("text", "é")))
+            .metadata(List.of(new NativeHeader("rabbitmq.timestamp", Instant.EPOCH)))
+            .build());
+  }
+
+  private SourceOffsets start() {
+    SourceOffsets offsets = new SourceOffsets(kafka, new SourceMetrics(() -> 0), CLOCK);
+    offsets.read(
+        new TestSourceConfig(TestSourceConfig.settings("exactly.once.support", "required")));
+    return offsets;
+  }
+
+  private Map.Entry<Map<String, String>, Map<String, Object>> write(List<Delivery> deliveries) {
+    SourceOffsets offsets = start();
+    deliveries.forEach(offsets::record);
+    return deliveries.stream()
+        .map(delivery -> delivery.recorded().handOver())
+        .toList()
+        .get(deliveries.size() - 1);
+  }
+
+  private void store(String partition, String offset) {
+    kafka.abort(
+        List.of(
+            new SourceRecord(
+                parse(golden.get(partition)), parse(golden.get(offset)), "orders", null, null)));
+  }
+
+  @Test
+  void offsetWithBrokerIdsIsUnchanged() {
+    Map.Entry<Map<String, String>, Map<String, Object>> written = write(numbered());
+
+    golden.assertUnchanged("exactly-once partition", json(written.getKey()));
+    golden.assertUnchanged("offset with broker ids", json(written.getValue()));
+    golden.assertUnchanged("partition of start 51", json(StoredOffset.partition("q", 51)));
+    store("exactly-once partition", "offset with broker ids");
+    assertThat(numbered()).extracting(start()::admit).containsOnly(Verdict.DUPLICATE);
+  }
+
+  @Test
+  void recognizesRedeliveriesByDigestsOfVersion1() {
+    store("exactly-once partition", "offset with digests of version 1");
+
+    assertThat(unnumbered()).extracting(start()::admit).containsOnly(Verdict.DUPLICATE);
+  }
+
+  @Test
+  void streamOffsetIsUnchanged() {
+    Delivery delivery = Delivery.of("events", new byte[0], 0, 0).position(4_999_999_999L).build();
+    Map.Entry<Map<String, String>, Map<String, Object>> written =
+        StoredPosition.with(delivery, delivery.position());
+
+    golden.assertUnchanged("stream partition", json(written.getKey()));
+    golden.assertUnchanged("stream offset", json(written.getValue()));
+    store("stream partition", "stream offset");
+    assertThat(StoredPosition.read(kafka, List.of("events")))
+        .isEqualTo(Map.of("events", 5_000_000_000L));
+  }
+
+  private static JsonConverter converter() {
+    JsonConverter converter = new JsonConverter();
+    converter.configure(Map.of("schemas.enable", "false"), false);
+    return converter;
+  }
+
+  private static String json(Map<String, ?> fields) {
+    return new String(converter().fromConnectData("", null, fields), UTF_8);
+  }
+
+  @SuppressWarnings("unchecked")
+  private static Map<String, Object> parse(String json) {
+    return (Map<String, Object>) converter().toConnectData("", json.getBytes(UTF_8)).value();
+  }
+}
