@@ -1,0 +1,102 @@
+package com.babelqueue.connect.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.babelqueue.connect.harness.PluginJar;
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.model.AccessModifier;
+import japicmp.model.JApiClass;
+import japicmp.model.JApiCompatibility;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Code that was compiled against the last release still links and compiles, as japicmp judges it.
+ */
+class PublicApiIT {
+  private static final List<String> MODULES =
+      List.of(
+          "smt",
+          "brokers/common",
+          "source-connectors/runtime",
+          "sink-connectors/runtime",
+          "conformance/testkit");
+
+  @Test
+  void isCompatibleWithTheRelease() throws Exception {
+    assertThat(breaks(MODULES)).as("changes that break the public API").isEmpty();
+  }
+
+  @Test
+  void noticesTypesThatAreGone() throws Exception {
+    List<String> withoutSinks = MODULES.stream().filter(name -> !name.startsWith("sink")).toList();
+
+    assertThat(breaks(withoutSinks))
+        .contains(
+            "com.babelqueue.connect.sink.Sender: CLASS_REMOVED",
+            "com.babelqueue.connect.sink.OutboundMessage$Builder: CLASS_REMOVED")
+        .noneMatch(change -> change.contains("SinkEngine"));
+  }
+
+  private static Set<String> breaks(List<String> todaysModules) throws IOException {
+    List<Path> released = new ArrayList<>();
+    for (String module : MODULES) {
+      released.add(Jars.releasedLibrary(module));
+    }
+    List<Path> today = new ArrayList<>();
+    for (String module : todaysModules) {
+      today.add(Jars.library(module));
+    }
+    Set<String> api = PublicApi.of(Jars.releasedLibrary("smt"), released);
+
+    JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
+    options.setAccessModifier(AccessModifier.PROTECTED);
+    options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
+    options.setOldClassPath(classPath(released));
+    options.setNewClassPath(classPath(today));
+    Set<String> breaks = new TreeSet<>();
+    for (JApiClass type :
+        new JarArchiveComparator(options).compare(archives(released), archives(today))) {
+      String name = type.getFullyQualifiedName();
+      if (api.contains(name)) {
+        add(breaks, name, type);
+        add(breaks, name + ", superclass", type.getSuperclass());
+        type.getInterfaces()
+            .forEach(one -> add(breaks, name + ", " + one.getFullyQualifiedName(), one));
+        type.getConstructors().forEach(one -> add(breaks, name + ", a constructor", one));
+        type.getMethods().forEach(one -> add(breaks, name + "." + one.getName() + "()", one));
+        type.getFields().forEach(one -> add(breaks, name + "." + one.getName(), one));
+      }
+    }
+    return breaks;
+  }
+
+  /** A new abstract method links, and fails when it is called: only the source check sees it. */
+  private static void add(Set<String> breaks, String name, JApiCompatibility element) {
+    element.getCompatibilityChanges().stream()
+        .filter(change -> !change.isBinaryCompatible() || !change.isSourceCompatible())
+        .forEach(change -> breaks.add(name + ": " + change.getType()));
+  }
+
+  private static List<String> classPath(List<Path> jars) {
+    // The plugin jar has the libraries whose types the transforms extend.
+    return Stream.concat(
+            Stream.concat(jars.stream(), Stream.of(PluginJar.of("smt"))).map(Path::toString),
+            Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1)))
+        .filter(entry -> entry.endsWith(".jar"))
+        .toList();
+  }
+
+  private static List<JApiCmpArchive> archives(List<Path> jars) {
+    return jars.stream().map(jar -> new JApiCmpArchive(jar.toFile(), "n/a")).toList();
+  }
+}
