@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,11 +25,16 @@ import org.jspecify.annotations.Nullable;
  * is JSON to its end, and has a number other than zero under that name and text under {@code body},
  * both at the top level. Everything else is a bare body without headers. The body is the decoded
  * text in UTF-8, so a frame whose body no UTF-8 can hold (half a surrogate pair) is no frame
- * either. Immutable.
+ * either. The number is the frame's version; see {@link #fault}. Immutable.
  */
 public final class RedisFrame {
   static final String SENTINEL = "__bq_frame";
   private static final String MARK = '"' + SENTINEL + '"';
+
+  private static final Pattern KNOWN_VERSION = Pattern.compile("1(\\.0+)?");
+
+  /** A number can be as long as the element. */
+  private static final int SHOWN_DIGITS = 20;
 
   private static final JsonFactory JSON =
       JsonFactory.builder()
@@ -43,15 +49,17 @@ public final class RedisFrame {
 
   private final byte[] body;
   private final List<NativeHeader> headers;
+  private final @Nullable String fault;
 
-  private RedisFrame(byte[] body, List<NativeHeader> headers) {
+  private RedisFrame(byte[] body, List<NativeHeader> headers, @Nullable String fault) {
     this.body = body;
     this.headers = headers;
+    this.fault = fault;
   }
 
   /** Takes an element as it is, without looking for a frame. Any thread. */
   public static RedisFrame bare(byte[] element) {
-    return new RedisFrame(element, List.of());
+    return new RedisFrame(element, List.of(), null);
   }
 
   /** Unwraps an element if it is a frame. Never fails. Any thread. */
@@ -87,9 +95,18 @@ public final class RedisFrame {
     return headers;
   }
 
+  /**
+   * Why body and headers may not mean what they do in version 1, so that the element has to be kept
+   * whole; null for that version and for a bare body.
+   */
+  public @Nullable String fault() {
+    return fault;
+  }
+
   /** The members of the top-level object that count; of two with one name the last (DEC-3). */
   private static final class Members {
     private boolean marked;
+    private String version = "";
     private @Nullable String body;
     private Map<String, String> headers = Map.of();
 
@@ -108,7 +125,10 @@ public final class RedisFrame {
     private void read(String name, JsonParser parser) throws IOException {
       JsonToken token = parser.nextToken();
       switch (name) {
-        case SENTINEL -> marked = token.isNumeric() && isNotZero(parser.getText());
+        case SENTINEL -> {
+          version = token.isNumeric() ? parser.getText() : "";
+          marked = isNotZero(version);
+        }
         case "body" -> body = token == JsonToken.VALUE_STRING ? parser.getText() : null;
         case "headers" ->
             headers = token == JsonToken.START_OBJECT ? readHeaders(parser) : Map.of();
@@ -156,7 +176,17 @@ public final class RedisFrame {
       encoded.get(bytes);
       List<NativeHeader> list = new ArrayList<>(headers.size());
       headers.forEach((name, value) -> list.add(new NativeHeader(name, value)));
-      return new RedisFrame(bytes, List.copyOf(list));
+      return new RedisFrame(bytes, List.copyOf(list), fault());
+    }
+
+    private @Nullable String fault() {
+      return KNOWN_VERSION.matcher(version).matches()
+          ? null
+          : "the element is a "
+              + SENTINEL
+              + " of version "
+              + version.substring(0, Math.min(version.length(), SHOWN_DIGITS))
+              + ", and this release reads version 1; upgrade the connector";
     }
   }
 }

@@ -24,6 +24,18 @@ class RedisGoldenTest {
     RedisFrame read = RedisFrame.of(golden.get("frame").getBytes(UTF_8));
     assertThat(read.body()).isEqualTo(body);
     assertThat(read.headers()).isEqualTo(headers);
+    assertThat(read.fault()).isNull();
+  }
+
+  @Test
+  void ignoresUnknownMembersAndNamesAnUnknownVersion() {
+    String frame = "{\"__bq_frame\":1,\"later\":{\"body\":1},\"body\":\"x\"}";
+    RedisFrame known = RedisFrame.of(frame.getBytes(UTF_8));
+    RedisFrame unknown = RedisFrame.of(frame.replaceFirst("1", "2").getBytes(UTF_8));
+
+    assertThat(known.body()).asString(UTF_8).isEqualTo("x");
+    assertThat(known.fault()).isNull();
+    assertThat(unknown.fault()).contains("__bq_frame of version 2");
   }
 
   @Test

@@ -1,5 +1,7 @@
 package com.babelqueue.connect.broker.sqs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.envelope.JsonMembers;
 import com.babelqueue.connect.envelope.PayloadText;
@@ -23,7 +25,8 @@ import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
  * that the body is Base64.
  *
  * <p>Its bytes are a JSON object: {@code {"headers":{"a":"text","b":{"base64":"AP8="}},
- * "body":"base64"}}. Stateless; for any thread.
+ * "body":"base64"}}. Further members are ignored; without a member {@code version} it has version
+ * 1. Stateless; for any thread.
  */
 public final class PackedAttribute {
   /** Reserved for this purpose; no header of that name travels. */
@@ -32,6 +35,10 @@ public final class PackedAttribute {
   private static final String HEADERS = "headers";
   private static final String BODY = "body";
   private static final String BASE64 = "base64";
+  private static final String VERSION = "version";
+
+  /** Of a version or coding that is not known, which can be as long as the message. */
+  private static final int SHOWN_BYTES = 40;
 
   private PackedAttribute() {}
 
@@ -40,8 +47,10 @@ public final class PackedAttribute {
    *
    * @param body its bytes
    * @param headers its attributes and what was packed, sorted by name
+   * @param fault why it could not be unpacked, so that body and attributes are as they came; else
+   *     null
    */
-  public record Contents(SdkBytes body, List<NativeHeader> headers) {}
+  public record Contents(SdkBytes body, List<NativeHeader> headers, @Nullable String fault) {}
 
   /** The text that stands for a body which SQS does not take as it is. */
   public static String encode(byte[] body) {
@@ -83,11 +92,42 @@ public final class PackedAttribute {
     }
     try {
       return Optional.ofNullable(JsonMembers.of(packed.binaryValue().asByteArray()))
-          .map(members -> new Contents(body(message, members), headers(message, members)));
+          .map(members -> contents(message, members));
     } catch (IllegalArgumentException e) {
       // Neither JSON nor Base64: somebody else's.
       return Optional.empty();
     }
+  }
+
+  private static Contents contents(Message message, JsonMembers packed) {
+    String version = json(packed, VERSION);
+    if (version != null && !version.equals("1")) {
+      return unknown(message, "version " + version);
+    }
+    String coding = json(packed, BODY);
+    if (coding != null && !BASE64.equals(packed.text(BODY))) {
+      return unknown(message, "the body coding " + coding);
+    }
+    return new Contents(body(message, packed), headers(message, packed), null);
+  }
+
+  /** The beginning of a member's value; null where it is missing or null. */
+  private static @Nullable String json(JsonMembers packed, String name) {
+    byte[] value = packed.bytes(name);
+    String text =
+        value == null ? null : new String(value, 0, Math.min(value.length, SHOWN_BYTES), UTF_8);
+    return "null".equals(text) ? null : text;
+  }
+
+  private static Contents unknown(Message message, String what) {
+    return new Contents(
+        SdkBytes.fromUtf8String(message.body()),
+        SqsBinding.headers(message),
+        "attribute "
+            + NAME
+            + " has "
+            + what
+            + ", which this release cannot read; upgrade the connector");
   }
 
   private static SdkBytes body(Message message, JsonMembers packed) {

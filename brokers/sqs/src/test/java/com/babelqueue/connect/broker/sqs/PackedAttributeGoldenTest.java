@@ -36,6 +36,25 @@ class PackedAttributeGoldenTest {
         .containsExactlyElementsOf(HEADERS);
   }
 
+  @Test
+  void ignoresUnknownMembers() {
+    PackedAttribute.Contents read = unpack("{\"version\":1,\"later\":[],\"body\":\"base64\"}");
+
+    assertThat(read.fault()).isNull();
+    assertThat(read.body().asByteArray()).isEqualTo(BODY);
+  }
+
+  @Test
+  void namesAnUnknownCodingOrVersionAndKeepsTheMessageAsItCame() {
+    PackedAttribute.Contents coding = unpack("{\"body\":\"zstd\"}");
+    PackedAttribute.Contents version = unpack("{\"version\":2,\"body\":\"base64\"}");
+
+    assertThat(coding.fault()).contains("bq-packed", "zstd");
+    assertThat(version.fault()).contains("bq-packed", "version 2");
+    assertThat(version.body().asUtf8String()).isEqualTo(golden.get("body"));
+    assertThat(version.headers()).extracting(NativeHeader::name).containsExactly("bq-packed");
+  }
+
   private PackedAttribute.Contents unpack(String value) {
     MessageAttributeValue attribute =
         MessageAttributeValue.builder()
