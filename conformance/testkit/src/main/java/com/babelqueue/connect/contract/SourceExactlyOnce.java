@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.babelqueue.connect.harness.Await;
-import com.babelqueue.connect.harness.PluginJar;
+import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.ProducerGate;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TopicReader;
@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,24 +41,6 @@ abstract class SourceExactlyOnce extends SourceTest {
   private static final String AGAIN = "again";
 
   private final Random random = new Random(7);
-
-  /** Null before the first test that needs it. */
-  private Stage stage;
-
-  @AfterAll
-  final void stopTransactionalWorker() {
-    if (stage != null) {
-      stage.close();
-    }
-  }
-
-  /** A worker with transactions, and a Kafka of its own; started when first asked for. */
-  private Stage transactional() {
-    if (stage == null) {
-      stage = Stage.startExactlyOnce(PluginJar.underTest());
-    }
-    return stage;
-  }
 
   /**
    * Whether these tests run without {@link Variant}'s switch too. The runtime keeps the promise for
@@ -103,10 +84,10 @@ abstract class SourceExactlyOnce extends SourceTest {
     List<TopicReader> deadLetters = new ArrayList<>();
     for (String queue : QUEUES) {
       broker.createQueue(queue);
-      transactional().createTopic(queue);
-      transactional().createTopic(queue + ".dlq");
-      readers.add(transactional().kafka().committedReader(queue));
-      deadLetters.add(transactional().kafka().committedReader(queue + ".dlq"));
+      exactlyOnceStage().createTopic(queue);
+      exactlyOnceStage().createTopic(queue + ".dlq");
+      readers.add(exactlyOnceStage().kafka().committedReader(queue));
+      deadLetters.add(exactlyOnceStage().kafka().committedReader(queue + ".dlq"));
     }
     broker.createQueue(FILTERED);
     try (TcpProxy proxy =
@@ -127,7 +108,7 @@ abstract class SourceExactlyOnce extends SourceTest {
       for (int kill = 0; kill <= KILLS; kill++) {
         // Two tasks, then one, then two: some queue changes its task each time.
         settings.put("tasks.max", Integer.toString(2 - kill % 2));
-        transactional().rest().put("once", settings);
+        exactlyOnceStage().rest().put("once", settings);
         int from = fed;
         fed = (int) ((kill + 1L) * MESSAGES / (KILLS + 1));
         feed(from, fed, kill);
@@ -138,10 +119,10 @@ abstract class SourceExactlyOnce extends SourceTest {
           proxy.stall();
           // Long enough for some records to be committed, which then cannot be settled.
           Thread.sleep(random.nextInt(300));
-          transactional().worker().kill();
+          exactlyOnceStage().worker().kill();
           proxy.dropConnections();
           proxy.unstall();
-          transactional().worker().restart();
+          exactlyOnceStage().worker().restart();
         }
       }
 
@@ -167,7 +148,7 @@ abstract class SourceExactlyOnce extends SourceTest {
       readers.forEach(TopicReader::close);
       deadLetters.forEach(TopicReader::close);
     }
-    transactional().rest().delete("once");
+    exactlyOnceStage().rest().delete("once");
   }
 
   private void feed(int from, int to, int kill) throws Exception {
@@ -205,8 +186,8 @@ abstract class SourceExactlyOnce extends SourceTest {
     for (String queue : queues) {
       Await.until("queue " + queue + " is empty", Stage.LIMIT, () -> broker.unsettled(queue) == 0);
     }
-    transactional().rest().stop(connector);
-    transactional().rest().awaitState(connector, "STOPPED", 0, Stage.LIMIT);
+    exactlyOnceStage().rest().stop(connector);
+    exactlyOnceStage().rest().awaitState(connector, "STOPPED", 0, Stage.LIMIT);
     for (String queue : queues) {
       assertThat(broker.ready(queue)).as("messages left in %s", queue).isZero();
     }
@@ -227,7 +208,7 @@ abstract class SourceExactlyOnce extends SourceTest {
   void theSameMessageSentAgainOnPurposeArrivesAgain(@TempDir Path folder) throws Exception {
     assumeWanted();
     broker.createQueue(AGAIN);
-    transactional().createTopic(AGAIN);
+    exactlyOnceStage().createTopic(AGAIN);
     Map<String, String> settings = exactlyOnce(AGAIN, broker.address());
     // A transform that fails on a record without a time, as an empty one would be.
     settings.put("transforms", "route");
@@ -236,8 +217,8 @@ abstract class SourceExactlyOnce extends SourceTest {
 
     Path gate = folder.resolve("gate");
     settings.putAll(ProducerGate.settings(gate));
-    transactional().rest().put(AGAIN, settings);
-    try (TopicReader reader = transactional().kafka().committedReader(AGAIN)) {
+    exactlyOnceStage().rest().put(AGAIN, settings);
+    try (TopicReader reader = exactlyOnceStage().kafka().committedReader(AGAIN)) {
       broker.send(AGAIN, List.of(Envelopes.of(0)));
       reader.read(1, Stage.LIMIT);
       Await.until(
@@ -246,21 +227,60 @@ abstract class SourceExactlyOnce extends SourceTest {
       Files.createFile(gate);
       broker.send(AGAIN, List.of(Envelopes.of(0)));
       Await.until("it is received", Stage.LIMIT, () -> Files.readString(gate).equals(AGAIN));
-      transactional().worker().kill();
+      exactlyOnceStage().worker().kill();
       assertThat(reader.readToEnd(Stage.LIMIT)).as("records at the kill").hasSize(1);
       Files.delete(gate);
-      transactional().worker().restart();
+      exactlyOnceStage().worker().restart();
 
       List<ConsumerRecord<byte[], byte[]>> all = reader.read(2, Stage.LIMIT);
       assertThat(all.stream().map(Envelopes::number)).containsExactly(0, 0);
       awaitAllSettled(AGAIN, List.of(AGAIN));
       assertThat(reader.readToEnd(Stage.LIMIT)).hasSize(2);
     }
-    transactional().rest().delete(AGAIN);
+    exactlyOnceStage().rest().delete(AGAIN);
+  }
+
+  /** With Connect's default boundary the offset goes on naming the first, which is settled. */
+  @Test
+  void theSameBodyWithOtherHeadersSurvivesACrash(@TempDir Path folder) throws Exception {
+    assumeWanted();
+    String name = "ping";
+    String body = "{\"ping\":1}";
+    Stage stage = exactlyOnceStage();
+    broker.createQueue(name);
+    stage.createTopic(name);
+    Map<String, String> settings = exactlyOnce(name, broker.address());
+    settings.put("transaction.boundary", "poll");
+    settings.put("poison.policy", "forward");
+    Path gate = folder.resolve("gate");
+    settings.putAll(ProducerGate.settings(gate));
+    stage.rest().put(name, settings);
+    try (TopicReader reader = stage.kafka().committedReader(name)) {
+      broker.send(name, NativeMessage.of(body, Map.of("sender", "first")));
+      reader.read(1, Stage.LIMIT);
+      Await.until("its offset is stored", Stage.LIMIT, () -> !stage.rest().offsets(name).isEmpty());
+      assumeTrue(isNamedByItsContent(name), "this broker numbers its messages");
+      Await.until("it is acknowledged", Stage.LIMIT, () -> broker.unsettled(name) == 0);
+
+      Files.createFile(gate);
+      broker.send(name, NativeMessage.of(body, Map.of("sender", "second")));
+      Await.until("it is received", Stage.LIMIT, () -> Files.readString(gate).equals(name));
+      stage.worker().kill();
+      Files.delete(gate);
+      stage.worker().restart();
+
+      // Comes behind the redelivery, so that a loss shows at once.
+      broker.send(name, List.of("last"));
+      Await.until("the last has arrived", Stage.LIMIT, () -> bodies(reader).contains("last"));
+      Await.until("all are acknowledged", Stage.LIMIT, () -> broker.unsettled(name) == 0);
+      assertThat(bodies(reader)).containsExactlyInAnyOrder(body, body, "last");
+    } finally {
+      stage.rest().delete(name);
+    }
   }
 
   private boolean isNamedByItsContent(String connector) {
-    return transactional().rest().offsets(connector).stream()
+    return exactlyOnceStage().rest().offsets(connector).stream()
         .anyMatch(offset -> String.valueOf(offset.offset().get("messages")).startsWith("~"));
   }
 }

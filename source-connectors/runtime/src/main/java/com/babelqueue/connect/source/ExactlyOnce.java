@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source;
 
+import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.source.SourceConfig.DroppedRecords;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,9 +25,25 @@ final class ExactlyOnce {
    */
   static final int MOST_IN_FLIGHT = 10_000;
 
+  static final Setting<IdenticalMessages> IDENTICAL_MESSAGES =
+      Setting.oneOf("identical.messages", IdenticalMessages.MAY_LOSE)
+          .low(
+              "Identical messages",
+              "With exactly.once.support=required, what a crash may do to a message that has no id,"
+                  + " neither from its broker or sender nor in meta.id. Such a message is recognized"
+                  + " by its content. may-lose: its redelivery is skipped, but so may be a new"
+                  + " message that equals an earlier one in body, headers and properties."
+                  + " may-duplicate: it is never skipped, and so delivered at least once.");
+
   private static final String REQUIRED = "required";
 
   private ExactlyOnce() {}
+
+  /** Which risk is taken where a redelivery cannot be told from a new, identical message. */
+  enum IdenticalMessages {
+    MAY_LOSE,
+    MAY_DUPLICATE
+  }
 
   static boolean isAskedFor(Map<String, ?> settings) {
     return REQUIRED.equalsIgnoreCase(String.valueOf(settings.get(SUPPORT)));

@@ -21,6 +21,9 @@ final class KnownMessages {
   /** Those that are settled, the one longest ago first. */
   private final Queue<RecordedMessage> settled = new ArrayDeque<>();
 
+  /** How many are known by a digest of version 1, which is computed only while there are some. */
+  private int ofVersion1;
+
   /**
    * @param mostSettled how many settled messages are known
    */
@@ -39,14 +42,30 @@ final class KnownMessages {
     return all;
   }
 
+  /**
+   * What a delivery is known by. Where release 1.0.0 stored a message that it may be, or be a copy
+   * of, that is the identity of version 1: a copy then makes that message ambiguous as any other.
+   */
+  String identityOf(Delivery delivery) {
+    boolean ofContent = delivery.identity() == null;
+    if (ofContent ? ofVersion1 > 0 : delivery.isIdentityFromSender() && delivery.isRedelivered()) {
+      RecordedMessage stored = messages.get(MessageIdentity.ofVersion1(delivery));
+      if (stored != null && (ofContent ? stored.isNamed() : stored.isInDoubt())) {
+        return stored.identity;
+      }
+    }
+    return MessageIdentity.of(delivery);
+  }
+
   /** The message that is delivered again; null when nobody can say that it is one of these. */
   @Nullable RecordedMessage find(Delivery delivery) {
-    RecordedMessage latest = messages.get(MessageIdentity.of(delivery));
+    RecordedMessage latest = messages.get(identityOf(delivery));
     return latest != null && (latest.isNumbered() || latest.isInDoubt()) ? latest : null;
   }
 
   /** Adds a message. Where others have its identity, none of them is recognised any more. */
   void add(RecordedMessage message) {
+    ofVersion1 += MessageIdentity.isOfContentInVersion1(message.identity) ? 1 : 0;
     RecordedMessage older = messages.put(message.identity, message);
     if (older != null) {
       message.older = older;
@@ -72,6 +91,7 @@ final class KnownMessages {
       return;
     }
     message.forgotten = true;
+    ofVersion1 -= MessageIdentity.isOfContentInVersion1(message.identity) ? 1 : 0;
     if (message.older != null) {
       message.older.newer = message.newer;
     }

@@ -7,10 +7,14 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Says what a message is known by in offsets: what its broker gives to no other message, else a
  * digest of its content, which several may share. Stateless.
+ *
+ * <p>A digest begins with {@code ~} if several messages may have it, else with {@code #}. Then
+ * comes its version and a dot, from version 2 on. Version 1 left out headers and properties.
  */
 final class MessageIdentity {
   /** An offset names thousands of them. */
@@ -18,6 +22,8 @@ final class MessageIdentity {
 
   private static final char CONTENT = '~';
   private static final char DIGESTED = '#';
+
+  private static final String VERSION = "2";
 
   /** More than enough that nobody can make two messages with the same digest. */
   private static final int DIGEST_BYTES = 16;
@@ -32,6 +38,16 @@ final class MessageIdentity {
 
   /** Printable, without spaces, and at most {@link #MAX_LENGTH} long. */
   static String of(Delivery delivery) {
+    if (delivery.identity() != null && !delivery.isIdentityFromSender()) {
+      return ofVersion1(delivery);
+    }
+    MessageDigest digest = newDigest();
+    MessageContent.addTo(digest, delivery);
+    return (delivery.identity() == null ? CONTENT : DIGESTED) + VERSION + "." + text(digest);
+  }
+
+  /** What release 1.0.0 named it by. */
+  static String ofVersion1(Delivery delivery) {
     String own = delivery.identity();
     if (own == null) {
       String id = delivery.messageId();
@@ -50,12 +66,27 @@ final class MessageIdentity {
     if (delivery.position() != null) {
       return delivery.position();
     }
-    return delivery.identity() == null ? own : of(delivery);
+    return delivery.identity() == null ? own : ofVersion1(delivery);
   }
 
   /** Whether several messages may have it. */
   static boolean isOfContent(String identity) {
     return identity.charAt(0) == CONTENT;
+  }
+
+  /** Whether it is a digest of body and message id alone, which only release 1.0.0 made. */
+  static boolean isOfContentInVersion1(String identity) {
+    return isOfContent(identity) && identity.indexOf('.') < 0;
+  }
+
+  /** The version of a digest that this release cannot compute; null for any other identity. */
+  static @Nullable String unknownVersion(String identity) {
+    int dot = identity.indexOf('.');
+    if (dot < 0 || (identity.charAt(0) != CONTENT && identity.charAt(0) != DIGESTED)) {
+      return null;
+    }
+    String version = identity.substring(1, dot);
+    return version.equals(VERSION) ? null : version;
   }
 
   private static boolean isPlain(String text) {
@@ -71,15 +102,24 @@ final class MessageIdentity {
   }
 
   private static String digest(byte[]... parts) {
-    MessageDigest digest = SHA_256.get();
-    // An error may have left something.
-    digest.reset();
+    MessageDigest digest = newDigest();
     ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
     for (byte[] part : parts) {
       // Its length says where one part ends and the next begins.
       digest.update(length.putInt(0, part.length).array());
       digest.update(part);
     }
+    return text(digest);
+  }
+
+  private static MessageDigest newDigest() {
+    MessageDigest digest = SHA_256.get();
+    // An error may have left something.
+    digest.reset();
+    return digest;
+  }
+
+  private static String text(MessageDigest digest) {
     return TEXT.encodeToString(Arrays.copyOf(digest.digest(), DIGEST_BYTES));
   }
 

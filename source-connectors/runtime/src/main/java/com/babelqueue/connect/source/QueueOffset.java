@@ -12,6 +12,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.connect.transforms.Transformation;
+import org.apache.kafka.connect.transforms.predicates.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,9 @@ final class QueueOffset {
   private static final int MOST_IN_DOUBT = 2_000;
 
   private static final Duration LOOK_AGAIN = Duration.ofMinutes(1);
+
+  private static final StackWalker CALLERS =
+      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
   private final Map<String, String> partition;
   private final long start;
@@ -150,10 +155,15 @@ final class QueueOffset {
   /** Notes that a record is made of a delivery that was admitted to run. */
   synchronized void record(Delivery delivery) {
     RecordedMessage message =
-        new RecordedMessage(this, MessageIdentity.of(delivery), start, delivery.progress());
+        new RecordedMessage(this, known.identityOf(delivery), start, delivery.progress());
     message.latest = delivery;
     delivery.recorded(message);
     known.add(message);
+  }
+
+  /** No offset names a message that was just recorded, and no delivery is taken for it. */
+  synchronized void neverRecognize(RecordedMessage message) {
+    message.ambiguous = true;
   }
 
   /**
@@ -168,7 +178,7 @@ final class QueueOffset {
     if (whole) {
       unsettled.add(message);
     }
-    return Map.entry(partition, new UpTo(positions));
+    return Map.entry(partition, new UpTo(positions, message.identity));
   }
 
   /** See {@link RecordedMessage#decided}. */
@@ -220,7 +230,7 @@ final class QueueOffset {
    *     could be taken for
    */
   synchronized Map.@Nullable Entry<Map<String, String>, Map<String, Object>> update() {
-    return outdated ? Map.entry(partition, new UpTo(stored)) : null;
+    return outdated ? Map.entry(partition, new UpTo(stored, null)) : null;
   }
 
   /**
@@ -291,21 +301,39 @@ final class QueueOffset {
     return new StoredOffset(start, since, clock.instant(), messages);
   }
 
+  private static boolean isOfATransform(StackWalker.StackFrame frame) {
+    return Transformation.class.isAssignableFrom(frame.getDeclaringClass())
+        || Predicate.class.isAssignableFrom(frame.getDeclaringClass());
+  }
+
   /**
    * The offset of a record. Connect turns only the last one of a transaction into bytes, at its
    * commit (CONNECT-20), so no other needs to be made.
+   *
+   * <p>Connect gives the first transform the very record whose offset it stores, and tells the task
+   * nothing before it does. So only the call stack shows whether a read means that it is stored. A
+   * transform sees an offset with the record's own message, which is cheap and changes nothing.
    */
   private final class UpTo extends AbstractMap<String, Object> {
     private final long position;
+
+    /** Null for a record that only corrects the offset. */
+    private final @Nullable String identity;
+
     private @Nullable Map<String, Object> fields;
 
-    private UpTo(long position) {
+    private UpTo(long position, @Nullable String identity) {
       this.position = position;
+      this.identity = identity;
     }
 
     @Override
     public Set<Entry<String, Object>> entrySet() {
       if (fields == null) {
+        if (CALLERS.walk(frames -> frames.anyMatch(QueueOffset::isOfATransform))) {
+          List<String> own = identity == null ? List.of() : List.of(identity);
+          return new StoredOffset(start, start, clock.instant(), own).toMap().entrySet();
+        }
         fields = upTo(position).toMap();
       }
       return fields.entrySet();

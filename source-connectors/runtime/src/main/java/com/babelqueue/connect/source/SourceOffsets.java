@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source;
 
 import com.babelqueue.connect.broker.idempotency.Deduplicator.Verdict;
+import com.babelqueue.connect.source.ExactlyOnce.IdenticalMessages;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +36,9 @@ final class SourceOffsets {
   private final SourceMetrics metrics;
   private final Clock clock;
 
+  /** See {@link ExactlyOnce#IDENTICAL_MESSAGES}; set before the first message. */
+  private volatile boolean mayDuplicate;
+
   /** In epoch ms; owned by the task's thread. */
   private long nextUpdate;
 
@@ -56,6 +60,9 @@ final class SourceOffsets {
     if (reader == null || config.readsLogs()) {
       return;
     }
+    mayDuplicate =
+        config.values().containsKey(ExactlyOnce.IDENTICAL_MESSAGES.key())
+            && ExactlyOnce.IDENTICAL_MESSAGES.of(config) == IdenticalMessages.MAY_DUPLICATE;
     List<String> names = new ArrayList<>(config.queueNames());
     int inFlight = SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
     int known = SETTLED + inFlight / names.size();
@@ -88,9 +95,21 @@ final class SourceOffsets {
 
   /** See {@link QueueOffset#record}. */
   void record(Delivery delivery) {
-    if (!queues.isEmpty()) {
-      queue(delivery).record(delivery);
+    if (queues.isEmpty()) {
+      return;
     }
+    QueueOffset queue = queue(delivery);
+    queue.record(delivery);
+    if (mayDuplicate && !hasId(delivery)) {
+      queue.neverRecognize(delivery.recorded());
+    }
+  }
+
+  /** The broker's, the sender's, or that of the envelope. */
+  private static boolean hasId(Delivery delivery) {
+    return delivery.identity() != null
+        || !Objects.requireNonNullElse(delivery.messageId(), "").isBlank()
+        || !delivery.idempotencyKey().isBlank();
   }
 
   /**

@@ -13,6 +13,8 @@ import org.apache.kafka.connect.errors.ConnectException;
  * that a person can read. Each start of a task writes one of its own, so that those before it stay
  * as a crash left them.
  *
+ * <p>Release 1.0.0 fails on a fifth field, so none is written while a rollback to it is supported.
+ *
  * @param start counts the starts that brought messages of the queue to Kafka, from 1
  * @param since the first start of which messages may still come again
  * @param written when, for a person and for what is too old
@@ -27,6 +29,7 @@ record StoredOffset(long start, long since, Instant written, List<String> messag
   private static final String SINCE = "since";
   private static final String WRITTEN = "written";
   private static final String MESSAGES = "messages";
+  private static final String VERSION = "version";
 
   /**
    * The key of a start's offset. It has one entry only, since Connect compares keys by their bytes
@@ -49,30 +52,60 @@ record StoredOffset(long start, long since, Instant written, List<String> messag
   }
 
   /**
-   * Reads what {@link #toMap} made.
+   * Reads what {@link #toMap} made, and ignores further fields.
    *
    * @throws ConnectException when it is anything else
    */
   static StoredOffset of(Map<String, ?> fields) {
+    requireKnownVersion("An exactly-once offset", fields);
     if (fields.get(START) instanceof Number start
         && fields.get(SINCE) instanceof Number since
         && fields.get(WRITTEN) instanceof String written
         && fields.get(MESSAGES) instanceof String messages
-        && fields.size() == 4
         && 0 < since.longValue()
         && since.longValue() <= start.longValue()) {
       try {
         return new StoredOffset(
-            start.longValue(),
-            since.longValue(),
-            Instant.parse(written),
-            messages.isEmpty() ? List.of() : List.of(messages.split(" ", -1)));
+            start.longValue(), since.longValue(), Instant.parse(written), identities(messages));
       } catch (DateTimeException e) {
         // Refused below like everything else that is no offset.
       }
     }
     throw ConnectErrors.fatal(
         "an offset of a queue has the numbers start and since, the time written, and messages");
+  }
+
+  private static List<String> identities(String messages) {
+    List<String> identities = messages.isEmpty() ? List.of() : List.of(messages.split(" ", -1));
+    for (String identity : identities) {
+      String version = MessageIdentity.unknownVersion(identity);
+      if (version != null) {
+        throw unknownVersion("A digest in an exactly-once offset", version);
+      }
+    }
+    return identities;
+  }
+
+  /**
+   * An offset of any kind has version 1 unless it says otherwise.
+   *
+   * @param what begins the error's sentence
+   * @throws ConnectException when it has another
+   */
+  static void requireKnownVersion(String what, Map<String, ?> fields) {
+    Object version = fields.get(VERSION);
+    if (version != null && !version.toString().equals("1")) {
+      throw unknownVersion(what, version);
+    }
+  }
+
+  private static ConnectException unknownVersion(String what, Object version) {
+    return ConnectErrors.fatal(
+        what
+            + " has version "
+            + version
+            + ", which this release cannot read. Install the release that wrote it, or stop the"
+            + " connector and reset its offsets");
   }
 
   /**

@@ -19,6 +19,9 @@ public final class StoredPosition {
   private static final String QUEUE = "queue";
   private static final String NEXT = "next";
 
+  /** The offset of a record from an ordinary queue, which means nothing; see RecordMapper. */
+  private static final String OF_A_QUEUE = "delivery";
+
   private StoredPosition() {}
 
   /**
@@ -26,6 +29,8 @@ public final class StoredPosition {
    *
    * @param queues as {@link Delivery#queue} names them
    * @return the number of the next message of each; a queue of which nothing is stored is left out
+   * @throws ConnectException when an offset cannot be read, since a start elsewhere may skip
+   *     messages
    */
   public static Map<String, Long> read(OffsetStorageReader reader, List<String> queues) {
     Map<String, Long> next = new HashMap<>();
@@ -33,9 +38,18 @@ public final class StoredPosition {
         .offsets(queues.stream().map(StoredPosition::partition).toList())
         .forEach(
             (partition, offset) -> {
-              // A queue of the same name may have had offsets of another kind.
-              if (offset != null && offset.get(NEXT) instanceof Number number) {
+              if (offset == null) {
+                return;
+              }
+              String what = "The offset of stream " + partition.get(QUEUE);
+              StoredOffset.requireKnownVersion(what, offset);
+              if (offset.get(NEXT) instanceof Number number) {
                 next.put(partition.get(QUEUE), number.longValue());
+              } else if (!offset.containsKey(OF_A_QUEUE)) {
+                throw ConnectErrors.fatal(
+                    what
+                        + " has no number under \"next\". Stop the connector and set its offset,"
+                        + " such as {\"next\": 5000}, or reset it");
               }
             });
     return next;

@@ -9,6 +9,7 @@ import com.babelqueue.connect.contract.GoldenFile;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -119,5 +120,48 @@ class OffsetGoldenTest {
   @SuppressWarnings("unchecked")
   private static Map<String, Object> parse(String json) {
     return (Map<String, Object>) converter().toConnectData("", json.getBytes(UTF_8)).value();
+  }
+
+  @Test
+  void digestsOfVersion2AreUnchanged() {
+    List<Delivery> deliveries = new ArrayList<>(unnumbered());
+    deliveries.add(fromSender("a", false));
+
+    golden.assertUnchanged("offset with digests of version 2", json(write(deliveries).getValue()));
+    store("exactly-once partition", "offset with digests of version 2");
+    assertThat(unnumbered()).extracting(start()::admit).containsOnly(Verdict.DUPLICATE);
+  }
+
+  /** Else its redelivery after a lost connection would be taken for the stored one. */
+  @Test
+  void aNewCopyEndsTheRecognitionByADigestOfVersion1() {
+    store("exactly-once partition", "offset with digests of version 1");
+    SourceOffsets offsets = start();
+    Delivery again = unnumbered().get(0);
+    Delivery copy = Delivery.of("q", again.body(), 0, 0).build();
+    assertThat(offsets.admit(copy)).isEqualTo(Verdict.RUN);
+    offsets.record(copy);
+
+    copy.close();
+    offsets.sessionOver();
+
+    assertThat(offsets.admit(again)).isEqualTo(Verdict.RUN);
+  }
+
+  @Test
+  void recognizesARedeliveryByTheSendersIdAloneWhereTheReleaseStoredThat() {
+    store("exactly-once partition", "offset with broker ids");
+    SourceOffsets offsets = start();
+
+    assertThat(offsets.admit(fromSender("new", false))).isEqualTo(Verdict.RUN);
+    assertThat(offsets.admit(fromSender("stored", true))).isEqualTo(Verdict.DUPLICATE);
+    assertThat(offsets.admit(fromSender("new", true))).isEqualTo(Verdict.RUN);
+  }
+
+  private static Delivery fromSender(String body, boolean redelivered) {
+    return Delivery.of("q", body.getBytes(UTF_8), 0, 0)
+        .senderIdentity("1767225600000-7")
+        .redelivered(redelivered)
+        .build();
   }
 }

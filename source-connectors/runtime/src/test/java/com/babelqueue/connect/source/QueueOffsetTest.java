@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.transforms.Filter;
 import org.junit.jupiter.api.Test;
 
 /** What an offset names, and which deliveries are recognised by it; see also the random walks. */
@@ -128,6 +129,45 @@ class QueueOffsetTest {
     System.gc();
 
     assertThat(settled.stream().filter(message -> message.get() != null)).hasSizeLessThan(10);
+  }
+
+  /** A list of all that is in flight, made for each record, grows with the square of the limit. */
+  @Test
+  void aTransformThatReadsTheOffsetSeesOnlyItsOwnMessage() {
+    commit(deliver("1"));
+    commit(deliver("2"));
+
+    assertThat(readByATransform(last)).containsEntry("messages", "2");
+    assertThat(named()).as("what Connect stores").isEqualTo("[1, 2]");
+  }
+
+  /** The transform drops the record, so the stored offset goes on naming the settled message. */
+  @Test
+  void aTransformThatReadsTheOffsetDoesNotCancelACorrection() {
+    Delivery one = commit(deliverAlike(false));
+    named();
+    one.recorded().settled(one, true);
+    commit(deliver("2"));
+
+    readByATransform(last);
+
+    assertThat(offset.update()).isNotNull();
+    assertThat(offset.update().getValue()).containsEntry("messages", "");
+  }
+
+  private static Map<String, Object> readByATransform(Map<String, Object> sourceOffset) {
+    Map<String, Object> seen = new HashMap<>();
+    try (Filter<SourceRecord> transform =
+        new Filter<>() {
+          @Override
+          public SourceRecord apply(SourceRecord record) {
+            seen.putAll(record.sourceOffset());
+            return null;
+          }
+        }) {
+      transform.apply(new SourceRecord(null, sourceOffset, "orders", null, null));
+    }
+    return seen;
   }
 
   @Test
