@@ -9,14 +9,18 @@ import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
+import japicmp.model.JApiCompatibilityChangeType;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import javassist.CtClass;
+import javassist.Modifier;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -69,6 +73,11 @@ class PublicApiIT {
       String name = type.getFullyQualifiedName();
       if (api.contains(name)) {
         add(breaks, name, type);
+        if (!hasNewAbstractMethods(type)) {
+          // japicmp reports this too for an old abstract method of a superclass that has changed.
+          breaks.remove(
+              name + ": " + JApiCompatibilityChangeType.METHOD_ABSTRACT_ADDED_IN_SUPERCLASS);
+        }
         add(breaks, name + ", superclass", type.getSuperclass());
         type.getInterfaces()
             .forEach(one -> add(breaks, name + ", " + one.getFullyQualifiedName(), one));
@@ -85,6 +94,19 @@ class PublicApiIT {
     element.getCompatibilityChanges().stream()
         .filter(change -> !change.isBinaryCompatible() || !change.isSourceCompatible())
         .forEach(change -> breaks.add(name + ": " + change.getType()));
+  }
+
+  private static boolean hasNewAbstractMethods(JApiClass type) {
+    return !abstractMethods(type.getOldClass()).containsAll(abstractMethods(type.getNewClass()));
+  }
+
+  /** What a subclass has to implement, inherited methods included. */
+  private static List<String> abstractMethods(Optional<CtClass> type) {
+    return type.stream()
+        .flatMap(present -> Stream.of(present.getMethods()))
+        .filter(method -> Modifier.isAbstract(method.getModifiers()))
+        .map(method -> method.getName() + method.getSignature())
+        .toList();
   }
 
   private static List<String> classPath(List<Path> jars) {
