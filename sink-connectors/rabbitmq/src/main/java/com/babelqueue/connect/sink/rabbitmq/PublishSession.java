@@ -207,13 +207,14 @@ final class PublishSession {
     @Override
     public void handleBlocked(String reason) {
       blocked = reason;
-      LOG.warn("The broker reads nothing for now: {}", reason);
+      LOG.warn(
+          "RabbitMQ blocked the connection (resource alarm: {}); publishing is paused", reason);
     }
 
     @Override
     public void handleUnblocked() {
       blocked = null;
-      LOG.info("The broker reads again");
+      LOG.info("RabbitMQ unblocked the connection; publishing resumes");
     }
   }
 }

@@ -82,7 +82,7 @@ final class UnconfirmedPublishes {
       if (!publish.reportReturn()) {
         publish.send.refused(
             "nacked",
-            "the broker did not take it, as a full queue with overflow reject-publish does not: "
+            "the queue is unavailable, or full with overflow reject-publish: "
                 + publish.route.describe());
       }
     }
