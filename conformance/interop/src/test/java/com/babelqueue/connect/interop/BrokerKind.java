@@ -6,6 +6,8 @@ import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.Map;
 
@@ -73,7 +75,17 @@ enum BrokerKind {
   /** The URL that the connectors get is the SDK's too. */
   private BrokerAccess rabbitMq(RabbitMqTestBroker broker) {
     String url = broker.connection(broker.address()).get("rabbitmq.uri");
-    return new TestBrokerAccess(this, broker, Address.of(url));
+    return new TestBrokerAccess(this, broker, Address.of(url)) {
+      /** The SDK declares its queues without arguments, which fails on a quorum queue. */
+      @Override
+      void createQueue(String queue) {
+        try {
+          broker.createQueue(queue, Map.of());
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      }
+    };
   }
 
   private BrokerAccess artemis(ArtemisTestBroker broker) {

@@ -4,7 +4,7 @@ import com.babelqueue.connect.harness.TestBroker;
 import java.util.Map;
 
 /** A {@link TestBroker}, which all brokers will be in the end. */
-final class TestBrokerAccess extends BrokerAccess {
+class TestBrokerAccess extends BrokerAccess {
   private final TestBroker broker;
   private final Address address;
 
