@@ -11,6 +11,7 @@ import com.babelqueue.connect.harness.TopicReader;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -23,7 +24,7 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Puts numbered messages, odd ones among them, through one connector while it breaks what lies
+ * Puts numbered messages of mixed sizes, malformed ones among them, through one connector while it breaks what lies
  * around it, then proves from what arrived that none is lost, none too many came twice, and the
  * order held. What happens follows from a seed; when it happens, also from the machine. One test
  * thread.
@@ -50,9 +51,16 @@ final class Chaos implements AutoCloseable {
    */
   private static final int MOST_WARNINGS = 15;
 
+  /** A small part of one run of large messages. */
+  private static final int IN_FLIGHT_BYTES = 1024 * 1024;
+
+  /** How many large messages come before any fault. */
+  private static final int FIRST_RUN = 100;
+
   /** What strikes, each in turn and in an order of the seed's. */
   enum Fault {
     KILL,
+    FREEZE,
     CUT,
     REFUSE,
     STALL,
@@ -64,19 +72,13 @@ final class Chaos implements AutoCloseable {
     THROTTLE
   }
 
-  /** What depends on the direction. */
-  interface Way {
-    /** Hands messages to the connector's origin, in this order. */
-    void feed(List<String> bodies) throws Exception;
-
-    /** What arrived since the last call, in its order; waits for some for a moment. */
-    List<byte[]> arrived() throws Exception;
-
-    /** How many messages the guarantees let come twice because of a fault that strikes now. */
+  /** What the guarantees allow, which depends on the direction. */
+  interface Limits {
+    /** Hears of a fault that strikes now, and returns how many messages it may duplicate. */
     long mayRepeat(Fault fault) throws Exception;
 
-    /** Waits until the origin regards everything as done. */
-    void settled(int fed) throws Exception;
+    /** Checks what else is limited; called whenever no message is missing. */
+    default void allArrived() throws Exception {}
   }
 
   private final Stage stage;
@@ -87,12 +89,15 @@ final class Chaos implements AutoCloseable {
   private final long seed = Long.getLong("chaos.seed", System.nanoTime() % 1_000_000);
   private final Random random = new Random(seed);
   private final Map<Fault, Integer> struck = new EnumMap<>(Fault.class);
-  private final ChaosMessages fed = new ChaosMessages();
+  private final Arrivals arrivals = new Arrivals();
+  private final ChaosMessages messages;
 
-  private long repeated;
+  private long repeatedDeadLetters;
   private long mayRepeat;
 
-  Chaos(Stage stage, TestBroker broker, boolean ordered) {
+  /** Prepares a run whose largest messages have about so many bytes. */
+  Chaos(Stage stage, TestBroker broker, boolean ordered, int largest) {
+    this.messages = new ChaosMessages(arrivals, random, largest);
     this.stage = stage;
     this.administrator = administrator(broker);
     this.ordered = ordered;
@@ -105,60 +110,67 @@ final class Chaos implements AutoCloseable {
     return proxy.address();
   }
 
-  /**
-   * Puts the connector and waits for its task; validation would not wait long enough for a broker
-   * of a busy machine.
-   */
-  void connect(Map<String, String> settings) {
+  /** Runs a connector with these settings, first without faults, then with them; deletes it. */
+  void run(Map<String, String> settings, Flow flow, Limits limits) throws Exception {
+    // It would not wait long enough for a broker of a busy machine.
     settings.put("validate.connection", "false");
+    settings.put("max.in.flight.bytes", Integer.toString(IN_FLIGHT_BYTES));
+    // A backlog, so that only the connector's flow control holds the large ones back.
+    feed(flow, messages.next(FIRST_RUN));
     stage.rest().put(NAME, settings);
-    stage.rest().awaitRunning(NAME, 1, STUCK);
+    try {
+      stage.rest().awaitRunning(NAME, 1, STUCK);
+      awaitAll(flow, limits);
+      strikeAll(flow, limits);
+      awaitAll(flow, limits);
+      checkDeadLetters();
+      collect(flow.finish());
+      limits.allArrived();
+      check();
+    } finally {
+      System.out.println("[chaos] " + this);
+    }
+    stage.rest().delete(NAME);
   }
 
-  /** Strikes for as long as the system property says, or for twenty seconds, then checks. */
-  void run(Way way) throws Exception {
+  /** Strikes for as long as the system property says, or for twenty seconds. */
+  private void strikeAll(Flow flow, Limits limits) throws Exception {
     double minutes = Double.parseDouble(System.getProperty(MINUTES, SHORT_RUN));
     long end = System.nanoTime() + (long) (minutes * Duration.ofMinutes(1).toNanos());
     int least = minutes < 1 ? 0 : minutes < FULL_MINUTES ? 1 : 3;
     // Those of the broker itself would reach the tests that share it with a short run.
     List<Fault> faults =
         new ArrayList<>(EnumSet.range(Fault.KILL, minutes < 1 ? Fault.KAFKA : Fault.THROTTLE));
-    try {
-      for (int round = 0; round < least || System.nanoTime() - end < 0; round++) {
-        Collections.shuffle(faults, random);
-        for (Fault fault : faults) {
-          if (round >= least && System.nanoTime() - end >= 0) {
-            break;
-          }
-          // Now it strikes who has recovered, now who still has the last one to get over and may
-          // not even reach the broker.
-          if (random.nextBoolean()) {
-            healLink();
-            await(way, fed.numbers);
-          }
-          way.feed(fed.next(random));
-          // Anywhere in the flow: before the first arrives, in the middle, after the last.
-          Thread.sleep(random.nextInt(600));
-          strike(fault, way);
+    for (int round = 0; round < least || System.nanoTime() - end < 0; round++) {
+      Collections.shuffle(faults, random);
+      for (Fault fault : faults) {
+        if (round >= least && System.nanoTime() - end >= 0) {
+          break;
         }
+        // Now it strikes who has recovered, now who still has the last one to get over and may
+        // not even reach the broker.
+        if (random.nextBoolean()) {
+          awaitAll(flow, limits);
+        }
+        feed(flow, messages.next());
+        // Anywhere in the flow: before the first arrives, in the middle, after the last.
+        Thread.sleep(random.nextInt(600));
+        strike(fault, flow, limits);
       }
-      healLink();
-      await(way, fed.numbers);
-      checkDeadLetters();
-      way.settled(fed.numbers + fed.odd.size());
-      while (collect(way)) {
-        // Until nothing comes any more.
-      }
-      check();
-    } finally {
-      System.out.println("[chaos] " + this);
     }
   }
 
-  private void strike(Fault fault, Way way) throws Exception {
-    long repeats = way.mayRepeat(fault);
+  private static void feed(Flow flow, List<List<String>> batches) throws Exception {
+    for (List<String> batch : batches) {
+      flow.feed(batch);
+    }
+  }
+
+  private void strike(Fault fault, Flow flow, Limits limits) throws Exception {
+    long repeats = limits.mayRepeat(fault);
     switch (fault) {
       case KILL -> stage.worker().kill();
+      case FREEZE -> stage.worker().freeze();
       case CUT -> proxy.cutAfterBytes(random.nextInt(100_000));
       case REFUSE -> {
         proxy.refuse();
@@ -170,20 +182,21 @@ final class Chaos implements AutoCloseable {
       case RESTART -> stage.rest().restart(NAME, true);
       case KAFKA -> stage.kafka().restart();
       case BROKER, THROTTLE -> {
-        if (!strikeBroker(fault, way)) {
+        if (!strikeBroker(fault, flow)) {
           return;
         }
       }
     }
     mayRepeat += repeats;
     struck.merge(fault, 1, Integer::sum);
-    way.feed(fed.next(random));
+    feed(flow, messages.next());
     long healed = System.nanoTime() + Duration.ofMillis(random.nextInt(6_000)).toNanos();
     while (System.nanoTime() - healed < 0) {
-      collect(way);
+      collect(flow.arrived());
     }
     switch (fault) {
       case KILL -> stage.worker().restart();
+      case FREEZE -> stage.worker().thaw();
       // A connection that ends unheard keeps its messages from the next one, which gets later ones.
       case STALL -> proxy.unstall();
       case PAUSE -> stage.rest().resume(NAME);
@@ -194,14 +207,14 @@ final class Chaos implements AutoCloseable {
   }
 
   /** Messages wait behind the link until it begins, so that it surely meets some. */
-  private boolean strikeBroker(Fault fault, Way way) throws Exception {
+  private boolean strikeBroker(Fault fault, Flow flow) throws Exception {
 
     if (administrator.isEmpty()) {
       return false;
     }
     healLink();
     proxy.stall();
-    way.feed(fed.next(random));
+    feed(flow, messages.next());
     if (fault == Fault.BROKER) {
       proxy.unstall();
       return administrator.get().restart(NAME);
@@ -226,33 +239,31 @@ final class Chaos implements AutoCloseable {
     proxy.delayAnswers(Duration.ZERO);
   }
 
-  private void await(Way way, int count) {
-    while (fed.arrived.size() < count) {
-      int known = fed.arrived.size();
+  /** Heals the link, and waits until no message is missing. */
+  private void awaitAll(Flow flow, Limits limits) throws Exception {
+    healLink();
+    while (arrivals.distinct() < arrivals.sent()) {
+      int known = arrivals.distinct();
       Await.until(
-          "more than " + known + " of " + count + " messages have arrived, -Dchaos.seed=" + seed,
+          "more than " + known + " messages have arrived, -Dchaos.seed=" + seed,
           STUCK,
           () -> {
-            collect(way);
-            return fed.arrived.size() > known;
+            collect(flow.arrived());
+            return arrivals.distinct() > known;
           });
     }
+    limits.allArrived();
   }
 
-  /** Returns whether anything arrived. */
-  private boolean collect(Way way) throws Exception {
-    List<byte[]> arrived = way.arrived();
+  private void collect(List<byte[]> arrived) {
     for (byte[] body : arrived) {
       int number = Envelopes.number(body);
-      assertThat(body)
-          .as("message %s, %s", number, this)
-          .asString(UTF_8)
-          .isEqualTo(Envelopes.of(number));
-      if (!fed.arrived.add(number)) {
-        repeated++;
-      }
+      // Large bodies are too long to be printed.
+      assertThat(Arrays.mismatch(body, messages.body(number).getBytes(UTF_8)))
+          .as("first changed byte of message %s, -Dchaos.seed=%d", number, seed)
+          .isNegative();
+      arrivals.add(number);
     }
-    return !arrived.isEmpty();
   }
 
   private void checkDeadLetters() {
@@ -263,21 +274,20 @@ final class Chaos implements AutoCloseable {
               .readUntil(
                   all -> {
                     all.forEach(letter -> dead.add(new String(letter.value(), UTF_8)));
-                    return dead.size() >= fed.odd.size();
+                    return dead.size() >= messages.odd().size();
                   },
                   STUCK)
               .size();
-      assertThat(dead).as("dead letters, %s", this).isEqualTo(fed.odd);
-      repeated += letters - fed.odd.size();
+      assertThat(dead).as("dead letters, %s", this).isEqualTo(messages.odd());
+      repeatedDeadLetters += letters - messages.odd().size();
     }
   }
 
   private void check() {
-    assertThat(fed.arrived).as("messages that arrived, %s", this).hasSize(fed.numbers);
-    if (ordered) {
-      assertThat(fed.overtaken()).as("first came after later ones, %s", this).isEmpty();
-    }
-    assertThat(repeated).as("duplicates, %s", this).isLessThanOrEqualTo(mayRepeat);
+    arrivals.assertAtLeastOnce(ordered);
+    assertThat(arrivals.duplicates() + repeatedDeadLetters)
+        .as("duplicates, %s", this)
+        .isLessThanOrEqualTo(mayRepeat);
     assertThat(warnings())
         .as("log, %s", this)
         .hasSizeLessThanOrEqualTo(MOST_WARNINGS * (1 + strikes()));
@@ -300,13 +310,10 @@ final class Chaos implements AutoCloseable {
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "-Dchaos.seed=%d: %d messages and %d odd ones, %d arrived, %d duplicates of %d allowed,"
-            + " %d warnings, %s",
+        "-Dchaos.seed=%d: %s; %s; %d duplicates allowed, %d warnings, %s",
         seed,
-        fed.numbers,
-        fed.odd.size(),
-        fed.arrived.size(),
-        repeated,
+        arrivals,
+        messages,
         mayRepeat,
         warnings().size(),
         struck);

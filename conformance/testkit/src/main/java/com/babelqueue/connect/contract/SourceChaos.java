@@ -2,82 +2,79 @@ package com.babelqueue.connect.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.DeliveryCountHeader;
 import com.babelqueue.connect.harness.TopicReader;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 
 /** Every source under {@link Chaos}; a part of {@link SourceContract}. */
 abstract class SourceChaos extends SourceTakeover {
-  /** A task that stops in good order settles or hands back all it has. */
+  /** A task that stops in good order settles or releases all it has. */
   private static final Set<Chaos.Fault> WITHOUT_DUPLICATES =
       Set.of(Chaos.Fault.PAUSE, Chaos.Fault.RESTART);
 
+  /** Below the 256 KiB that the smallest of the brokers takes. */
+  private static final int LARGEST = 240_000;
+
+  /** The first, and the one that flow control may cost a message in its life. */
+  private static final int DELIVERIES_WITHOUT_FAULTS = 2;
+
+  /** A fault may end a task's connection and then, by a rebalance, the task. */
+  private static final int DELIVERIES_PER_FAULT = 2;
+
   @Test
   void nothingIsLostInChaos() throws Exception {
-
     Stage stage = stage();
     createOrderedQueue(broker, Chaos.NAME);
     stage.createTopic(Chaos.NAME);
-    try (Chaos chaos = new Chaos(stage, broker, keepsOrder());
+    try (Chaos chaos = new Chaos(stage, broker, keepsOrder(), LARGEST);
         TopicReader reader = stage.kafka().reader(Chaos.NAME)) {
       Map<String, String> settings = settings(Chaos.NAME, chaos.address());
       settings.putAll(ordered());
+      settings.putAll(DeliveryCountHeader.settings(Chaos.NAME));
       settings.put("reconnect.backoff.max.ms", "1000");
-      // Records are under way for long enough that a kill finds some that Kafka does not have yet.
+      // Records are in flight for long enough that a kill finds some that Kafka does not have yet.
       settings.put("producer.override.linger.ms", "300");
       settings.put("producer.override.batch.size", "1000000");
-      chaos.connect(settings);
-      chaos.run(new FromQueue(stage, reader));
+      chaos.run(settings, new QueueToTopic(stage, broker, Chaos.NAME, reader), new Limits(reader));
     }
-    stage.rest().delete(Chaos.NAME);
   }
 
-  private final class FromQueue implements Chaos.Way {
-    private final Stage stage;
+  private final class Limits implements Chaos.Limits {
     private final TopicReader reader;
-    private int seen;
 
-    private FromQueue(Stage stage, TopicReader reader) {
-      this.stage = stage;
+    /** The faults that a message which is still in its queue may have met. */
+    private int faults;
+
+    private int mostFaults;
+
+    private Limits(TopicReader reader) {
       this.reader = reader;
     }
 
     @Override
-    public void feed(List<String> bodies) throws Exception {
-      broker.send(Chaos.NAME, bodies);
-    }
-
-    @Override
-    public List<byte[]> arrived() {
-      List<ConsumerRecord<byte[], byte[]>> all =
-          reader.readUntil(records -> records.size() > seen, Duration.ofMillis(500));
-      List<byte[]> fresh =
-          all.subList(seen, all.size()).stream().map(ConsumerRecord::value).toList();
-      seen = all.size();
-      return fresh;
-    }
-
-    @Override
     public long mayRepeat(Chaos.Fault fault) {
+      mostFaults = Math.max(mostFaults, ++faults);
       return WITHOUT_DUPLICATES.contains(fault) ? 0 : repeatedByALoss();
     }
 
-    /**
-     * What a lost connection left locked comes again in its time. What was received and not settled
-     * is in the queue again once the task has stopped.
-     */
     @Override
-    public void settled(int fed) throws Exception {
-      Await.until("the queue is empty", LIMIT, () -> broker.unsettled(Chaos.NAME) == 0);
-      reader.readUntil(records -> false, Duration.ofSeconds(3));
-      stage.rest().stop(Chaos.NAME);
-      stage.rest().awaitState(Chaos.NAME, "STOPPED", 0, LIMIT);
-      assertThat(broker.ready(Chaos.NAME)).as("messages that were not settled").isZero();
+    public void allArrived() throws Exception {
+      int highest =
+          reader.readUntil(all -> true, Duration.ZERO).stream()
+              .mapToInt(DeliveryCountHeader::of)
+              .max()
+              .orElseThrow();
+      System.out.println("[chaos] highest delivery count " + highest + " after " + mostFaults);
+      assertThat(highest)
+          .as("highest delivery count; no message has met more than %d faults", mostFaults)
+          .isBetween(1, DELIVERIES_WITHOUT_FAULTS + DELIVERIES_PER_FAULT * mostFaults);
+      if (faults > 1 && broker.unsettled(Chaos.NAME) == 0) {
+        // A cut waits for its bytes, so the last fault may still be to come.
+        faults = 1;
+      }
     }
   }
 }

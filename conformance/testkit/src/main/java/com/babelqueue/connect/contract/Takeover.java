@@ -177,7 +177,7 @@ final class Takeover {
       if (task.state().equals("FAILED")) {
         assertThat(task.trace())
             .as("why the task failed")
-            .containsPattern("ProducerFenced|InvalidProducerEpoch|InvalidTxnState");
+            .containsPattern("ProducerFenced|InvalidProducerEpoch|InvalidTxnState|was replaced");
         System.out.println("[chaos] takeover: restarting the fenced task");
         stage.rest().restartTask(name, task.id());
       }
