@@ -24,10 +24,10 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Puts numbered messages of mixed sizes, malformed ones among them, through one connector while it breaks what lies
- * around it, then proves from what arrived that none is lost, none too many came twice, and the
- * order held. What happens follows from a seed; when it happens, also from the machine. One test
- * thread.
+ * Puts numbered messages of mixed sizes, malformed ones among them, through one connector while it
+ * breaks what lies around it, then proves from what arrived that none is lost, none too many came
+ * twice, and the order held. What happens follows from a seed; when it happens, also from the
+ * machine. One test thread.
  */
 final class Chaos implements AutoCloseable {
   /** Name of the connector, its queue and its topic. */

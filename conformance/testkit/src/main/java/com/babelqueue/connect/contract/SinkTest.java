@@ -106,12 +106,12 @@ abstract class SinkTest {
           new Takeover(Takeover.NAME, stage, proxy, new TopicToQueue(stage, broker, Takeover.NAME));
       return takeover.run(
           settings.apply(proxy.address()),
-          worker -> {
+          workers -> {
             // With late confirmations the task has sent some records and buffers the others.
             proxy.delayAnswers(Duration.ofMillis(500));
             takeover.feed(5 * IN_FLIGHT);
             takeover.awaitMore();
-            return new Takeover.Holding(() -> proxy.delayAnswers(Duration.ZERO), false);
+            return new Takeover.Holding(takeover.reporting(workers), () -> proxy.delayAnswers(Duration.ZERO), false);
           });
     }
   }

@@ -6,7 +6,10 @@ import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TopicReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import com.babelqueue.connect.harness.ConnectWorkerProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,21 +62,36 @@ abstract class SourceTakeover extends SourceExactlyOnce {
       return takeover.run(
           settings,
           // Without capacity, and with a backlog behind what it holds.
-          worker -> hold(takeover, ProducerGate.of(gate, worker.pid()), 3 * IN_FLIGHT, false),
+          workers -> hold(takeover, workers, gate, 3 * IN_FLIGHT, false),
           // With a receive call open, whose failure has it reconnect as soon as it resumes.
-          worker -> hold(takeover, ProducerGate.of(gate, worker.pid()), IN_FLIGHT / 2, true));
+          workers -> hold(takeover, workers, gate, IN_FLIGHT / 2, true));
     }
   }
 
-  /** Holds up the task's producer at one message, and has so many more follow. */
-  private static Takeover.Holding hold(Takeover takeover, Path gate, int more, boolean reconnects)
+  /**
+   * Holds up the task's producer at one message, and has so many more follow. The gate tells which
+   * worker has the task; Connect's status may lag behind a rebalance.
+   */
+  private static Takeover.Holding hold(
+      Takeover takeover, List<ConnectWorkerProcess> workers, Path gates, int more, boolean reconnects)
       throws Exception {
-    Files.createFile(gate);
+    Function<ConnectWorkerProcess, Path> gate = worker -> ProducerGate.of(gates, worker.pid());
+    for (ConnectWorkerProcess worker : workers) {
+      Files.createFile(gate.apply(worker));
+    }
     takeover.feed(1);
-    Await.until("the producer is held up", Takeover.LIMIT, () -> Files.size(gate) > 0);
+    ConnectWorkerProcess held =
+        Await.value(
+            "the producer is held up",
+            Takeover.LIMIT,
+            () -> {
+              takeover.restartIfFenced();
+              return workers.stream().filter(one -> gate.apply(one).toFile().length() > 0).findAny();
+            });
+    Files.delete(gate.apply(workers.get(1 - workers.indexOf(held))));
     takeover.feed(more);
     // A task goes on receiving for a second after Connect's last poll; the freeze falls into that.
     Thread.sleep(300);
-    return new Takeover.Holding(() -> Files.delete(gate), reconnects);
+    return new Takeover.Holding(held, () -> Files.delete(gate.apply(held)), reconnects);
   }
 }

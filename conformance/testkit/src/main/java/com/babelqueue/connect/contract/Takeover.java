@@ -42,19 +42,20 @@ final class Takeover {
   /** Feeding waits while so many have not arrived. */
   private static final int MOST_BEHIND = 2_000;
 
-  /** Makes sure that a worker's task has messages in flight. */
+  /** Makes sure that the task has messages in flight. */
   interface Hold {
-    /** Returns when it has. */
-    Holding begin(ConnectWorkerProcess worker) throws Exception;
+    /** Returns when it has, on one of these workers. */
+    Holding begin(List<ConnectWorkerProcess> workers) throws Exception;
   }
 
   /**
    * A hold in force.
    *
+   * @param worker the one that has the messages
    * @param reconnects whether the replaced task is to reconnect before it stops: its connections go
    *     silent with the freeze and are gone after it, and the hold lasts a while longer
    */
-  record Holding(AutoCloseable end, boolean reconnects) {}
+  record Holding(ConnectWorkerProcess worker, AutoCloseable end, boolean reconnects) {}
 
   private final String name;
   private final Stage stage;
@@ -85,11 +86,7 @@ final class Takeover {
         await("all messages have arrived", () -> arrivals.hasAllBelow(arrivals.sent()));
         try {
           for (Hold hold : holds) {
-            if (runsTask(other.rest())) {
-              replace(other, stage.worker(), hold);
-            } else {
-              replace(stage.worker(), other, hold);
-            }
+            replace(hold.begin(List.of(stage.worker(), other)), other);
           }
         } finally {
           print("first", stage.worker().log().stream().skip(logged));
@@ -113,9 +110,9 @@ final class Takeover {
         .forEach(line -> System.out.println(worker + " worker: " + line));
   }
 
-  private void replace(ConnectWorkerProcess frozen, ConnectWorkerProcess other, Hold hold)
-      throws Exception {
-    Holding holding = hold.begin(frozen);
+  private void replace(Holding holding, ConnectWorkerProcess second) throws Exception {
+    ConnectWorkerProcess frozen = holding.worker();
+    ConnectWorkerProcess other = frozen == second ? stage.worker() : second;
     if (holding.reconnects()) {
       proxy.stallOpenConnections();
     }
@@ -157,6 +154,14 @@ final class Takeover {
     await("messages flow with both workers", () -> recovered(fed));
   }
 
+  /** The worker that last reported the task as running. */
+  ConnectWorkerProcess reporting(List<ConnectWorkerProcess> workers) {
+    return Await.value(
+        "a worker runs the task",
+        LIMIT,
+        () -> workers.stream().filter(worker -> runsTask(worker.rest())).findAny());
+  }
+
   private boolean runsTask(ConnectRest worker) {
     return worker.status(name).tasks().stream()
         .anyMatch(
@@ -165,14 +170,19 @@ final class Takeover {
                     && task.worker().equals(worker.address().getAuthority()));
   }
 
-  /**
-   * Connect fails a task whose transactional producer was fenced, and may give the assignment back
-   * to just that one; an operator restarts it. No task may fail for another reason.
-   */
   private boolean recovered(int fed) {
     if (arrivals.hasAllBelow(fed)) {
       return true;
     }
+    restartIfFenced();
+    return false;
+  }
+
+  /**
+   * Connect fails a task whose transactional producer was fenced, and may give the assignment back
+   * to just that one; an operator restarts it. No task may fail for another reason.
+   */
+  void restartIfFenced() {
     for (ConnectorStatus.Task task : stage.rest().status(name).tasks()) {
       if (task.state().equals("FAILED")) {
         assertThat(task.trace())
@@ -182,7 +192,6 @@ final class Takeover {
         stage.rest().restartTask(name, task.id());
       }
     }
-    return false;
   }
 
   /** Hands so many more messages to the connector's origin. */

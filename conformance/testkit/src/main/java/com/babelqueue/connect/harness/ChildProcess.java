@@ -137,7 +137,7 @@ public final class ChildProcess {
   }
 
   /** Ends the process by SIGKILL and waits until it is gone. */
-  void kill() {
+  public void kill() {
     process.destroyForcibly();
     boolean gone = exits(KILL_LIMIT);
     forgetHook();

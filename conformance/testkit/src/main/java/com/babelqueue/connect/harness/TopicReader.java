@@ -51,6 +51,11 @@ public final class TopicReader implements AutoCloseable {
             new ByteArrayDeserializer());
   }
 
+  /** Opens a reader of committed records at a Kafka that is no {@link KafkaServer}. */
+  public static TopicReader committed(String bootstrapServers, String topic) {
+    return new TopicReader(bootstrapServers, topic, "read_committed");
+  }
+
   /**
    * Reads until at least so many records are there.
    *
