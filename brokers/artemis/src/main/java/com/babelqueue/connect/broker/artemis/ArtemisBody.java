@@ -1,65 +1,230 @@
 package com.babelqueue.connect.broker.artemis;
 
+import com.babelqueue.connect.broker.NativeText;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.TextMessage;
+import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import org.apache.qpid.jms.provider.amqp.message.AmqpCodec;
-import org.apache.qpid.proton.amqp.messaging.Data;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.qpid.jms.provider.amqp.message.AmqpJmsMessageFacade;
+import org.apache.qpid.jms.provider.amqp.message.AmqpMessageSupport;
+import org.apache.qpid.proton.amqp.Symbol;
+import org.apache.qpid.proton.amqp.messaging.AmqpSequence;
+import org.apache.qpid.proton.amqp.messaging.AmqpValue;
 import org.apache.qpid.proton.codec.AMQPDefinedTypes;
 import org.apache.qpid.proton.codec.DecoderImpl;
 import org.apache.qpid.proton.codec.EncoderImpl;
-import org.apache.qpid.proton.codec.ReadableBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the body's bytes out of a message, whatever its type (ART-7).
+ * The body of a message, whatever its type (ART-7).
  *
- * <p>Text becomes UTF-8. Bytes stay as they are, and so does what a Java serializer wrote into an
- * ObjectMessage: nothing is ever deserialized. Any other body (map, stream, a single AMQP value)
- * comes as its section in AMQP 1.0's own encoding ({@link BodyReader}), which no JSON reader takes
- * for an envelope. No body is no bytes. Stateless; for any thread.
+ * <p>An AMQP string is its UTF-8. Bytes stay as they are under any content type, and so does what a
+ * Java serializer wrote into an ObjectMessage: nothing is ever deserialized. A map or a list
+ * becomes JSON and any other value its text. What cannot be decoded stays in AMQP's own encoding.
  */
 public final class ArtemisBody {
-  private static final byte[] NONE = new byte[0];
+
+  /** Header that says what a body was that is neither text nor bytes. */
+  public static final String TYPE_HEADER = ArtemisBinding.BROKER + ".body.type";
+
+  /** Decoded, a value may take many times as much memory. */
+  private static final int LARGEST_VALUE = 2 << 20;
+
+  /** What a Core client notes on a message that it has compressed. */
+  private static final String COMPRESSED = "_AMQ_LARGE_COMPRESSED";
+
+  private static final String TRUE_SIZE = "_AMQ_LARGE_SIZE";
+
+  /** Begins the text that Artemis sends in place of an untyped Core body. */
+  private static final String NOT_CONVERTED = "Conversion to AMQP error: ";
+
+  private byte @Nullable [] bytes;
+  private int receivedSize;
+  private long size;
+  private @Nullable String type;
+  private @Nullable String damage;
 
   private ArtemisBody() {}
 
   /**
-   * The body's bytes.
+   * Reads a body.
    *
    * @param message as the client delivers it
    */
-  public static byte[] of(Message message) {
+  public static ArtemisBody of(Message message) {
+    ArtemisBody body = new ArtemisBody();
     try {
-      if (message instanceof TextMessage text) {
-        String body = text.getText();
-        return body == null ? NONE : body.getBytes(StandardCharsets.UTF_8);
+      if (message instanceof TextMessage text && text.getText() != null) {
+        body.receive(text.getText().getBytes(StandardCharsets.UTF_8));
+      } else if (message instanceof BytesMessage tagged && tagged.getBodyLength() > 0) {
+        body.read(tagged);
       }
-      if (message instanceof BytesMessage bytes) {
-        byte[] body = bytes.getBody(byte[].class);
-        return body == null ? NONE : body;
-      }
+      body.checkConversion(message);
     } catch (JMSException e) {
-      // Text that is not in its charset, or a section that the type does not promise: as it came.
+      throw new IllegalStateException("the client does not give out the body", e);
     }
-    return data(message);
+    return body;
   }
 
-  /** The client keeps the section to itself but writes it out, last but for a footer. */
-  private static byte[] data(Message message) {
-    ByteBuffer encoded = AmqpCodec.encodeMessage(ArtemisHeaders.facade(message)).nioBuffer();
-    DecoderImpl decoder = new DecoderImpl();
-    AMQPDefinedTypes.registerAllTypes(decoder, new EncoderImpl(decoder));
-    ReadableBuffer buffer = ReadableBuffer.ByteBufferReader.wrap(encoded);
-    decoder.setBuffer(buffer);
-    while (buffer.hasRemaining()) {
-      // Header, annotations and properties stand before the body.
-      if (decoder.readObject() instanceof Data data) {
-        return data.getValue() == null ? NONE : ArtemisHeaders.bytes(data.getValue());
+  private void receive(byte[] content) {
+    bytes = content;
+    receivedSize = content.length;
+    size = content.length;
+  }
+
+  private void read(BytesMessage tagged) throws JMSException {
+    byte[] content = new byte[(int) tagged.getBodyLength() - 1];
+    byte tag = tagged.readByte();
+    tagged.readBytes(content);
+    receive(content);
+    if (tag == BodyReader.ENCODED) {
+      type = "amqp";
+      if (content.length <= LARGEST_VALUE) {
+        convert(content);
       }
     }
-    return NONE;
+  }
+
+  private void convert(byte[] sections) {
+    try {
+      Object value = decode(sections);
+      if (value instanceof Symbol symbol
+          && symbol.toString().startsWith(LargeMessageFilter.OMITTED)) {
+        size = Long.parseLong(symbol.toString().substring(LargeMessageFilter.OMITTED.length()));
+        damage = "its body was not loaded";
+        return;
+      }
+      Object plain = plain(value);
+      if (plain != null) {
+        bytes = NativeText.of(plain).getBytes(StandardCharsets.UTF_8);
+        type = plain instanceof Map ? "map" : plain instanceof List ? "list" : "value";
+      }
+    } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+      // The encoded bytes lose nothing.
+    }
+  }
+
+  /** One value, or the items of all sequence sections. */
+  private static @Nullable Object decode(byte[] sections) {
+    DecoderImpl decoder = new DecoderImpl();
+    AMQPDefinedTypes.registerAllTypes(decoder, new EncoderImpl(decoder));
+    ByteBuffer buffer = ByteBuffer.wrap(sections);
+    decoder.setByteBuffer(buffer);
+    List<Object> items = new ArrayList<>();
+    while (buffer.hasRemaining()) {
+      Object section = decoder.readObject();
+      if (section instanceof AmqpValue single && !buffer.hasRemaining()) {
+        return single.getValue();
+      }
+      List<?> sequence = ((AmqpSequence) section).getValue();
+      items.addAll(sequence);
+    }
+    return items;
+  }
+
+  /**
+   * @throws IllegalArgumentException where JSON would lose something
+   */
+  private static @Nullable Object plain(@Nullable Object value) {
+    if (value instanceof Map<?, ?> map) {
+      Map<String, @Nullable Object> plain = new LinkedHashMap<>();
+      map.forEach((key, item) -> plain.put(text(plain(key)), plain(item)));
+      if (plain.size() < map.size()) {
+        throw new IllegalArgumentException("two keys have the same text");
+      }
+      return plain;
+    }
+    if (value instanceof List<?> list) {
+      return list.stream().map(ArtemisBody::plain).toList();
+    }
+    if (value != null && value.getClass().isArray()) {
+      return IntStream.range(0, Array.getLength(value))
+          .mapToObj(i -> plain(Array.get(value, i)))
+          .toList();
+    }
+    Object plain = ArtemisHeaders.plain(value);
+    if (ArtemisHeaders.isDecimal(value)
+        || (plain != null && plain.getClass().getName().startsWith("org.apache.qpid."))) {
+      throw new IllegalArgumentException("a decimal or a described type");
+    }
+    return plain;
+  }
+
+  private static String text(@Nullable Object key) {
+    return key == null ? "null" : NativeText.of(key);
+  }
+
+  /**
+   * Artemis decompresses the bytes of a Core message and then gives them their compressed length,
+   * which cuts them short or pads them with zeros.
+   */
+  private void checkConversion(Message message) throws JMSException {
+    AmqpJmsMessageFacade facade = ArtemisHeaders.facade(message);
+    if (!(facade.getTracingAnnotation(SectionReader.CLAIMED_TYPE) instanceof Byte claimed)) {
+      return;
+    }
+    long trueSize = facade.getApplicationProperty(TRUE_SIZE) instanceof Long known ? known : -1;
+    if (claimed == AmqpMessageSupport.JMS_MESSAGE) {
+      String text = message instanceof TextMessage converted ? converted.getText() : null;
+      if (text == null ? (bytes == null && trueSize > 0) : text.startsWith(NOT_CONVERTED)) {
+        damage =
+            "Artemis cannot convert the body of a Core message without a type; send it as text or"
+                + " bytes";
+      }
+    } else if (claimed == AmqpMessageSupport.JMS_BYTES_MESSAGE
+        && Boolean.TRUE.equals(facade.getApplicationProperty(COMPRESSED))
+        && bytes != null
+        && trueSize >= 0) {
+      restoreLength(bytes, trueSize);
+    }
+  }
+
+  private void restoreLength(byte[] converted, long trueSize) {
+    if (size < trueSize) {
+      damage =
+          "Artemis delivers only "
+              + size
+              + " of its "
+              + trueSize
+              + " bytes over AMQP; read it with a Core client, and turn compressLargeMessage off"
+              + " on its producer";
+    } else if (damage == null
+        && IntStream.range((int) trueSize, converted.length).allMatch(i -> converted[i] == 0)) {
+      bytes = Arrays.copyOf(converted, (int) trueSize);
+    }
+  }
+
+  /** Null for a message without a body, and for one whose body is AMQP's null. */
+  public byte @Nullable [] bytes() {
+    return bytes;
+  }
+
+  /** The size in bytes that the broker has sent, whether it was loaded or not. */
+  public long size() {
+    return size;
+  }
+
+  /** The size that {@link BodyLimit#keeps} was asked about. */
+  public int receivedSize() {
+    return receivedSize;
+  }
+
+  /** The value of {@link #TYPE_HEADER}: map, list, value or amqp; null for text and bytes. */
+  public @Nullable String type() {
+    return type;
+  }
+
+  /** Why {@link #bytes} are not what the producer sent; null when they are. */
+  public @Nullable String damage() {
+    return damage;
   }
 }

@@ -4,7 +4,6 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.PortCheck;
 import com.babelqueue.connect.logging.EscapingLogger;
 import jakarta.jms.JMSException;
-import java.util.UUID;
 import java.util.function.Consumer;
 import org.apache.qpid.jms.JmsConnection;
 import org.apache.qpid.jms.JmsConnectionFactory;
@@ -20,9 +19,6 @@ public final class ArtemisConnections {
 
   private static final String CLASSIC_PREFIX = "queue://";
 
-  /** Tells the connections of this worker from those of others. */
-  private static final UUID WORKER = UUID.randomUUID();
-
   private final ArtemisSettings settings;
   private final IdGenerator ids;
   private final ArtemisFailures failures;
@@ -37,28 +33,13 @@ public final class ArtemisConnections {
     this(settings, new IdGenerator(name + "-"));
   }
 
-  private ArtemisConnections(ArtemisSettings settings, IdGenerator ids) {
+  /**
+   * @param ids gives each connection its container id
+   */
+  public ArtemisConnections(ArtemisSettings settings, IdGenerator ids) {
     this.settings = settings;
     this.ids = ids;
     this.failures = new ArtemisFailures(settings);
-  }
-
-  /**
-   * Connections that all have the same id, so that a broker refuses the next one as long as it has
-   * not heard of the end of the last. Until then it holds messages for that one, and the next would
-   * get what lies behind them (SOURCE-6).
-   *
-   * @param name no other reader of this worker has it
-   */
-  public static ArtemisConnections oneAtATime(ArtemisSettings settings, String name) {
-    return new ArtemisConnections(
-        settings,
-        new IdGenerator() {
-          @Override
-          public String generateId() {
-            return name + "-" + WORKER;
-          }
-        });
   }
 
   /** The failure table for these settings. */

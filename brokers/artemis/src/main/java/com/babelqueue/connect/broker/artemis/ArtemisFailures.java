@@ -85,12 +85,16 @@ public final class ArtemisFailures {
   public BrokerException queue(String queue, String queueSetting, Throwable failure) {
     String what = "queue " + queue + ": " + failure.getMessage();
     if (find(failure, InvalidDestinationException.class).isPresent() || isOtherKind(failure)) {
-      return BrokerException.misconfigured(queueSetting, what, failure);
+      return BrokerException.unusable(queueSetting, what, failure);
     }
     if (find(failure, JMSSecurityException.class).isPresent()) {
-      return BrokerException.misconfigured(settings.usernameKey(), what, failure);
+      return BrokerException.unusable(settings.usernameKey(), what, failure);
     }
-    return outage("cannot open queue " + queue, failure);
+    // The broker has answered, as for a queue that has all the consumers it may have.
+    Undelivered answer = undelivered(failure);
+    return answer == Undelivered.REFUSED || answer == Undelivered.FULL
+        ? BrokerException.unavailable("cannot open " + what, failure)
+        : outage("cannot open queue " + queue, failure);
   }
 
   /** Whether an address is refused since it is a topic's and not a queue's, or has no queue. */

@@ -90,14 +90,18 @@ public final class ArtemisHeaders {
     if (value instanceof Date time) {
       return time.toInstant();
     }
-    if (value instanceof Decimal32 || value instanceof Decimal64 || value instanceof Decimal128) {
+    if (isDecimal(value)) {
       // The client decodes their bits only, which text shows as well as any number could.
-      return value.toString();
+      return String.valueOf(value);
     }
     return value;
   }
 
-  static byte[] bytes(Binary binary) {
+  static boolean isDecimal(@Nullable Object value) {
+    return value instanceof Decimal32 || value instanceof Decimal64 || value instanceof Decimal128;
+  }
+
+  private static byte[] bytes(Binary binary) {
     byte[] bytes = new byte[binary.getLength()];
     System.arraycopy(binary.getArray(), binary.getArrayOffset(), bytes, 0, bytes.length);
     return bytes;

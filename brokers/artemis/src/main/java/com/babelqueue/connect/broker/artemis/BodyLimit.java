@@ -7,10 +7,15 @@ package com.babelqueue.connect.broker.artemis;
 @FunctionalInterface
 public interface BodyLimit {
   /**
-   * Whether to keep a body; the message is empty otherwise. Called on the client's thread, before
+   * Whether to keep a body; the message has none otherwise. Called on the client's thread, before
    * anybody can take the message.
    *
    * @param bytes of the body, about; above zero
    */
   boolean keeps(int bytes);
+
+  /** The size in bytes above which a body need not be loaded at all. */
+  default long largest() {
+    return Long.MAX_VALUE;
+  }
 }

@@ -1,9 +1,9 @@
 package com.babelqueue.connect.broker.artemis;
 
-import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.qpid.proton.amqp.Binary;
 import org.apache.qpid.proton.amqp.messaging.AmqpValue;
-import org.apache.qpid.proton.amqp.messaging.Data;
 import org.apache.qpid.proton.amqp.messaging.Section;
 import org.apache.qpid.proton.codec.DecoderImpl;
 import org.apache.qpid.proton.codec.EncodingCodes;
@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a message's body whole, where the client keeps the last of several sections only.
  *
- * <p>Text stays text. Everything else becomes the bytes of one data section: data sections one
- * after the other, and any other value in AMQP's own encoding. Nothing is looked into, so that no
- * nesting is too deep.
+ * <p>Text stays text. Everything else becomes one binary value for {@link ArtemisBody}: a tag, then
+ * data sections one after the other, or any other value in AMQP's own encoding. A data section
+ * would not do, since the client decodes that as text under many content types, and fails where it
+ * is none. Nothing is looked into, so that no nesting is too deep.
  *
  * <p>For the thread of its decoder.
  */
@@ -24,11 +25,14 @@ final class BodyReader implements FastPathDescribedTypeConstructor<Section> {
   static final int SEQUENCE = 0x76;
   static final int VALUE = 0x77;
 
+  /** The tag of bytes that are the body. */
+  static final byte BYTES = 0;
+
+  /** The tag of sections in AMQP's encoding. */
+  static final byte ENCODED = 1;
+
   /** That of the connection whose bytes this thread decodes; connections may share a thread. */
   static final ThreadLocal<BodyLimit> LIMIT = ThreadLocal.withInitial(() -> bytes -> true);
-
-  /** The most bytes before a value that say its type and length. */
-  private static final int PREFIX = 5;
 
   private final DecoderImpl decoder;
   private final int kind;
@@ -43,33 +47,32 @@ final class BodyReader implements FastPathDescribedTypeConstructor<Section> {
 
   @Override
   public Section readValue() {
-    int from = decoder.getBuffer().position();
-    Section body = read();
-    int bytes = decoder.getBuffer().position() - from - PREFIX;
-    return bytes <= 0 || LIMIT.get().keeps(bytes) ? body : new Data(null);
-  }
-
-  private Section read() {
     if (kind == VALUE && isNullOrText()) {
       int from = decoder.getBuffer().position();
+      int prefix = decoder.getBuffer().get(from) == EncodingCodes.STR32 ? 5 : 2;
       try {
-        return new AmqpValue(decoder.readString());
+        String text = decoder.readString();
+        return kept(text, decoder.getBuffer().position() - from - prefix);
       } catch (RuntimeException e) {
         // Text that is no UTF-8 stays the bytes that it is.
         decoder.getBuffer().position(from);
       }
     }
-    Binary first = next();
-    if (!isFollowed()) {
-      return new Data(first);
+    Binary all = next();
+    if (isFollowed()) {
+      List<Binary> parts = new ArrayList<>(List.of(all));
+      while (isFollowed()) {
+        decoder.readConstructor();
+        Binary part = next();
+        parts.add(part.subBinary(1, part.getLength() - 1));
+      }
+      all = Binary.combine(parts);
     }
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
-    append(all, first);
-    while (isFollowed()) {
-      decoder.readConstructor();
-      append(all, next());
-    }
-    return new Data(new Binary(all.toByteArray()));
+    return kept(all, all.getLength() - 1);
+  }
+
+  private static Section kept(@Nullable Object body, int bytes) {
+    return new AmqpValue(bytes <= 0 || LIMIT.get().keeps(bytes) ? body : null);
   }
 
   private boolean isNullOrText() {
@@ -83,27 +86,25 @@ final class BodyReader implements FastPathDescribedTypeConstructor<Section> {
     return decoder.getBuffer().hasRemaining() && decoder.peekConstructor() == this;
   }
 
-  private static void append(ByteArrayOutputStream all, @Nullable Binary part) {
-    if (part != null) {
-      all.write(part.getArray(), part.getArrayOffset(), part.getLength());
-    }
-  }
-
-  /** Null for a section without a value. */
-  private @Nullable Binary next() {
+  /** The next section's content behind its tag. */
+  private Binary next() {
     byte[] value = SectionReader.encoded(decoder);
     return switch (value[0]) {
-      case EncodingCodes.NULL -> null;
-      case EncodingCodes.VBIN8, EncodingCodes.STR8 -> new Binary(value, 2, value.length - 2);
-      case EncodingCodes.VBIN32, EncodingCodes.STR32 -> new Binary(value, 5, value.length - 5);
-      default -> {
-        byte[] section = new byte[value.length + 3];
-        section[1] = EncodingCodes.SMALLULONG;
-        section[2] = (byte) kind;
-        System.arraycopy(value, 0, section, 3, value.length);
-        yield new Binary(section);
-      }
+      case EncodingCodes.NULL -> tagged(value, 1);
+      case EncodingCodes.VBIN8, EncodingCodes.STR8 -> tagged(value, 2);
+      case EncodingCodes.VBIN32, EncodingCodes.STR32 -> tagged(value, 5);
+      default ->
+          Binary.combine(
+              List.of(
+                  new Binary(new byte[] {ENCODED, 0, EncodingCodes.SMALLULONG, (byte) kind}),
+                  new Binary(value)));
     };
+  }
+
+  /** The tag overwrites the end of the prefix, which saves a copy. */
+  private static Binary tagged(byte[] value, int prefix) {
+    value[prefix - 1] = BYTES;
+    return new Binary(value, prefix - 1, value.length - prefix + 1);
   }
 
   @Override

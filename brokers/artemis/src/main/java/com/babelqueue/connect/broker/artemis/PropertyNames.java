@@ -19,7 +19,12 @@ final class PropertyNames {
    * JMS' and the client's own fields, and what Artemis obeys: a copied duplicate id, for one, would
    * make it drop the message and say that it has it.
    */
-  private static final List<String> ACTED_ON = List.of("JMS", "_AMQ", "AMQ_");
+  private static final List<String> ACTED_ON = List.of("JMS", "_AMQ", "AMQ_", "__AMQ", "__HDR_");
+
+  /** What brokers note about another message's way. Classic delays none that has a job id. */
+  private static final Set<String> BOOKKEEPING =
+      Set.of(
+          "scheduledJobId", "originalExpiration", "dlqDeliveryFailureCause", "NATIVE_MESSAGE_ID");
 
   private PropertyNames() {}
 
@@ -28,6 +33,7 @@ final class PropertyNames {
     String name = header.replace('-', '_');
     return isIdentifier(name)
             && !RESERVED.contains(name.toLowerCase(Locale.ROOT))
+            && !BOOKKEEPING.contains(name)
             && ACTED_ON.stream().noneMatch(name::startsWith)
         ? name
         : null;

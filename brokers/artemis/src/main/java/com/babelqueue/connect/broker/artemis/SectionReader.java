@@ -36,6 +36,9 @@ final class SectionReader<V> implements FastPathDescribedTypeConstructor<V> {
   /** Names the property that holds application properties which are no valid AMQP, encoded. */
   static final String UNREADABLE = "amqp_application_properties";
 
+  /** Names the annotation that keeps the JMS type which the sender gave. */
+  static final String CLAIMED_TYPE = "x-opt-bq-claimed-type";
+
   private final DecoderImpl decoder;
   private final FastPathDescribedTypeConstructor<V> usual;
   private final Function<byte[], V> substitute;
@@ -118,7 +121,11 @@ final class SectionReader<V> implements FastPathDescribedTypeConstructor<V> {
   /** The client believes the sender's word for the type, and fails where the body does not fit. */
   private static void forgetMessageType(MessageAnnotations section) {
     if (section.getValue() != null) {
-      section.getValue().remove(AmqpMessageSupport.JMS_MSG_TYPE);
+      section
+          .getValue()
+          .put(
+              Symbol.valueOf(CLAIMED_TYPE),
+              section.getValue().remove(AmqpMessageSupport.JMS_MSG_TYPE));
     }
   }
 

@@ -13,6 +13,7 @@ import org.apache.qpid.jms.provider.amqp.AmqpProvider;
 import org.apache.qpid.jms.provider.amqp.message.AmqpCodec;
 import org.apache.qpid.jms.provider.exceptions.ProviderFailedException;
 import org.apache.qpid.jms.transports.Transport;
+import org.apache.qpid.proton.engine.impl.TransportImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +36,12 @@ final class TolerantProvider extends AmqpProvider {
 
   @Override
   public void connect(JmsConnectionInfo connection) throws ProviderException {
-    limit = connection.getPrefetchPolicy() instanceof BodyLimit own ? own : null;
+
+    if (connection.getPrefetchPolicy() instanceof BodyLimit own) {
+      limit = own;
+      TransportImpl frames = (TransportImpl) getProtonTransport();
+      frames.setFrameHandler(new LargeMessageFilter(frames, own.largest()));
+    }
     super.connect(connection);
   }
 

@@ -38,7 +38,11 @@ class PropertyNamesTest {
         "JMS-AMQP-TTL",
         "_AMQ_DUPL_ID",
         "-AMQ-SCHED-DELIVERY",
-        "AMQ_SCHEDULED_DELAY"
+        "AMQ_SCHEDULED_DELAY",
+        "__AMQ_CID",
+        "__HDR_BROKER_IN_TIME",
+        "scheduledJobId",
+        "dlqDeliveryFailureCause"
       })
   void whatIsNoIdentifierOrActedOnHasNoName(String header) {
     assertThat(PropertyNames.of(header)).isNull();

@@ -199,7 +199,12 @@ final class SendingConnection {
         send.rejected("destination", String.valueOf(e.getMessage()));
         return null;
       }
-      throw failures.queue(name, ArtemisSinkConfig.QUEUE.key(), e);
+      BrokerException failure = failures.queue(name, ArtemisSinkConfig.QUEUE.key(), e);
+      if (failure.isOfPlace() && !config.destination().isFixed()) {
+        send.refused("refused", failure.getMessage());
+        return null;
+      }
+      throw failure;
     }
   }
 

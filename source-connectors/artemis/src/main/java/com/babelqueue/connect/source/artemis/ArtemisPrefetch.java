@@ -6,6 +6,7 @@ import com.babelqueue.connect.source.SourceConfig;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.qpid.jms.JmsDestination;
 import org.apache.qpid.jms.JmsSession;
 import org.apache.qpid.jms.meta.JmsConsumerInfo;
@@ -42,7 +43,16 @@ final class ArtemisPrefetch implements JmsPrefetchPolicy, BodyLimit {
   private final int slots;
   private final long bytes;
   private final int queues;
+  private final long largest;
   private final PrefetchedBytes prefetched;
+
+  /** The largest body that was not kept since the consumers began. The client's threads write. */
+  private final AtomicInteger largestRefused = new AtomicInteger();
+
+  /** Messages that the client has received and not given out. Its threads count up. */
+  private final AtomicInteger buffered = new AtomicInteger();
+
+  private boolean isolating;
   private double meanSize = FIRST_GUESS;
 
   /** How many sizes are in the mean, the guess among them; no more than matter. */
@@ -61,20 +71,22 @@ final class ArtemisPrefetch implements JmsPrefetchPolicy, BodyLimit {
    * @param slots {@code max.in.flight.messages}
    * @param bytes {@code max.in.flight.bytes}
    * @param queues how many consumers there are
+   * @param largest the most bytes that a body may have
    */
-  ArtemisPrefetch(int slots, long bytes, int queues) {
+  ArtemisPrefetch(int slots, long bytes, int queues, long largest) {
+    this.largest = largest;
     this.slots = slots;
     this.bytes = bytes;
     this.queues = queues;
     this.prefetched = new PrefetchedBytes(bytes);
-    prefetched.keepsAtLeast(queues);
   }
 
   static ArtemisPrefetch of(ArtemisSourceConfig config) {
     return new ArtemisPrefetch(
         SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config),
         SourceConfig.MAX_IN_FLIGHT_BYTES.of(config),
-        config.queues().size());
+        config.queues().size(),
+        config.largestMessage());
   }
 
   /** What the client holds for all consumers. */
@@ -84,22 +96,59 @@ final class ArtemisPrefetch implements JmsPrefetchPolicy, BodyLimit {
 
   @Override
   public boolean keeps(int size) {
-    return prefetched.keeps(size, true);
+    boolean kept = prefetched.keeps(size, true);
+    if (!kept) {
+      largestRefused.accumulateAndGet(size, Math::max);
+    }
+    return kept;
+  }
+
+  @Override
+  public long largest() {
+    return largest;
+  }
+
+  /** See {@link com.babelqueue.connect.source.Receiver#isolate}. */
+  void isolate(boolean oneAtATime) {
+    isolating = oneAtATime;
+  }
+
+  /**
+   * All consumers have ended. If one message of each queue was too much, each is asked for next.
+   */
+  void consumersEnded() {
+    int refused = largestRefused.getAndSet(0);
+    if (queues > 1 && !prefetched.canHold(queues, refused)) {
+      meanSize = Math.max(meanSize, refused);
+      seen = SMOOTHING;
+    }
+    prefetched.consumersEnded();
+  }
+
+  /** How many messages the client still had of consumers that are closed now. */
+  int takeBuffered() {
+    return Math.max(0, buffered.getAndSet(0));
   }
 
   /** Takes note of the size of a message that was taken from the client. */
-  void seen(int size) {
-    prefetched.taken(size, true);
+  void seen(int size, boolean redelivered) {
+    buffered.decrementAndGet();
+    prefetched.taken(size, true, redelivered);
     seen = Math.min(SMOOTHING, seen + 1);
     meanSize += (size - meanSize) / seen;
   }
 
   /** What each consumer should have by what is known now; zero where each message is asked for. */
   int wanted() {
+    if (isolating) {
+      return 0;
+    }
     long together = Math.min(fitting(), slots / SET_ASIDE);
     int each = (int) Math.min(MOST, together / queues);
     // The guess is no reason to begin all consumers anew, nor are a few large messages in between.
-    boolean fitsOneOfEach = seen < SMOOTHING || fitting() * SET_ASIDE >= queues;
+    boolean fitsOneOfEach =
+        seen < SMOOTHING
+            || (queues * meanSize <= bytes && prefetched.canHold(queues, (int) meanSize));
     return queues > 1 && fitsOneOfEach ? Math.max(1, each) : each;
   }
 
@@ -181,8 +230,11 @@ final class ArtemisPrefetch implements JmsPrefetchPolicy, BodyLimit {
     return current;
   }
 
-  /** Gives a consumer what was granted since it was created. Any thread. */
+  /**
+   * A message has arrived: gives its consumer what was granted since it was created. Any thread.
+   */
   void tell(JmsConsumerInfo consumer) {
+    buffered.incrementAndGet();
     consumers.add(consumer);
     int granted = of(consumer.getDestination().getAddress());
     if (consumer.getPrefetchSize() > 0 && consumer.getPrefetchSize() < granted) {

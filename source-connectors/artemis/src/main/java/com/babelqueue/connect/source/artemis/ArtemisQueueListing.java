@@ -1,20 +1,15 @@
 package com.babelqueue.connect.source.artemis;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.artemis.ArtemisConnections;
-import com.babelqueue.connect.broker.artemis.ConnectionLoss;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import com.fasterxml.jackson.databind.JsonNode;
 import jakarta.jms.JMSException;
-import jakarta.jms.Session;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.apache.qpid.jms.JmsConnection;
-import org.jspecify.annotations.Nullable;
 
 /** Finds a broker's anycast queues through its management address. Stateless. */
 final class ArtemisQueueListing implements QueueListing {
@@ -36,15 +31,15 @@ final class ArtemisQueueListing implements QueueListing {
       throw BrokerException.misconfigured(
           ArtemisSourceConfig.QUEUES.key(), "topics have to be named one by one", null);
     }
-    return ask(config, ArtemisQueueListing::queues);
+    return BrokerManagement.ask((ArtemisSourceConfig) config, ArtemisQueueListing::queues);
   }
 
   /** Where any queue's dead letters or expired messages go is for people to look at. */
   @Override
   public List<String> withoutDeadLetters(SourceConfig config, List<String> found)
       throws BrokerException {
-    return ask(
-        config,
+    return BrokerManagement.ask(
+        (ArtemisSourceConfig) config,
         management -> {
           List<String> addresses =
               queues(management).stream().map(ArtemisQueueListing::address).distinct().toList();
@@ -75,38 +70,5 @@ final class ArtemisQueueListing implements QueueListing {
   /** The address of a queue that may be given with it. */
   static String address(String queue) {
     return queue.split(QUALIFIER, 2)[0];
-  }
-
-  private static <T> T ask(SourceConfig config, Question<T> question) throws BrokerException {
-    ArtemisConnections connections =
-        new ArtemisConnections(
-            ((ArtemisSourceConfig) config).broker(), config.connectorName() + "-search");
-    JmsConnection connection = connections.open(factory -> {}, new Unheard());
-    try {
-      ArtemisConnections.needArtemis(
-          connection, ArtemisSourceConfig.QUEUES.key(), "lists no queues: name them one by one");
-      try (Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
-          BrokerManagement management = new BrokerManagement(session)) {
-        return question.ask(management);
-      }
-    } catch (JMSException e) {
-      throw connections
-          .failures()
-          .queue(BrokerManagement.ADDRESS, ArtemisSourceConfig.QUEUES.key(), e);
-    } finally {
-      ArtemisConnections.close(connection);
-    }
-  }
-
-  /** A question on a lost connection fails by itself. */
-  private static final class Unheard extends ConnectionLoss {
-    @Override
-    protected void lost(@Nullable Throwable cause) {}
-  }
-
-  /** What is to be found out on one connection. */
-  @FunctionalInterface
-  private interface Question<T> {
-    T ask(BrokerManagement management) throws JMSException;
   }
 }

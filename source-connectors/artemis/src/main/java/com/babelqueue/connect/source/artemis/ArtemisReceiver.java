@@ -3,11 +3,13 @@ package com.babelqueue.connect.source.artemis;
 import static com.babelqueue.connect.source.Receiver.connected;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.Causes;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.QueueReceiver;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
+import jakarta.jms.InvalidClientIDException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -24,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Counts.</b> Handing back is AMQP's {@code released}, which leaves the delivery count alone:
  * nothing was tried, and the message returns to its place unless its address has a {@code
  * redelivery-delay}, which the broker applies here, too. After a lost connection the broker counts
- * what was delivered on it, so its {@code max-delivery-attempts} must be larger than the number of
- * crashes to live through.
+ * what was delivered on it, prefetched messages included, up to its {@code max-delivery-attempts}
+ * ({@link DeliveryLimits}). Closing a consumer or the connection counts nothing.
  *
  * <p>Threads as {@link Receiver} says.
  */
@@ -34,6 +36,8 @@ final class ArtemisReceiver extends QueueReceiver<ArtemisSourceConfig> {
   private static final int SETTLEMENT_BATCH = 100;
 
   private final ArtemisConnections connections;
+  private final ReaderId id;
+  private final DeliveryLimits limits = new DeliveryLimits();
   private final LongSupplier ticker;
 
   /** The present session, null while closed; written by the engine's thread, read by any. */
@@ -42,20 +46,58 @@ final class ArtemisReceiver extends QueueReceiver<ArtemisSourceConfig> {
   /** Owned by the engine's thread. */
   private long epoch;
 
+  /** Owned by the engine's thread. */
+  private boolean isolating;
+
+  /** Of sessions that have ended; owned by the engine's thread. */
+  private long requeued;
+
   /**
    * @param ticker nanoseconds that only grow
    */
   ArtemisReceiver(ArtemisSourceConfig config, LongSupplier ticker) {
     super(config);
-    this.connections = ArtemisConnections.oneAtATime(config.broker(), config.connectionName());
+    this.id = new ReaderId(config);
+    this.connections = new ArtemisConnections(config.broker(), id);
     this.ticker = ticker;
   }
 
   @Override
   public void open() throws BrokerException {
     long next = epoch + 1;
-    session = QueueSession.open(config, config.attachment(), connections, next, ticker);
+    QueueSession opened;
+    try {
+      opened = QueueSession.open(config, config.attachment(), connections, limits, next, ticker);
+    } catch (BrokerException e) {
+      if (Causes.find(e, InvalidClientIDException.class).isPresent()) {
+        id.refused(ticker.getAsLong());
+      }
+      throw e;
+    }
+    id.connected();
+    opened.isolate(isolating);
+    session = opened;
     epoch = next;
+    if (!opened.isClassic()) {
+      limits.lookUp(config);
+    }
+  }
+
+  @Override
+  public void isolate(boolean oneAtATime) {
+    isolating = oneAtATime;
+    QueueSession current = session;
+    if (current != null) {
+      current.isolate(oneAtATime);
+    }
+  }
+
+  @Override
+  public long takeRequeued() {
+    QueueSession current = session;
+    long count = requeued + (current == null ? 0 : current.takeRequeued());
+    requeued = 0;
+    return count;
   }
 
   @Override
@@ -122,6 +164,7 @@ final class ArtemisReceiver extends QueueReceiver<ArtemisSourceConfig> {
     QueueSession current = session;
     session = null;
     if (current != null) {
+      requeued += current.takeRequeued();
       current.close();
     }
   }

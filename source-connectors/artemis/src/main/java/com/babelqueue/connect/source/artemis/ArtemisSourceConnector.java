@@ -42,7 +42,13 @@ public final class ArtemisSourceConnector extends BridgeSourceConnector {
     ArtemisSourceConfig config = (ArtemisSourceConfig) parsed;
     ArtemisConnections connections =
         new ArtemisConnections(config.broker(), config.connectorName() + "-validation");
-    QueueSession.open(config, config.attachment().forTrial(), connections, 0, System::nanoTime)
+    QueueSession.open(
+            config,
+            config.attachment().forTrial(),
+            connections,
+            new DeliveryLimits(),
+            0,
+            System::nanoTime)
         .close();
   }
 

@@ -1,5 +1,8 @@
 package com.babelqueue.connect.source.artemis;
 
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.artemis.ArtemisConnections;
+import com.babelqueue.connect.broker.artemis.ConnectionLoss;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -11,8 +14,11 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.TemporaryQueue;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.qpid.jms.JmsConnection;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the broker's management address for what AMQP has no words for, such as the names of queues.
@@ -35,6 +41,9 @@ final class BrokerManagement implements AutoCloseable {
   private final MessageProducer asking;
   private final MessageConsumer listening;
 
+  /** Many queues share a dead-letter address. */
+  private final Map<String, Boolean> withQueue = new HashMap<>();
+
   /**
    * @param session acknowledges by itself
    */
@@ -46,27 +55,57 @@ final class BrokerManagement implements AutoCloseable {
     this.listening = session.createConsumer(answers);
   }
 
+  /** Finds something out on a connection of its own. */
+  static <T> T ask(ArtemisSourceConfig config, Question<T> question) throws BrokerException {
+    ArtemisConnections connections =
+        new ArtemisConnections(config.broker(), config.connectorName() + "-search");
+    JmsConnection connection = connections.open(factory -> {}, new Unheard());
+    try {
+      ArtemisConnections.needArtemis(
+          connection, ArtemisSourceConfig.QUEUES.key(), "lists no queues: name them one by one");
+      try (Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
+          BrokerManagement management = new BrokerManagement(session)) {
+        return question.ask(management);
+      }
+    } catch (JMSException e) {
+      throw connections.failures().queue(ADDRESS, ArtemisSourceConfig.QUEUES.key(), e);
+    } finally {
+      ArtemisConnections.close(connection);
+    }
+  }
+
   /** All queues, each with its {@code name}, {@code address} and {@code routingType}. */
   JsonNode queues() throws JMSException {
     return queues("");
   }
 
-  /** Whether an address exists and messages to it are kept in a queue. */
-  boolean hasQueue(String address) throws JMSException {
+  /** Whether an address with these settings has a dead-letter address that keeps messages. */
+  boolean keepsDeadLetters(JsonNode settings) throws JMSException {
+    String address = settings.path("deadLetterAddress").asText();
+    return !address.isEmpty()
+        && (settings.path("autoCreateDeadLetterResources").asBoolean() || hasQueue(address));
+  }
+
+  private boolean hasQueue(String address) throws JMSException {
     Map<String, String> filter =
         Map.of("field", "address", "operation", "EQUALS", "value", address);
-    return !queues(JSON.valueToTree(filter).toString()).isEmpty();
+    Boolean known = withQueue.get(address);
+    if (known == null) {
+      known = !queues(JSON.valueToTree(filter).toString()).isEmpty();
+      withQueue.put(address, known);
+    }
+    return known;
   }
 
   private JsonNode queues(String filter) throws JMSException {
-    ask("listQueues", filter, FIRST_PAGE, PAGE);
+    request("listQueues", filter, FIRST_PAGE, PAGE);
     return answer().path("data");
   }
 
   /** The settings that hold for each address, in order, without a round trip for each. */
   List<JsonNode> settings(List<String> addresses) throws JMSException {
     for (String address : addresses) {
-      ask("getAddressSettingsAsJSON", address);
+      request("getAddressSettingsAsJSON", address);
     }
     List<JsonNode> settings = new ArrayList<>(addresses.size());
     for (int i = 0; i < addresses.size(); i++) {
@@ -75,7 +114,7 @@ final class BrokerManagement implements AutoCloseable {
     return settings;
   }
 
-  private void ask(String operation, Object... arguments) throws JMSException {
+  private void request(String operation, Object... arguments) throws JMSException {
     Message question = session.createTextMessage(JSON.valueToTree(arguments).toString());
     question.setStringProperty("_AMQ_ResourceName", "broker");
     question.setStringProperty("_AMQ_OperationName", operation);
@@ -103,5 +142,17 @@ final class BrokerManagement implements AutoCloseable {
   public void close() throws JMSException {
     listening.close();
     answers.delete();
+  }
+
+  /** A question on a lost connection fails by itself. */
+  private static final class Unheard extends ConnectionLoss {
+    @Override
+    protected void lost(@Nullable Throwable cause) {}
+  }
+
+  /** What is to be found out on one connection. */
+  @FunctionalInterface
+  interface Question<T> {
+    T ask(BrokerManagement management) throws JMSException;
   }
 }

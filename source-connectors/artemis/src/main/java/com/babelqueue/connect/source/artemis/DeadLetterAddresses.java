@@ -36,8 +36,8 @@ final class DeadLetterAddresses {
       List<JsonNode> settings =
           management.settings(queues.stream().map(ArtemisQueueListing::address).toList());
       for (int i = 0; i < queues.size(); i++) {
-        if (!keepWhatIsRejected(settings.get(i), management)) {
-          throw BrokerException.misconfigured(
+        if (!management.keepsDeadLetters(settings.get(i))) {
+          throw BrokerException.unusable(
               SourceConfig.POISON_POLICY.key(),
               "queue "
                   + queues.get(i)
@@ -54,13 +54,5 @@ final class DeadLetterAddresses {
           queues);
       LOG.debug("This is what the broker says", e);
     }
-  }
-
-  private static boolean keepWhatIsRejected(JsonNode settings, BrokerManagement management)
-      throws JMSException {
-    String address = settings.path("deadLetterAddress").asText();
-    return !address.isEmpty()
-        && (settings.path("autoCreateDeadLetterResources").asBoolean()
-            || management.hasQueue(address));
   }
 }

@@ -21,11 +21,16 @@ final class DeliveryReader {
   private static final int HEADER_OVERHEAD = 64;
 
   private final long epoch;
+  private final DeliveryLimits limits;
+  private final ArtemisPrefetch prefetch;
 
   /**
    * @param epoch the session in which handles are good
+   * @param prefetch learns the size of each message
    */
-  DeliveryReader(long epoch) {
+  DeliveryReader(long epoch, DeliveryLimits limits, ArtemisPrefetch prefetch) {
+    this.limits = limits;
+    this.prefetch = prefetch;
     this.epoch = epoch;
   }
 
@@ -35,23 +40,43 @@ final class DeliveryReader {
    * @param queue as the settings name it
    */
   Delivery read(String queue, Message message) {
-    return Delivery.read(queue, message, epoch, reading -> read(message, reading));
+    DeliveryLimits.Limit limit = limits.of(queue);
+    return Delivery.read(
+        queue,
+        message,
+        epoch,
+        reading ->
+            read(message, reading.deliveryLimit(limit.attempts()).keptAtLimit(limit.kept())));
   }
 
-  private static void read(Message message, DeliveryBuilder reading) {
+  private void read(Message message, DeliveryBuilder reading) {
     List<NativeHeader> metadata = ArtemisMetadata.of(message);
     Object count = value(metadata, AttemptsRule.ARTEMIS_JMS.countHeader());
+    boolean redelivered = Boolean.TRUE.equals(value(metadata, ArtemisMetadata.REDELIVERED));
     reading
         .messageId((String) value(metadata, ArtemisMetadata.MESSAGE_ID))
-        .identity(identity(metadata))
-        .redelivered(Boolean.TRUE.equals(value(metadata, ArtemisMetadata.REDELIVERED)))
+        .senderIdentity(identity(metadata))
+        .redelivered(redelivered)
         .metadata(metadata)
         .group((String) value(metadata, ArtemisMetadata.GROUP_ID))
         .attemptsField(count)
         .deliveryCount(count instanceof Integer deliveries ? deliveries : 0);
-    byte[] body = ArtemisBody.of(message);
-    reading.body(body);
+    ArtemisBody body = ArtemisBody.of(message);
+    prefetch.seen(body.receivedSize(), redelivered);
+    boolean tooLarge = body.size() > prefetch.largest();
+    if (tooLarge) {
+      reading.tooLarge(body.size());
+    } else if (body.damage() != null) {
+      reading.body(body.bytes()).incomplete(body.damage());
+    } else if (body.bytes() == null) {
+      reading.nullBody();
+    } else {
+      reading.body(body.bytes());
+    }
     List<NativeHeader> headers = ArtemisHeaders.read(message);
+    if (body.type() != null && !tooLarge) {
+      headers.add(new NativeHeader(ArtemisBody.TYPE_HEADER, body.type()));
+    }
     reading
         .headers(headers)
         .versionField(value(headers, ArtemisBinding.VERSION_PROPERTY))
@@ -67,8 +92,8 @@ final class DeliveryReader {
   }
 
   /** The client keeps its own copy of the body until the message is settled. */
-  private static int overhead(byte[] body, List<NativeHeader> headers) {
-    int bytes = FIXED_OVERHEAD + body.length;
+  private static int overhead(ArtemisBody body, List<NativeHeader> headers) {
+    int bytes = FIXED_OVERHEAD + body.receivedSize();
     for (NativeHeader header : headers) {
       bytes += HEADER_OVERHEAD + header.name().length();
       if (header.value() instanceof String text) {

@@ -69,6 +69,12 @@ final class QueueConsumers {
   /** Whose turn it is where each message is asked for. */
   private int turn;
 
+  /** How many more messages that queue may give in this turn. */
+  private int leftInTurn;
+
+  /** How many messages went back with closed consumers since {@link #takeRequeued}. */
+  private long requeued;
+
   QueueConsumers(
       List<String> queues,
       Attachment attachment,
@@ -101,7 +107,7 @@ final class QueueConsumers {
     }
     long now = ticker.getAsLong();
     if (links.isEmpty() && openFrom - now <= 0) {
-      prefetch.prefetched().consumersEnded();
+      prefetch.consumersEnded();
       open(prefetch.wanted());
     }
     if (byConsumer.size() < links.size()) {
@@ -112,6 +118,12 @@ final class QueueConsumers {
       }
     }
     return !links.isEmpty();
+  }
+
+  long takeRequeued() {
+    long count = requeued;
+    requeued = 0;
+    return count;
   }
 
   boolean areOpen() {
@@ -163,6 +175,7 @@ final class QueueConsumers {
             return consumer;
           });
     }
+    requeued += prefetch.takeBuffered();
     boolean buffered = share > 0 && !links.isEmpty();
     links.clear();
     byConsumer.clear();
@@ -241,10 +254,8 @@ final class QueueConsumers {
 
   private int add(QueueLink link, Message message, List<Delivery> taken) {
     Delivery delivery = reader.read(link.queue, message);
-    int size = delivery.body().length;
-    prefetch.seen(size);
     taken.add(delivery);
-    return size;
+    return delivery.body().length;
   }
 
   /** Where nothing is left to give, an idle queue gives its own back. */
@@ -267,10 +278,14 @@ final class QueueConsumers {
     long millis = Math.max(1, PULL_MILLIS / links.size());
     List<Delivery> taken = new ArrayList<>();
     while (taken.isEmpty() && ticker.getAsLong() - until < 0 && !signals.takeWakeup()) {
-      turn = (turn + 1) % links.size();
+      if (leftInTurn == 0) {
+        turn = (turn + 1) % links.size();
+        leftInTurn = TURN;
+      }
       QueueLink link = links.get(turn);
       try {
         Message message = link.consumer == null ? null : link.consumer.receive(millis);
+        leftInTurn = message == null ? 0 : leftInTurn - 1;
         if (message != null) {
           add(link, message, taken);
         }

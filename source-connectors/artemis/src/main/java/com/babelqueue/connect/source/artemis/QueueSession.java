@@ -56,6 +56,9 @@ final class QueueSession {
   /** Messages taken and not settled. */
   private int unsettled;
 
+  /** How many were released for having lost their bodies since {@link #takeRequeued}. */
+  private long released;
+
   private QueueSession(
       ArtemisSourceConfig config,
       Attachment attachment,
@@ -64,6 +67,7 @@ final class QueueSession {
       LongSupplier ticker,
       SessionSignals signals,
       ArtemisPrefetch prefetch,
+      DeliveryLimits limits,
       JmsConnection connection)
       throws JMSException {
     this.slots = SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
@@ -87,7 +91,7 @@ final class QueueSession {
             queue -> sessions.get(Math.floorMod(queue.hashCode(), sessions.size())),
             signals,
             prefetch,
-            new DeliveryReader(epoch),
+            new DeliveryReader(epoch, limits, prefetch),
             failures,
             ticker);
   }
@@ -103,6 +107,7 @@ final class QueueSession {
       ArtemisSourceConfig config,
       Attachment attachment,
       ArtemisConnections connections,
+      DeliveryLimits limits,
       long epoch,
       LongSupplier ticker)
       throws BrokerException {
@@ -120,7 +125,15 @@ final class QueueSession {
       }
       QueueSession session =
           new QueueSession(
-              config, attachment, connections, epoch, ticker, signals, prefetch, connection);
+              config,
+              attachment,
+              connections,
+              epoch,
+              ticker,
+              signals,
+              prefetch,
+              limits,
+              connection);
       session.consumers.open(0);
       session.consumers.close();
       DeadLetterAddresses.check(connection, config);
@@ -133,6 +146,20 @@ final class QueueSession {
         ArtemisConnections.close(connection);
       }
     }
+  }
+
+  boolean isClassic() {
+    return classic;
+  }
+
+  void isolate(boolean oneAtATime) {
+    prefetch.isolate(oneAtATime);
+  }
+
+  long takeRequeued() {
+    long count = released + consumers.takeRequeued();
+    released = 0;
+    return count;
   }
 
   void wakeup() {
@@ -168,6 +195,7 @@ final class QueueSession {
   private List<Delivery> withBodies(List<Delivery> taken) throws BrokerException {
     List<Delivery> whole = taken.stream().takeWhile(one -> one.body().length > 0).toList();
     settle(taken.subList(whole.size(), taken.size()), AmqpOutcome.RELEASED);
+    released += taken.size() - whole.size();
     return whole;
   }
 

@@ -13,20 +13,26 @@ import jakarta.jms.StreamMessage;
 import jakarta.jms.TextMessage;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of a message's body and properties, against a real broker. */
 class ArtemisMessagesTest extends ReceiverFixture {
   @Test
-  void textAndBytesAreBodiesAndOtherTypesAreNeverEnvelopes() throws Exception {
+  void textAndBytesStayAsTheyAreAndMapsAndStreamsBecomeJson() throws Exception {
     TextMessage text = broker.session().createTextMessage("naïve ☕");
     BytesMessage bytes = broker.session().createBytesMessage();
     byte[] raw = {0, (byte) 0xff, '{', 7};
     bytes.writeBytes(raw);
     MapMessage map = broker.session().createMapMessage();
     map.setString("job", "urn:x");
+    map.setBytes("raw", new byte[] {1, 2});
+    map.setLong("count", 7);
     StreamMessage stream = broker.session().createStreamMessage();
     stream.writeInt(5);
     broker.send(
@@ -45,9 +51,14 @@ class ArtemisMessagesTest extends ReceiverFixture {
     assertThat(received).hasSize(7);
     assertThat(body(received.get(0))).isEqualTo("naïve ☕");
     assertThat(received.get(1).body()).isEqualTo(raw);
-    // AMQP's own encoding: a described type, 0x77 a single value, 0x76 a sequence.
-    assertThat(received.get(2).body()).startsWith(0, 0x53, 0x77).contains("urn:x".getBytes(UTF_8));
-    assertThat(received.get(3).body()).startsWith(0, 0x53, 0x76);
+    assertThat(body(received.get(2))).isEqualTo("{\"job\":\"urn:x\",\"raw\":\"AQI=\",\"count\":7}");
+    assertThat(body(received.get(3))).isEqualTo("[5]");
+    assertThat(received)
+        .map(one -> map(one.headers()).get("artemis.body.type"))
+        .containsExactly(null, null, "map", "list", null, null, null);
+    assertThat(received)
+        .map(Delivery::hasNullBody)
+        .containsExactly(false, false, false, false, false, true, true);
     // What Java serializes begins so; it is handed on and never read.
     assertThat(received.get(4).body()).startsWith(0xac, 0xed, 0, 5);
     assertThat(received.get(5).body()).isEmpty();
@@ -78,8 +89,60 @@ class ArtemisMessagesTest extends ReceiverFixture {
         .singleElement()
         .satisfies(header -> assertThat((byte[]) header.value()).contains(noText));
     assertThat(received.get(2).body()).isEqualTo(lists);
+    assertThat(map(received.get(2).headers())).containsEntry("artemis.body.type", "amqp");
     assertThat(body(received.get(3))).isEqualTo("1");
     assertThat(received).extracting(Delivery::deliveryCount).containsOnly(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "application/json, 1f8b0800000000000003abae050043bfa6a302000000",
+    "application/xml, 3c613e636166e93c2f613e",
+    "text/plain; charset=iso-8859-1, 636166e9",
+    "text/plain; charset=utf-16, fffe630061006600e900",
+    "text/plain; charset=no-such, 61",
+    "application/x-java-serialized-object, 00",
+    "text/plain, ''"
+  })
+  void bytesArriveOnceAndUnchangedUnderAnyContentType(String type, String hex) throws Exception {
+    byte[] sent = HexFormat.of().parseHex(hex);
+    broker.send(
+        queue, EncodedMessage.of(EncodedMessage.content(type, "gzip"), EncodedMessage.data(sent)));
+    sendNumbers(1);
+    open(Map.of());
+
+    List<Delivery> received = receive(2);
+
+    assertThat(received.get(0).body()).isEqualTo(sent);
+    assertThat(received.get(0).hasNullBody()).isFalse();
+    assertThat(map(received.get(0).metadata()))
+        .containsEntry("artemis.content.type", type)
+        .containsEntry("artemis.content.encoding", "gzip");
+    assertThat(body(received.get(1))).isEqualTo("1");
+    receiver.accept(received);
+    awaitUnsettled(0);
+  }
+
+  /** The larger one is discarded frame by frame. */
+  @ParameterizedTest
+  @ValueSource(ints = {400_000, 5_000_000})
+  void aBodyAboveTheLimitIsNotLoadedAndStaysWhole(int size) throws Exception {
+    BytesMessage large = broker.session().createBytesMessage();
+    large.writeBytes(new byte[size]);
+    large.setStringProperty("tenant", "7");
+    broker.send(queue, large);
+    broker.send(queue, List.of("x".repeat(300_000)));
+    open(Map.of("max.receive.bytes", "300000"));
+
+    List<Delivery> received = receive(2);
+
+    assertThat(received.get(0).refusedBytes()).isEqualTo(size);
+    assertThat(received.get(0).body()).isEmpty();
+    assertThat(received.get(0).messageId()).isEqualTo(large.getJMSMessageID());
+    assertThat(map(received.get(0).headers())).containsOnly(entry("tenant", "7"));
+    assertThat(body(received.get(1))).isEqualTo("x".repeat(300_000));
+    receiver.close();
+    assertThat(broker.take(queue, 1, LIMIT).get(0).body().length).isEqualTo(size);
   }
 
   @Test

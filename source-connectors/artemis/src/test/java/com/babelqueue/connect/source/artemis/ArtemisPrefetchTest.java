@@ -22,12 +22,12 @@ class ArtemisPrefetchTest {
     "1,2,1"
   })
   void aQuarterOfTheSlotsIsSharedByTheQueues(int slots, int queues, int each) {
-    assertThat(new ArtemisPrefetch(slots, PLENTY, queues).wanted()).isEqualTo(each);
+    assertThat(new ArtemisPrefetch(slots, PLENTY, queues, PLENTY).wanted()).isEqualTo(each);
   }
 
   @Test
   void aQuarterOfTheBytesIsTheOtherLimit() {
-    ArtemisPrefetch prefetch = new ArtemisPrefetch(400, 64_000_000, 1);
+    ArtemisPrefetch prefetch = new ArtemisPrefetch(400, 64_000_000, 1, PLENTY);
     assertThat(prefetch.wanted()).as("before anything is known").isEqualTo(15);
 
     seen(prefetch, 100);
@@ -51,7 +51,7 @@ class ArtemisPrefetchTest {
   void thereIsAlwaysASlotLeftToReceiveInto() {
     for (int slots = 1; slots < 100; slots++) {
       for (int queues = 1; queues < 100; queues++) {
-        ArtemisPrefetch prefetch = new ArtemisPrefetch(slots, PLENTY, queues);
+        ArtemisPrefetch prefetch = new ArtemisPrefetch(slots, PLENTY, queues, PLENTY);
         prefetch.grant(prefetch.wanted());
         for (int i = 0; i < 100; i++) {
           prefetch.doubled("q" + i % queues);
@@ -66,7 +66,7 @@ class ArtemisPrefetchTest {
 
   @Test
   void aBusyQueueAmongManyEarnsMoreAndAnIdleOneGivesItBack() {
-    ArtemisPrefetch prefetch = new ArtemisPrefetch(2_000, PLENTY, 1_000);
+    ArtemisPrefetch prefetch = new ArtemisPrefetch(2_000, PLENTY, 1_000, PLENTY);
     prefetch.grant(prefetch.wanted());
     assertThat(prefetch.of("busy")).isEqualTo(1);
 
@@ -85,7 +85,7 @@ class ArtemisPrefetchTest {
 
   @Test
   void theClientIsToldTheLatestGrant() {
-    ArtemisPrefetch prefetch = new ArtemisPrefetch(100, PLENTY, 1);
+    ArtemisPrefetch prefetch = new ArtemisPrefetch(100, PLENTY, 1, PLENTY);
 
     prefetch.grant(7);
 
@@ -94,7 +94,7 @@ class ArtemisPrefetchTest {
 
   private static void seen(ArtemisPrefetch prefetch, int size) {
     for (int i = 0; i < 1_000; i++) {
-      prefetch.seen(size);
+      prefetch.seen(size, false);
     }
   }
 }

@@ -2,9 +2,11 @@ package com.babelqueue.connect.source.artemis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.LogWarnings;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
 import java.time.Duration;
@@ -12,7 +14,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Receiving and settling, against a real broker. */
 class ArtemisReceiverTest extends ReceiverFixture {
@@ -266,8 +271,130 @@ class ArtemisReceiverTest extends ReceiverFixture {
     List<Delivery> all = receive(151);
 
     assertThat(all).extracting(Delivery::deliveryCount).containsOnly(1);
+    assertThat(receiver.takeRequeued()).isGreaterThanOrEqualTo(151);
     List<String> bodies = new ArrayList<>(bodies(all).stream().map(String::strip).toList());
     assertThat(bodies.remove("behind them")).as("the other queue's has come").isTrue();
     assertThat(bodies).isEqualTo(numbers(1, 150));
+  }
+
+  /** One large message on each of many idle queues is more than the client may keep. */
+  @Test
+  void aFanOutToIdleQueuesIsRequeuedOnceAndReadInTurns() throws Exception {
+    List<String> all = numbers(1, 50).stream().map(number -> queue + "-" + number).toList();
+    for (String one : all) {
+      broker.createQueue(one);
+    }
+    open(Map.of("artemis.queues", String.join(",", all)));
+    assertThat(receiver.receive(1, PLENTY, WAIT)).isEmpty();
+    for (String one : all) {
+      broker.send(one, List.of("x".repeat(900 << 10)));
+    }
+    for (String one : all) {
+      Await.until("it is pushed", LIMIT, () -> broker.ready(one) == 0);
+    }
+    // The broker answers this behind all that it has sent on the connection.
+    receiver.suspend();
+    assertThat(receiver.takeRequeued()).isEqualTo(all.size());
+
+    Delivery first = receive(1).get(0);
+
+    long out = 0;
+    for (String one : all) {
+      out += broker.delivered(one);
+    }
+    assertThat(out).isEqualTo(1);
+    List<Delivery> received = new ArrayList<>(List.of(first));
+    received.addAll(receive(all.size() - 1));
+    assertThat(received).map(Delivery::queue).containsExactlyInAnyOrderElementsOf(all);
+    assertThat(received).map(one -> one.body().length).containsOnly(900 << 10);
+    assertThat(received).map(Delivery::deliveryCount).containsOnly(1);
+    assertThat(receiver.takeRequeued()).isZero();
+  }
+
+  @Test
+  void anIsolatingReceiverHasOneMessageDeliveredAtATime() throws Exception {
+    sendNumbers(50);
+    open(Map.of());
+    receiver.close();
+    receiver.isolate(true);
+    receiver.open();
+
+    receiver.accept(receive(1));
+    receive(1);
+
+    awaitUnsettled(49);
+    assertThat(broker.delivered(queue)).isEqualTo(1);
+    receiver.isolate(false);
+    assertThat(bodies(receive(1))).containsExactly("3");
+    Await.until("it prefetches again", LIMIT, () -> broker.delivered(queue) > 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"missing", "topic", "taken", "no dead letters"})
+  void aQueueThatCannotBeReadIsThatQueuesFault(String why) throws Exception {
+    String other = queue + "-other";
+    switch (why) {
+      case "topic" -> broker.createTopic(other);
+      case "taken" -> {
+        broker.createQueue(other);
+        broker.limitConsumers(other, 0);
+      }
+      case "no dead letters" -> {
+        broker.createQueue(other);
+        broker.configure(other, Map.of("deadLetterAddress", "nowhere"));
+      }
+      default -> {}
+    }
+
+    assertThatThrownBy(
+            () -> open(Map.of("artemis.queues", queue + "," + other, "poison.policy", "reject")))
+        .hasMessageContaining(other)
+        .isInstanceOfSatisfying(
+            BrokerException.class,
+            e -> {
+              assertThat(e.isOfPlace()).isTrue();
+              assertThat(e.isRetriable()).isEqualTo(why.equals("taken"));
+            });
+  }
+
+  @Test
+  void deliveriesCarryTheirLimitAndAQueueThatDropsIsReported() throws Exception {
+    List<String> all = List.of(queue, queue + "-dropping", queue + "-unlimited");
+    for (String one : all) {
+      broker.createQueue(one);
+      broker.send(one, List.of("1"));
+    }
+    broker.configure(all.get(1), Map.of("maxDeliveryAttempts", 3, "deadLetterAddress", "nowhere"));
+    broker.configure(all.get(2), Map.of("maxDeliveryAttempts", -1));
+    try (LogWarnings warnings = LogWarnings.collect()) {
+      open(Map.of("artemis.queues", String.join(",", all)));
+      assertThat(warnings.lines())
+          .filteredOn(line -> line.contains("max-delivery-attempts"))
+          .singleElement()
+          .asString()
+          .contains("[" + all.get(1) + "]", "dead-letter-address");
+    }
+
+    assertThat(receive(3))
+        .extracting(Delivery::queue, Delivery::deliveryLimit)
+        .containsExactlyInAnyOrder(
+            tuple(all.get(0), 10), tuple(all.get(1), 3), tuple(all.get(2), 0));
+  }
+
+  /** The second stands for another Connect cluster, which has a connector of the same name. */
+  @Test
+  void aTaskWaitsForItsPredecessorButNotForEver() throws Exception {
+    open(Map.of());
+    Map<String, String> props = broker.source(queue, broker.address());
+    props.putAll(Map.of("name", "test", "kafka.topic", "t"));
+    AtomicLong ticker = new AtomicLong();
+
+    try (ArtemisReceiver second =
+        new ArtemisReceiver(new ArtemisSourceConfig(props), ticker::get)) {
+      assertThatThrownBy(second::open).hasMessageContaining("last connection");
+      ticker.addAndGet(ReaderId.LONGEST_WAIT.toNanos());
+      assertThatThrownBy(second::open).hasMessageContaining("last connection");
+      second.open();
+    }
   }
 }

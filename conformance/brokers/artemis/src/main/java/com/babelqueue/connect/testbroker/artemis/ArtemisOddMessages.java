@@ -66,6 +66,12 @@ final class ArtemisOddMessages {
           return EncodedMessage.join(first, second);
         });
     encoded(
+        "bytes that are not the text they claim to be",
+        envelope ->
+            EncodedMessage.join(
+                EncodedMessage.content("application/json", "gzip"),
+                EncodedMessage.data(new byte[] {0x1f, (byte) 0x8b, 8, 0})));
+    encoded(
         "a property that is no UTF-8",
         envelope ->
             EncodedMessage.join(

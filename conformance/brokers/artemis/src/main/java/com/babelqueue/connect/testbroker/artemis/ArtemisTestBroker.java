@@ -14,6 +14,13 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
+import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
+import org.apache.activemq.artemis.api.core.client.ClientMessage;
+import org.apache.activemq.artemis.api.core.client.ClientSession;
+import org.apache.activemq.artemis.api.core.client.ClientSessionFactory;
+import org.apache.activemq.artemis.api.core.client.ServerLocator;
 
 /**
  * An ActiveMQ Artemis broker and Qpid JMS, the client that an application would use over AMQP 1.0.
@@ -73,6 +80,11 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
     ArtemisTestBroker broker = start();
     broker.topics = true;
     return broker;
+  }
+
+  /** Starts a broker in this JVM, whose listener takes Core clients too. */
+  public static ArtemisTestBroker startEmbedded() {
+    return on(EmbeddedArtemis.start(TlsListener.NONE));
   }
 
   /** Starts a broker in this JVM that also listens with TLS. */
@@ -168,6 +180,31 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
   /** Creates a multicast address, which JMS calls a topic. */
   public void createTopic(String name) throws JMSException {
     management.call("createAddress", name, "MULTICAST");
+  }
+
+  /**
+   * Sends with Artemis' own client and {@code compressLargeMessage=true}; see {@link
+   * #startEmbedded}.
+   *
+   * @param type one of the Core message types
+   */
+  public void sendWithCore(String queue, byte type, Consumer<ActiveMQBuffer> body)
+      throws Exception {
+    try (ServerLocator locator =
+            ActiveMQClient.createServerLocator("tcp://" + hostAndPort(address()));
+        ClientSessionFactory factory =
+            locator.setCompressLargeMessage(true).createSessionFactory();
+        ClientSession core =
+            factory.createSession(server.user(), server.password(), false, true, true, false, 0)) {
+      ClientMessage message = core.createMessage(type, true);
+      body.accept(message.getBodyBuffer());
+      core.createProducer(queue).send(message);
+    }
+  }
+
+  /** Has a queue refuse consumers beyond this number. */
+  public void limitConsumers(String queue, int most) throws JMSException {
+    management.call("updateQueue", json(Map.of("name", queue, "max-consumers", most)));
   }
 
   /** Deletes a queue, whoever consumes from it. */

@@ -77,7 +77,7 @@ final class EmbeddedArtemis {
   }
 
   private static String acceptor(int port) {
-    return "tcp://" + HOST + ":" + port + "?protocols=AMQP";
+    return "tcp://" + HOST + ":" + port + "?protocols=AMQP,CORE";
   }
 
   private static String tlsOptions(TlsMaterial material, TlsListener listener) {

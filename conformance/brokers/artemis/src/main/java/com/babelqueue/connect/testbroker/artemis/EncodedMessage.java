@@ -13,6 +13,7 @@ import org.apache.qpid.jms.provider.amqp.message.AmqpJmsBytesMessageFacade;
 public final class EncodedMessage extends AmqpJmsBytesMessageFacade {
   private static final int DATA = 0x75;
   private static final int APPLICATION_PROPERTIES = 0x74;
+  private static final int PROPERTIES = 0x73;
   private static final int VALUE = 0x77;
 
   private final byte[] sections;
@@ -30,6 +31,17 @@ public final class EncodedMessage extends AmqpJmsBytesMessageFacade {
   public static byte[] data(byte[] content) {
     byte[] length = ByteBuffer.allocate(4).putInt(content.length).array();
     return join(section(DATA), new byte[] {(byte) 0xb0}, length, content);
+  }
+
+  /** Properties with a content type and a content encoding, each of fewer than 100 bytes. */
+  public static byte[] content(String type, String encoding) {
+    byte[] list =
+        join(new byte[] {8, 0x40, 0x40, 0x40, 0x40, 0x40, 0x40}, symbol(type), symbol(encoding));
+    return join(section(PROPERTIES), new byte[] {(byte) 0xc0, (byte) list.length}, list);
+  }
+
+  private static byte[] symbol(String text) {
+    return join(new byte[] {(byte) 0xa3, (byte) text.length()}, text.getBytes(US_ASCII));
   }
 
   /** Application properties with one text, of fewer than 100 bytes. */

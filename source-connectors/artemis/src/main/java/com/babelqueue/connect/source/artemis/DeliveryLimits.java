@@ -1,0 +1,95 @@
+package com.babelqueue.connect.source.artemis;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.logging.EscapingLogger;
+import com.fasterxml.jackson.databind.JsonNode;
+import jakarta.jms.JMSException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Knows each queue's {@code max-delivery-attempts}, and warns where Artemis drops a message that
+ * reaches it. Each queue is looked up once in a task's life. Owned by the engine's thread.
+ */
+final class DeliveryLimits {
+
+  private static final EscapingLogger LOG = EscapingLogger.of(DeliveryLimits.class);
+
+  /** Artemis' own default, which its management leaves out. */
+  private static final int DEFAULT_ATTEMPTS = 10;
+
+  private static final int MOST_NAMED = 10;
+
+  private final Map<String, Limit> limits = new HashMap<>();
+
+  /** No limit until it is looked up, and none on ActiveMQ Classic, which leaves it to clients. */
+  Limit of(String queue) {
+    return limits.getOrDefault(queue, Limit.NONE);
+  }
+
+  /** Looks up the queues that are new. Never throws: reading needs no management permission. */
+  void lookUp(ArtemisSourceConfig config) {
+    List<String> queues = config.queues().stream().filter(q -> !limits.containsKey(q)).toList();
+    if (queues.isEmpty()) {
+      return;
+    }
+    try {
+      limits.putAll(BrokerManagement.ask(config, management -> ask(management, queues)));
+    } catch (BrokerException e) {
+      queues.forEach(queue -> limits.put(queue, new Limit(DEFAULT_ATTEMPTS, false)));
+      LOG.info(
+          "Cannot look up max-delivery-attempts of {} through {}, so {} is assumed. Every lost"
+              + " connection counts as an attempt; make sure that they have a dead-letter-address"
+              + " with a queue, or Artemis drops a message after the last",
+          named(queues),
+          BrokerManagement.ADDRESS,
+          DEFAULT_ATTEMPTS);
+      LOG.debug("This is what the broker says", e);
+      return;
+    }
+    List<String> dropping = queues.stream().filter(queue -> of(queue).drops()).toList();
+    if (!dropping.isEmpty()) {
+      LOG.warn(
+          "Artemis drops a message of {} after {} lost connections or worker crashes, since there is"
+              + " no dead-letter queue. Set a dead-letter-address that has a queue, or"
+              + " max-delivery-attempts=-1, in the address settings",
+          named(dropping),
+          of(dropping.get(0)).attempts());
+    }
+  }
+
+  private static Map<String, Limit> ask(BrokerManagement management, List<String> queues)
+      throws JMSException {
+    List<JsonNode> settings =
+        management.settings(queues.stream().map(ArtemisQueueListing::address).toList());
+    Map<String, Limit> found = new HashMap<>();
+    for (int i = 0; i < queues.size(); i++) {
+      int attempts = settings.get(i).path("maxDeliveryAttempts").asInt(DEFAULT_ATTEMPTS);
+      found.put(
+          queues.get(i),
+          new Limit(Math.max(0, attempts), management.keepsDeadLetters(settings.get(i))));
+    }
+    return found;
+  }
+
+  private static String named(List<String> queues) {
+    return queues.size() <= MOST_NAMED
+        ? "queues " + queues
+        : queues.size() + " queues such as " + queues.subList(0, MOST_NAMED);
+  }
+
+  /**
+   * What happens to a message that is delivered again and again.
+   *
+   * @param attempts 0 for no limit
+   * @param kept whether it is known to go to a dead-letter queue then
+   */
+  record Limit(int attempts, boolean kept) {
+    static final Limit NONE = new Limit(0, false);
+
+    boolean drops() {
+      return attempts > 0 && !kept;
+    }
+  }
+}
