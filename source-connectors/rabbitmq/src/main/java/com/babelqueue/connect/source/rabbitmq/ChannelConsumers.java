@@ -63,6 +63,9 @@ final class ChannelConsumers {
 
   private long tags;
 
+  /** The queue whose turn it is to get a consumer, by its index. */
+  private int next;
+
   /** The last that has used up its share; null when none has lately. */
   private @Nullable ConsumerShare busy;
 
@@ -99,6 +102,10 @@ final class ChannelConsumers {
    */
   void begin(int total) throws BrokerException {
     unregistered.clear();
+    if (prefetch.atOnce() < queues.size()) {
+      // See beginMissing.
+      return;
+    }
     int shared =
         queues.size() < MANY ? total : Math.max(Math.min(total, queues.size()), total / BASE);
     int last = 0;
@@ -118,15 +125,50 @@ final class ChannelConsumers {
    * @param allUnsettled what the engine has, that of earlier consumers included
    */
   void beginMissing(int allUnsettled) throws BrokerException {
-    int left = left(allUnsettled) - buffer.size();
+    int atOnce = prefetch.atOnce();
+    int left = Math.min(atOnce, left(allUnsettled) - buffer.size());
+    // The response to a registered consumer comes behind what those before it were sent.
+    boolean paced = atOnce < queues.size();
     boolean tells = true;
-    for (int i = 0; i < queues.size() && left > 0 && shares.size() < queues.size(); i++) {
-      if (!shares.containsKey(queues.get(i))) {
-        begin(queues.get(i), 1, tells, shares.isEmpty());
+    while (left > 0 && areMissing() && buffer.size() < atOnce) {
+      String queue = queues.get(next);
+      next = (next + 1) % queues.size();
+      if (!shares.containsKey(queue)) {
+        begin(queue, 1, tells, paced || shares.isEmpty());
         tells = false;
         left--;
       }
     }
+  }
+
+  /** Whether some queue has no consumer. */
+  boolean areMissing() {
+    return shares.size() < queues.size();
+  }
+
+  /**
+   * Cancels the consumer of a message's queue if its credit is used up, so that others get a turn.
+   */
+  void endTurn(Delivery delivery) throws BrokerException, InterruptedException {
+    ConsumerShare share = shares.get(delivery.queue());
+    if (share != null && share.isUsedUp()) {
+      end(List.of(share));
+    }
+  }
+
+  /** The last tag that can come while nothing is settled. */
+  long lastTag() {
+    long newest = buffer.newestTag();
+    return newest
+        + credit
+        - unsettled
+        - buffer.count(one -> ChannelSession.tag(one) <= newest && shareOf(one) != null);
+  }
+
+  /** Null for a message of a consumer that has ended. */
+  private @Nullable ConsumerShare shareOf(Delivery delivery) {
+    ConsumerShare share = shares.get(delivery.queue());
+    return share != null && ChannelSession.tag(delivery) > share.before ? share : null;
   }
 
   /** What could be pushed beside all that is, or may be, unsettled. */
@@ -190,11 +232,10 @@ final class ChannelConsumers {
 
   /** Takes note that the engine has a message now. */
   void taken(Delivery delivery) {
-    long tag = ChannelSession.tag(delivery);
-    ConsumerShare share = shares.get(delivery.queue());
-    if (share != null && tag > share.before) {
+    ConsumerShare share = shareOf(delivery);
+    if (share != null) {
       unsettled++;
-      if (share.taken(tag)) {
+      if (share.taken(ChannelSession.tag(delivery))) {
         busy = share;
       }
     }
@@ -202,8 +243,8 @@ final class ChannelConsumers {
 
   /** Takes note that a message is settled, whichever way. */
   void settled(Delivery delivery) {
-    ConsumerShare share = shares.get(delivery.queue());
-    if (share != null && ChannelSession.tag(delivery) > share.before) {
+    ConsumerShare share = shareOf(delivery);
+    if (share != null) {
       unsettled--;
       share.unsettled--;
     }
@@ -220,7 +261,8 @@ final class ChannelConsumers {
     if (favoured == null
         || queues.size() == 1
         || shares.size() < queues.size()
-        || !favoured.isUsedUp()) {
+        || !favoured.isUsedUp()
+        || prefetch.atOnce() < queues.size()) {
       return;
     }
     // What it has unsettled does not count for its next consumer.

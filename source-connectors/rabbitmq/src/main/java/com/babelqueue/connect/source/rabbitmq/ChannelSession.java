@@ -13,8 +13,11 @@ import com.rabbitmq.client.ShutdownSignalException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 
 /**
  * One channel from its opening to its end, which is also the life of its delivery tags: an epoch.
@@ -31,6 +34,12 @@ final class ChannelSession {
 
   private static final Duration LONGEST_LULL = Duration.ofSeconds(1);
 
+  /** After so long a broker has sent all that it had when it got credit. */
+  private static final Duration CREDIT_SPENT = Duration.ofSeconds(2);
+
+  /** How long a receive waits while queues wait for their turn. */
+  private static final Duration TURN = Duration.ofMillis(50);
+
   private final List<String> queues;
   private final boolean exactlyOnce;
   private final RabbitMqFailures failures;
@@ -45,6 +54,10 @@ final class ChannelSession {
   /** The last tag that came before the consumers began. */
   private long boundary;
 
+  /** When the broker last got credit, by {@link System#nanoTime}. */
+  private long creditAt;
+
+  private boolean suspended;
   private boolean drained;
 
   private ChannelSession(
@@ -56,7 +69,7 @@ final class ChannelSession {
       throws BrokerException {
     this.queues = config.queues();
     this.exactlyOnce = config.isExactlyOnce();
-    this.buffer = new DeliveryBuffer(queues.size());
+    this.buffer = new DeliveryBuffer(prefetch.bytes());
     this.failures = failures;
     this.prefetch = prefetch;
     this.epoch = epoch;
@@ -134,72 +147,114 @@ final class ChannelSession {
   List<Delivery> receive(int maxMessages, long maxBytes, Duration wait)
       throws BrokerException, InterruptedException {
     buffer.check();
+    suspended = false;
+    if (buffer.hasRefused()) {
+      // Any change of consumers could requeue messages ahead of those that were refused.
+      return take(maxMessages, maxBytes);
+    }
     if (consumers.credit() > 0 && isTooSmall()) {
       cancel();
     }
-    buffer.room(maxBytes);
     if (buffer.bytes() < maxBytes) {
       if (consumers.credit() == 0) {
         consume();
-      } else {
-        consumers.beginMissing(tags.size());
+      }
+      consumers.beginMissing(tags.size());
+    }
+    buffer.await(consumers.areMissing() && wait.compareTo(TURN) > 0 ? TURN : wait);
+    List<Delivery> taken = take(maxMessages, maxBytes);
+    for (Delivery delivery : taken) {
+      if (prefetch.takesTurns(delivery.size())) {
+        consumers.endTurn(delivery);
       }
     }
-    buffer.await(wait);
-    List<Delivery> taken = take(maxMessages, maxBytes);
-    if (buffer.hasRefused()) {
-      cancel();
-    } else {
+    if (!buffer.hasRefused()) {
       consumers.favourBusy(tags.size());
     }
     return taken;
   }
 
   /**
-   * Larger messages came than expected. The next consumers get fewer, and come when a quorum queue
-   * has put these back; sooner they would get what is behind them.
+   * Whether larger messages came than the prefetch was made for, and all before them are taken.
+   * They are requeued by closing the channel: only that keeps their order with those that are still
+   * on their way, and costs each exactly one delivery.
    */
-  private void giveBackRefused() throws BrokerException, InterruptedException {
-    List<Refused> all = buffer.takeRefused();
-    if (all.isEmpty()) {
-      return;
-    }
-    try {
-      for (Refused refused : all) {
-        prefetch.seen(refused.size());
-        channel.basicNack(refused.tag(), false, true);
-      }
-    } catch (IOException | ShutdownSignalException e) {
-      throw failures.inUse("cannot give back", e);
-    }
-    buffer.awaitLull(Long.MAX_VALUE, LULL, LULL);
+  boolean hasOverflowed() {
+    return buffer.hasRefused() && buffer.size() == 0;
   }
 
   /**
-   * Takes away the broker's leave to push. What it pushed stays in the buffer, or goes back where
-   * there is no room for it. Idempotent.
-   *
-   * <p>A quorum queue puts what is on its way to a cancelled consumer behind others, without a
-   * delivery limit behind all. So this waits until everything is here: nothing is settled
-   * meanwhile, and the broker comes to the end of its leave.
+   * Stops the broker from delivering, as soon as that is safe. What it pushed stays. Idempotent.
    */
-  void cancel() throws BrokerException, InterruptedException {
-    buffer.check();
-    if (consumers.credit() > 0) {
-      buffer.awaitLull(lastTag(), LULL, LONGEST_LULL);
+  void suspend() throws BrokerException, InterruptedException {
+    suspended = true;
+    if (consumers.credit() > 0 && !buffer.hasRefused()) {
+      buffer.awaitLull(consumers.lastTag(), LULL, LONGEST_LULL);
     }
-    consumers.end();
-    buffer.check();
-    giveBackRefused();
+    cancelIfSuspended();
   }
 
-  /** The last tag that can come while nothing is settled; known where there is one consumer. */
-  private long lastTag() {
-    if (queues.size() > 1) {
-      return Long.MAX_VALUE;
+  /**
+   * A quorum queue requeues what is on its way to a cancelled consumer, out of order and at the
+   * cost of a delivery. So consumers are cancelled only when nothing can be on its way.
+   */
+  void cancelIfSuspended() throws BrokerException, InterruptedException {
+    buffer.check();
+    if (suspended
+        && consumers.credit() > 0
+        && !buffer.hasRefused()
+        && (consumers.lastTag() <= buffer.newestTag()
+            || System.nanoTime() - creditAt >= CREDIT_SPENT.toNanos()
+            || hasSentAll())) {
+      cancel();
     }
-    int here = tags.size() - tags.countUpTo(boundary) + buffer.newerThan(boundary);
-    return buffer.newestTag() + consumers.credit() - here;
+  }
+
+  /** The response comes behind the deliveries. Of many queues each would take a round trip. */
+  private boolean hasSentAll() throws BrokerException {
+    try {
+      return queues.size() == 1 && channel.messageCount(queues.get(0)) == 0;
+    } catch (IOException | ShutdownSignalException e) {
+      throw failures.inUse("cannot count the messages of queue " + queues.get(0), e);
+    }
+  }
+
+  private void cancel() throws BrokerException, InterruptedException {
+    consumers.end();
+    buffer.check();
+  }
+
+  /**
+   * Waits until queues have no consumer, which is when they have requeued what a closed channel
+   * left. A consumer that came sooner would get the messages behind those. Where others consume too
+   * there is no order to keep, and the time runs out.
+   */
+  void awaitRequeued(Collection<String> overflowed, Duration limit)
+      throws BrokerException, InterruptedException {
+    long end = System.nanoTime() + limit.toNanos();
+    for (String queue : overflowed) {
+      try {
+        while (System.nanoTime() - end < 0
+            && queues.contains(queue)
+            && channel.consumerCount(queue) > 0) {
+          buffer.await(TURN);
+        }
+      } catch (IOException | ShutdownSignalException e) {
+        throw failures.queue(queue, RabbitMqSourceConfig.QUEUES.key(), e);
+      }
+    }
+  }
+
+  /** The queues of which messages were refused. */
+  Set<String> overflowedQueues() {
+    return buffer.refused().stream().map(Refused::queue).collect(Collectors.toSet());
+  }
+
+  /**
+   * How many messages that the engine never saw are requeued when the session ends by our choice.
+   */
+  int unseen() {
+    return drained ? buffer.size() + buffer.refused().size() : 0;
   }
 
   /**
@@ -207,8 +262,12 @@ final class ChannelSession {
    * without a delivery limit puts what is on its way to a cancelled consumer behind everything
    * else.
    */
-  void drain() {
+  void drain(Duration wait) throws BrokerException, InterruptedException {
     drained = true;
+    if (buffer.hasRefused()) {
+      // The next prefetch goes by the largest of the messages that are requeued.
+      buffer.awaitLull(Long.MAX_VALUE, LULL, wait);
+    }
   }
 
   /** Acknowledges exactly these. With exactly once it also sees that the broker has heard it. */
@@ -273,6 +332,7 @@ final class ChannelSession {
   /** Ends the session; what is unsettled goes back to its queues. Never throws. */
   void close() {
     connection.abort(CLOSE_TIMEOUT_MS);
+    buffer.close();
   }
 
   /**
@@ -290,6 +350,7 @@ final class ChannelSession {
 
   /** Begins a consumer on each queue for what may be pushed beside what is unsettled already. */
   private void consume() throws BrokerException {
+    creditAt = System.nanoTime();
     boundary = buffer.newestTag();
     consumers.begin(prefetch.slots() - tags.size() - buffer.size());
   }
@@ -310,6 +371,7 @@ final class ChannelSession {
   private List<Long> tagsOf(List<Delivery> deliveries) {
     List<Delivery> own = deliveries.stream().filter(delivery -> delivery.epoch() == epoch).toList();
     own.forEach(consumers::settled);
+    creditAt = System.nanoTime();
     return own.stream().map(ChannelSession::tag).sorted().toList();
   }
 

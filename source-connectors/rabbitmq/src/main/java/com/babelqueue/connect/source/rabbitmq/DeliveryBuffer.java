@@ -2,22 +2,23 @@ package com.babelqueue.connect.source.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.PrefetchedBytes;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the broker has pushed on one channel and nobody has taken: the hand-over from the client's
  * threads to the engine's, in both directions free of the client's own locks.
  *
- * <p>A prefetch counts messages, whatever their size. So what comes beyond the room is not kept,
- * but refused with all that follows, in order, until {@link #takeRefused} is called.
+ * <p>A prefetch counts messages, whatever their size. From the first message that {@link
+ * PrefetchedBytes} does not keep, all are refused: only their places are remembered.
  *
  * <p>Thread-safe.
  */
@@ -31,14 +32,13 @@ final class DeliveryBuffer {
   /** Of all in {@link #pushed}; guarded by {@link #lock}. */
   private long bytes;
 
-  /** How many messages are kept whatever their size. */
-  private final int least;
+  private final PrefetchedBytes limit;
 
-  /** Bytes that there is room for, those in {@link #pushed} included; guarded by {@link #lock}. */
-  private long room = Long.MAX_VALUE;
+  /** What came beyond the limit, without bodies; guarded by {@link #lock}. */
+  private final List<Refused> refused = new ArrayList<>();
 
-  /** What came beyond it, without bodies; guarded by {@link #lock}. */
-  private List<Refused> refused = new ArrayList<>();
+  /** Whether the channel is given up, so that nothing counts any more; guarded by {@link #lock}. */
+  private boolean closed;
 
   /** The latest that came; guarded by {@link #lock}. */
   private long newestTag;
@@ -49,36 +49,25 @@ final class DeliveryBuffer {
   /** Why the channel cannot be used any more; guarded by {@link #lock}. */
   private @Nullable BrokerException failure;
 
-  /**
-   * @param least how many messages are kept whatever their size: one of each queue, or those of
-   *     some queues would only go to and fro
-   */
-  DeliveryBuffer(int least) {
-    this.least = least;
+  DeliveryBuffer(PrefetchedBytes limit) {
+    this.limit = limit;
   }
 
   /** Adds a delivery behind the others, or refuses it. Client's thread. */
   void add(Delivery delivery, long tag, int size) {
     lock.lock();
     try {
+      if (closed) {
+        return;
+      }
       newestTag = tag;
-      if (!refused.isEmpty() || (bytes + size > room && pushed.size() >= least)) {
-        refused.add(new Refused(tag, size, delivery.queue(), delivery.position()));
+      if (!limit.keeps(size, true)) {
+        refused.add(new Refused(delivery.queue(), delivery.position()));
       } else {
         pushed.addLast(new Sized(delivery, size));
         bytes += size;
       }
       changed.signalAll();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /** Says how many bytes there is room for. */
-  void room(long free) {
-    lock.lock();
-    try {
-      room = free;
     } finally {
       lock.unlock();
     }
@@ -94,13 +83,24 @@ final class DeliveryBuffer {
     }
   }
 
-  /** Gives out what was refused, oldest first. Called when nothing more is on its way. */
-  List<Refused> takeRefused() {
+  /** What was refused, oldest first. */
+  List<Refused> refused() {
     lock.lock();
     try {
-      List<Refused> taken = refused;
-      refused = new ArrayList<>();
-      return taken;
+      return List.copyOf(refused);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Ignores whatever still comes, and frees the limit for the next channel. */
+  void close() {
+    lock.lock();
+    try {
+      if (!closed) {
+        closed = true;
+        limit.consumersEnded();
+      }
     } finally {
       lock.unlock();
     }
@@ -116,16 +116,11 @@ final class DeliveryBuffer {
     }
   }
 
-  /** How many are here, kept or refused, that came after a tag. */
-  int newerThan(long tag) {
+  /** How many of those that wait match a condition. */
+  int count(Predicate<Delivery> condition) {
     lock.lock();
     try {
-      int newer = refused.size();
-      Iterator<Sized> latest = pushed.descendingIterator();
-      while (latest.hasNext() && ChannelSession.tag(latest.next().delivery()) > tag) {
-        newer++;
-      }
-      return newer;
+      return (int) pushed.stream().map(Sized::delivery).filter(condition).count();
     } finally {
       lock.unlock();
     }
@@ -224,7 +219,7 @@ final class DeliveryBuffer {
       while (!pushed.isEmpty() && taken.size() < maxMessages && left > 0) {
         Sized next = pushed.removeFirst();
         bytes -= next.size();
-        room -= next.size();
+        limit.taken(next.size(), true, next.delivery().isRedelivered());
         left -= next.size();
         taken.add(next);
       }
@@ -262,14 +257,12 @@ final class DeliveryBuffer {
   }
 
   /**
-   * A delivery that there was no room for.
+   * A delivery whose body was not kept.
    *
-   * @param tag its delivery tag
-   * @param size body, headers and metadata, roughly
    * @param queue where it came from
    * @param position its number there; null unless that is a stream
    */
-  record Refused(long tag, int size, String queue, @Nullable Long position) {}
+  record Refused(String queue, @Nullable Long position) {}
 
   /**
    * A delivery and the bytes it holds in memory.

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.rabbitmq;
 
+import com.babelqueue.connect.source.PrefetchedBytes;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.UsualSize;
 
@@ -11,10 +12,15 @@ import com.babelqueue.connect.source.UsualSize;
  * begun again. Owned by the engine's thread.
  */
 final class Prefetch {
+  /** What the client may hold where {@code max.in.flight.bytes} is less: a few large messages. */
+  private static final long LEAST_BYTES = 4L << 20;
+
   private final int maxMessages;
   private final long maxBytes;
   private final int queues;
   private final UsualSize size = new UsualSize();
+  private final PrefetchedBytes bytes;
+  private boolean isolated;
 
   /**
    * @param maxMessages the bound on unsettled messages, at least {@code queues}
@@ -22,9 +28,18 @@ final class Prefetch {
    * @param queues how many consumers share it
    */
   Prefetch(int maxMessages, long maxBytes, int queues) {
+    this(
+        maxMessages,
+        maxBytes,
+        queues,
+        new PrefetchedBytes(maxBytes, Math.max(LEAST_BYTES, maxBytes)));
+  }
+
+  private Prefetch(int maxMessages, long maxBytes, int queues, PrefetchedBytes bytes) {
     this.maxMessages = Math.max(maxMessages, queues);
     this.maxBytes = maxBytes;
     this.queues = queues;
+    this.bytes = bytes;
   }
 
   /** That of a task with these settings. */
@@ -35,6 +50,18 @@ final class Prefetch {
         config.queues().size());
   }
 
+  /** The same for other queues. An overflow is remembered, since its messages are still to come. */
+  Prefetch with(SourceConfig config) {
+    Prefetch other =
+        new Prefetch(
+            SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config),
+            maxBytes,
+            config.queues().size(),
+            bytes);
+    other.isolated = isolated;
+    return other;
+  }
+
   /** Learns the size of a message. */
   void seen(int bytes) {
     size.seen(bytes);
@@ -42,7 +69,30 @@ final class Prefetch {
 
   /** How many messages may be unsettled at once, as far as is known; at least one per queue. */
   int slots() {
-    return Math.max(queues, size.fitting(maxBytes, maxMessages));
+    return Math.max(queues, size.fitting(maxBytes, Math.min(maxMessages, atOnce())));
+  }
+
+  /** The limit on what the broker has pushed and the engine has not taken. */
+  PrefetchedBytes bytes() {
+    return bytes;
+  }
+
+  /** See {@link com.babelqueue.connect.source.Receiver#isolate}. */
+  void isolate(boolean oneAtATime) {
+    isolated = oneAtATime;
+  }
+
+  /**
+   * How many messages may be on their way after an overflow or in isolation; otherwise any number.
+   * Where that is fewer than there are queues, their consumers start a few at a time.
+   */
+  int atOnce() {
+    return isolated ? 1 : bytes.mostMessages();
+  }
+
+  /** Whether queues take turns with messages of this size, since one of each would overflow. */
+  boolean takesTurns(int messageBytes) {
+    return atOnce() < queues && !bytes.canHold(queues, messageBytes);
   }
 
   /**

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.SideBySide;
 import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
 import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.source.PrefetchedBytes;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.DefaultConsumer;
@@ -171,7 +172,7 @@ final class QueueInspection {
   /** Whether there is a message from an offset on. */
   private static boolean gives(Channel channel, String stream, Object offset)
       throws IOException, BrokerException, InterruptedException {
-    DeliveryBuffer given = new DeliveryBuffer(1);
+    DeliveryBuffer given = new DeliveryBuffer(new PrefetchedBytes(0));
     new QueueConsumer(channel, stream, 0, given, offset).begin();
     given.await(ANSWER);
     return given.size() > 0;

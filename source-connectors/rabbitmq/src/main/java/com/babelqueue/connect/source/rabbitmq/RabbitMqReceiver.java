@@ -11,6 +11,7 @@ import com.babelqueue.connect.source.SourceConfig;
 import com.rabbitmq.client.Connection;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,9 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   /** With exactly once the broker answers each batch. */
   private static final int ANSWERED_BATCH = 1_000;
 
+  /** How long a queue may take to requeue what a closed channel left. */
+  private static final Duration REQUEUE_WAIT = Duration.ofSeconds(3);
+
   private final RabbitMqConnections connections;
 
   /** Owned by the engine's thread. */
@@ -49,6 +53,14 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
    */
   private boolean inspected;
 
+  /**
+   * Queues whose prefetch overflowed in the last session. Owned by the engine's thread, like the
+   * next.
+   */
+  private Set<String> overflowed = Set.of();
+
+  private long requeued;
+
   RabbitMqReceiver(RabbitMqSourceConfig config) {
     super(config);
     this.connections = new RabbitMqConnections(config.broker(), config.connectionName());
@@ -59,7 +71,7 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   @Override
   public void read(SourceConfig other) {
     super.read(other);
-    prefetch = Prefetch.of(config);
+    prefetch = prefetch.with(config);
   }
 
   @Override
@@ -68,6 +80,11 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     Connection connection = connections.open();
     session = ChannelSession.open(config, connections.failures(), prefetch, next, connection);
     epoch = next;
+    try {
+      connected(session).awaitRequeued(overflowed, REQUEUE_WAIT);
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    }
     // The inspection finds a missing queue too, and of many each look is seconds.
     if (inspected || config.declaration().declares() || config.queues().size() == 1) {
       connected(session).lookForQueues(config);
@@ -95,17 +112,50 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   @Override
   public void suspend() throws BrokerException {
     try {
-      connected(session).cancel();
+      connected(session).suspend();
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw BrokerException.outage("interrupted while it stopped consuming", e);
+      throw interrupted(e);
     }
+  }
+
+  /** What was pushed has no lock to renew, and waits in the buffer. */
+  @Override
+  public List<Delivery> late() throws BrokerException {
+    try {
+      connected(session).cancelIfSuspended();
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    }
+    return List.of();
+  }
+
+  private static BrokerException interrupted(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return BrokerException.outage("interrupted while waiting for the broker", cause);
+  }
+
+  @Override
+  public boolean needsReconnect() {
+    ChannelSession current = session;
+    return current != null && current.hasOverflowed();
+  }
+
+  @Override
+  public void isolate(boolean oneAtATime) {
+    prefetch.isolate(oneAtATime);
+  }
+
+  @Override
+  public long takeRequeued() {
+    long count = requeued;
+    requeued = 0;
+    return count;
   }
 
   /** Nothing needs to be handed back by name: what was pushed goes back with the channel. */
   @Override
-  public List<Delivery> drain(Duration wait) throws BrokerException {
-    connected(session).drain();
+  public List<Delivery> drain(Duration wait) throws BrokerException, InterruptedException {
+    connected(session).drain(wait);
     return List.of();
   }
 
@@ -154,6 +204,8 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     session = null;
     if (current != null) {
       current.close();
+      overflowed = current.overflowedQueues();
+      requeued += current.unseen();
     }
   }
 }

@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqConnections;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.PrefetchedBytes;
 import com.babelqueue.connect.source.QueueReceiver;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
@@ -59,7 +60,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   private @Nullable Long begun;
 
   /** The present channel's; replaced by the engine's thread, read by any. */
-  private volatile DeliveryBuffer buffer = new DeliveryBuffer(0);
+  private volatile DeliveryBuffer buffer = new DeliveryBuffer(new PrefetchedBytes(0));
 
   /**
    * @param stored finds the offset of the next message of each stream that was read before
@@ -134,7 +135,11 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     RabbitMqFailures failures = connections.failures();
     List<String> queues = config.queues();
     long now = ticker.getAsLong();
-    DeliveryBuffer pushed = new DeliveryBuffer(queues.size());
+    buffer.close();
+    // One of each stream, or some would only be read again and again.
+    prefetch.bytes().keepsAtLeast(queues.size());
+    DeliveryBuffer pushed = new DeliveryBuffer(prefetch.bytes());
+    buffer = pushed;
     String queue = queues.get(0);
     try {
       if (channel != null) {
@@ -154,7 +159,6 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
         fresh.basicQos(prefetch.share(credit, i));
         new QueueConsumer(fresh, queue, epoch(), pushed, from(queue, now)).begin();
       }
-      buffer = pushed;
       begun = begun == null ? (Long) now : begun;
     } catch (IOException | ShutdownSignalException e) {
       throw failures.stream(queue, RabbitMqSourceConfig.QUEUES.key(), e);
@@ -173,10 +177,10 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     buffer.check();
     if (buffer.size() == 0 && (buffer.hasRefused() || prefetch.outgrows(credit, 0))) {
       // All that was kept is taken, so what was refused or is on its way is simply read again.
-      buffer.takeRefused().forEach(this::readAgain);
+      buffer.refused().forEach(this::readAgain);
       consume(Objects.requireNonNull(connection));
     }
-    buffer.room(maxBytes);
+
     buffer.await(wait);
     List<Sized> taken = buffer.take(maxMessages, maxBytes);
     if (!taken.isEmpty()) {
@@ -197,7 +201,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
 
   /** The first that was refused of a stream may have been the first of all. */
   private void readAgain(Refused refused) {
-    prefetch.seen(refused.size());
+
     if (refused.position() != null && !(next.get(refused.queue()) instanceof Long)) {
       next.put(refused.queue(), refused.position());
     }

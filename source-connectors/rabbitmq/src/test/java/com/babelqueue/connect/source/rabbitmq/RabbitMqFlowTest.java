@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.rabbitmq;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.UsualSize;
@@ -16,6 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** How much a real broker may have on its way, and in which order it comes. */
 class RabbitMqFlowTest extends ReceiverFixture {
+  private static final int MIB = 1 << 20;
+
   @ParameterizedTest
   @ValueSource(strings = {"classic", "quorum"})
   void keepsTheOrderWhileConsumersBeginAgainWithMore(String type) throws Exception {
@@ -228,5 +231,96 @@ class RabbitMqFlowTest extends ReceiverFixture {
       settled += received.size();
     }
     assertThat(settled).isEqualTo(200);
+  }
+
+  /** A prefetch made for small messages lets the broker push a hundred times the limit. */
+  @ParameterizedTest
+  @ValueSource(strings = {"classic", "quorum"})
+  void largeMessagesAfterSmallOnesDoNotFillTheMemoryAndAreRequeuedOnce(String type)
+      throws Exception {
+    declare(type);
+    publishNumbers(400);
+    for (int i = 401; i <= 500; i++) {
+      publish(null, i + " ".repeat(MIB));
+    }
+    broker.send(queue, numbers(501, 700));
+    open(Map.of("max.in.flight.messages", "500", "max.in.flight.bytes", "" + 8 * MIB));
+
+    List<Delivery> all = new ArrayList<>();
+    while (all.size() < 400) {
+      List<Delivery> received = receiver.receive(400 - all.size(), 8 * MIB, WAIT);
+      receiver.accept(received);
+      all.addAll(received);
+    }
+    // Nothing is taken meanwhile, as while Kafka is slow.
+    Await.until("the broker has pushed the large ones", LIMIT, () -> ready() <= 200);
+    receiver.drain(LIMIT);
+    while (!receiver.needsReconnect()) {
+      List<Delivery> received = receiver.receive(500, PLENTY, WAIT);
+      receiver.accept(received);
+      all.addAll(received);
+      assertThat(all.size() - 400).as("large messages that the client kept").isLessThanOrEqualTo(8);
+    }
+    all.addAll(receiveAsTheEngineDoes(700 - all.size()));
+
+    assertThat(bodies(all)).map(String::strip).containsExactlyElementsOf(numbers(1, 700));
+    assertThat(all).allSatisfy(one -> assertThat(one.deliveryCount()).isLessThanOrEqualTo(2));
+    assertThat(receiver.takeRequeued()).isBetween(92L, 300L);
+  }
+
+  /** Each queue needs a prefetch of one, which together is many times the limit. */
+  @Test
+  void largeMessagesOnManyQueuesTakeTurns() throws Exception {
+    List<String> all = numbers(1, 40).stream().map(number -> queue + "-" + number).toList();
+    for (String each : all) {
+      channel.queueDeclare(each, true, false, false, null);
+      broker.send(each, List.of("1" + " ".repeat(MIB), "2" + " ".repeat(MIB)));
+    }
+    open(Map.of("rabbitmq.queues", String.join(",", all), "max.in.flight.bytes", "" + 8 * MIB));
+    long first = receiver.epoch();
+
+    List<Delivery> received = new ArrayList<>(receive(1));
+    Await.until("each queue has pushed one", LIMIT, () -> channel.messageCount(all.get(39)) == 1);
+    receiver.accept(received);
+    received.addAll(receiveAsTheEngineDoes(79));
+
+    for (String each : all) {
+      assertThat(bodies(received.stream().filter(one -> one.queue().equals(each)).toList()))
+          .map(String::strip)
+          .containsExactly("1", "2");
+    }
+    assertThat(receiver.epoch() - first).as("overflows").isOne();
+  }
+
+  @Test
+  void inIsolationTheBrokerDeliversOneMessageAtATime() throws Exception {
+    declare("classic");
+    publishNumbers(100);
+    open(Map.of());
+    receiver.isolate(true);
+
+    List<Delivery> first = receive(1);
+    assertThat(receiver.receive(10, PLENTY, WAIT)).isEmpty();
+    assertThat(ready()).isEqualTo(99);
+
+    receiver.isolate(false);
+    receiver.accept(first);
+    assertThat(bodies(receive(99))).containsExactlyElementsOf(numbers(2, 100));
+  }
+
+  private List<Delivery> receiveAsTheEngineDoes(int count) throws Exception {
+    List<Delivery> all = new ArrayList<>();
+    long deadline = System.nanoTime() + LIMIT.toNanos();
+    while (all.size() < count && System.nanoTime() - deadline < 0) {
+      if (receiver.needsReconnect()) {
+        receiver.drain(LIMIT);
+        receiver.close();
+        receiver.open();
+      }
+      List<Delivery> received = receiver.receive(count - all.size(), PLENTY, WAIT);
+      receiver.accept(received);
+      all.addAll(received);
+    }
+    return all;
   }
 }

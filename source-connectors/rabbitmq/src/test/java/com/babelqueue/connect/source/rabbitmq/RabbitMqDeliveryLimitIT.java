@@ -1,0 +1,173 @@
+package com.babelqueue.connect.source.rabbitmq;
+
+import static com.babelqueue.connect.contract.ConnectFixture.LIMIT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.babelqueue.connect.contract.ConnectFixture;
+import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.harness.TopicReader;
+import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
+import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Flow control on a default quorum queue, which drops a message after 20 deliveries: whatever the
+ * sizes, all messages arrive once and in order, and none is delivered more than twice (SOURCE-14).
+ */
+class RabbitMqDeliveryLimitIT {
+  private static final String[] ONE_MIB = {"max.in.flight.bytes", "1048576"};
+  private static final int SMALL = 300;
+  private static final int LARGEST = 900_000;
+  private static final int MIXES = 20;
+  private static final int MESSAGES = 500;
+
+  /** Bytes a second, a small part of what the queue delivers. */
+  private static final double THROTTLED = 4_000_000;
+
+  private static ConnectFixture<RabbitMqTestBroker> fixture;
+
+  @BeforeAll
+  static void start() {
+    fixture = ConnectFixture.start(SharedRabbitMq.get());
+  }
+
+  @AfterAll
+  static void stop() {
+    if (fixture != null) {
+      fixture.close();
+    }
+  }
+
+  @Test
+  void largeMessagesBetweenSmallOnesWithALimitOfOneMib() throws Exception {
+    check("between", runs(100, 100, 400_000, 200), false, ONE_MIB);
+  }
+
+  @Test
+  void maxDeliveriesDeadLettersNoHealthyMessage() throws Exception {
+    check(
+        "limited",
+        runs(100, 40, 400_000, 200),
+        false,
+        ONE_MIB[0],
+        ONE_MIB[1],
+        "max.deliveries",
+        "3");
+  }
+
+  @Test
+  void largeMessagesBetweenSmallOnesWithDefaultLimitsAndAProducerQuota() throws Exception {
+    check("quota", runs(200, 280, 700_000, 200), true);
+  }
+
+  static IntStream seeds() {
+    return IntStream.range(0, MIXES);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void seededMixOfSizes(int seed) throws Exception {
+    Random random = new Random(seed * 7_919L);
+    List<Integer> sizes = new ArrayList<>();
+    while (sizes.size() < MESSAGES) {
+      random.ints(1 + random.nextInt(300), SMALL, 2_000).forEach(sizes::add);
+      int least = random.nextBoolean() ? LARGEST / 2 : 2_000;
+      random
+          .ints(1 + random.nextInt(random.nextBoolean() ? 150 : 10), least, LARGEST + 1)
+          .forEach(sizes::add);
+    }
+    check(
+        "mix-" + seed,
+        sizes.subList(0, MESSAGES),
+        seed % 4 >= 2,
+        seed % 2 == 0 ? ONE_MIB : new String[0]);
+  }
+
+  private static List<Integer> runs(int before, int large, int size, int after) {
+    return Stream.of(
+            Collections.nCopies(before, SMALL),
+            Collections.nCopies(large, size),
+            Collections.nCopies(after, SMALL))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private static void check(String name, List<Integer> sizes, boolean throttled, String... settings)
+      throws Exception {
+    fixture.broker().createQueue(name);
+    fixture.kafka().createTopic(name, 1, Map.of());
+    for (int from = 0; from < sizes.size(); from += 50) {
+      fixture
+          .broker()
+          .send(
+              name,
+              IntStream.range(from, Math.min(sizes.size(), from + 50))
+                  .mapToObj(number -> body(number, sizes.get(number)))
+                  .toList());
+    }
+    if (throttled) {
+      throttle(name);
+    }
+
+    fixture.connectSource(name, settings);
+    fixture.awaitEmpty(name);
+    fixture.rest().delete(name);
+
+    try (TopicReader reader = fixture.kafka().reader(name)) {
+      List<ConsumerRecord<byte[], byte[]>> records = reader.readToEnd(LIMIT);
+      assertThat(records.stream().map(Envelopes::number).toList())
+          .isEqualTo(IntStream.range(0, sizes.size()).boxed().toList());
+      for (ConsumerRecord<byte[], byte[]> record : records) {
+        int number = Envelopes.number(record);
+        assertThat(new String(record.value(), UTF_8).equals(body(number, sizes.get(number))))
+            .as("message %s is unchanged", number)
+            .isTrue();
+        Header failures = record.headers().lastHeader("x-delivery-count");
+        assertThat(failures == null ? "0" : new String(failures.value(), UTF_8))
+            .as("earlier deliveries of message %s", number)
+            .isIn("0", "1");
+      }
+    }
+    try (Admin admin = fixture.kafka().admin()) {
+      admin.deleteTopics(List.of(name)).all().get();
+    }
+  }
+
+  private static String body(int number, int size) {
+    String envelope = Envelopes.of(number);
+    return envelope + " ".repeat(Math.max(0, size - envelope.length()));
+  }
+
+  private static void throttle(String connector) throws Exception {
+    ClientQuotaEntity producer =
+        new ClientQuotaEntity(
+            Map.of(ClientQuotaEntity.CLIENT_ID, "connector-producer-" + connector + "-0"));
+    try (Admin admin = fixture.kafka().admin()) {
+      admin
+          .alterClientQuotas(
+              List.of(
+                  new ClientQuotaAlteration(
+                      producer,
+                      List.of(new ClientQuotaAlteration.Op("producer_byte_rate", THROTTLED)))))
+          .all()
+          .get();
+    }
+  }
+}
