@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.ConnectWorker;
 import com.babelqueue.connect.harness.NativeMessage;
+import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.TaskCounters;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.harness.TopicReader;
+import com.babelqueue.connect.harness.WorkerSettings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -220,6 +223,39 @@ abstract class SourceFlowContract extends SourceQueueContract {
   }
 
   /**
+   * Connect cancels a task that does not stop in time, and its producer then reports each unsent
+   * record like one that Kafka refused (CONNECT-2).
+   */
+  @Test
+  void aStopWhileKafkaIsSilentAcknowledgesNothingAlthoughErrorsAreTolerated() throws Exception {
+    assumeFalse(broker.keepsMessages(), "nothing is acknowledged");
+    broker.createQueue("cancelled");
+    kafka.createTopic("cancelled", 1, Map.of());
+    broker.send("cancelled", Envelopes.range(0, 10));
+    Map<String, String> settings = withSilentKafka("cancelled");
+    settings.put("errors.tolerance", "all");
+    settings.put("dropped.records", "settle");
+
+    try (ConnectWorker impatient =
+        ConnectWorker.start(
+            WorkerSettings.of(kafka)
+                .withPlugin(PluginJar.underTest())
+                .withProperty("task.shutdown.graceful.timeout.ms", "200")
+                .withProperty("offset.flush.timeout.ms", "3000"))) {
+      impatient.rest().put("cancelled", settings);
+      Await.until(
+          "Connect has records",
+          LIMIT,
+          () ->
+              broker.ready("cancelled") == 0
+                  && (Long) TaskCounters.of("cancelled").get("Received") == 10);
+      impatient.rest().delete("cancelled");
+
+      assertThat(broker.take("cancelled", 10, Duration.ofSeconds(90))).hasSize(10);
+    }
+  }
+
+  /**
    * How much is in flight when Kafka has long been silent: everything that may be, unless the
    * client asks its broker for more only now and then.
    */
@@ -232,12 +268,16 @@ abstract class SourceFlowContract extends SourceQueueContract {
     broker.createQueue(queue);
     kafka.createTopic(queue, 1, Map.of());
     broker.send(queue, Envelopes.range(0, messages));
+    rest().put(queue, withSilentKafka(queue));
+    rest().awaitRunning(queue, 1, LIMIT);
+  }
+
+  private Map<String, String> withSilentKafka(String queue) {
     Map<String, String> settings = settings(queue, broker.address());
     settings.put("producer.override.linger.ms", "600000");
     settings.put("producer.override.batch.size", "16000000");
     settings.put("producer.override.delivery.timeout.ms", "1200000");
-    rest().put(queue, settings);
-    rest().awaitRunning(queue, 1, LIMIT);
+    return settings;
   }
 
   private void stopConnector(String name) throws Exception {

@@ -49,6 +49,7 @@ final class ChannelConsumers {
   private final long epoch;
   private final DeliveryBuffer buffer;
   private final Prefetch prefetch;
+  private final InspectedQueues inspected;
   private final RabbitMqFailures failures;
   private final Map<String, ConsumerShare> shares = new HashMap<>();
 
@@ -75,12 +76,14 @@ final class ChannelConsumers {
       long epoch,
       DeliveryBuffer buffer,
       Prefetch prefetch,
+      InspectedQueues inspected,
       RabbitMqFailures failures) {
     this.channel = channel;
     this.queues = queues;
     this.epoch = epoch;
     this.buffer = buffer;
     this.prefetch = prefetch;
+    this.inspected = inspected;
     this.failures = failures;
     channel.setDefaultConsumer(new Unregistered());
   }
@@ -184,7 +187,8 @@ final class ChannelConsumers {
    */
   private void begin(String queue, int size, boolean tells, boolean registered)
       throws BrokerException {
-    QueueConsumer consumer = new QueueConsumer(channel, queue, epoch, buffer, null);
+    QueueConsumer consumer =
+        new QueueConsumer(channel, queue, epoch, buffer, null, inspected.deliveryLimit(queue));
     ConsumerShare share = new ConsumerShare(consumer, size, buffer.newestTag());
     try {
       if (tells) {

@@ -64,6 +64,7 @@ final class ChannelSession {
       RabbitMqSourceConfig config,
       RabbitMqFailures failures,
       Prefetch prefetch,
+      InspectedQueues inspected,
       long epoch,
       Connection connection)
       throws BrokerException {
@@ -82,7 +83,7 @@ final class ChannelSession {
     if (channel == null) {
       throw failures.inUse("the broker allows no further channel", null);
     }
-    consumers = new ChannelConsumers(channel, queues, epoch, buffer, prefetch, failures);
+    consumers = new ChannelConsumers(channel, queues, epoch, buffer, prefetch, inspected, failures);
     channel.addShutdownListener(
         signal ->
             buffer.fail(
@@ -103,11 +104,12 @@ final class ChannelSession {
       RabbitMqSourceConfig config,
       RabbitMqFailures failures,
       Prefetch prefetch,
+      InspectedQueues inspected,
       long epoch,
       Connection connection)
       throws BrokerException {
     try {
-      return new ChannelSession(config, failures, prefetch, epoch, connection);
+      return new ChannelSession(config, failures, prefetch, inspected, epoch, connection);
     } catch (BrokerException | RuntimeException e) {
       connection.abort(CLOSE_TIMEOUT_MS);
       throw e;

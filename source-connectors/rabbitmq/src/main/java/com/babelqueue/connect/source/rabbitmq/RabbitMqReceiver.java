@@ -47,11 +47,7 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   /** Owned by the engine's thread. */
   private long epoch;
 
-  /**
-   * Whether the queues have been found to be good. Each look leaves a line in the broker's log, so
-   * there is none after every lost connection. Owned by the engine's thread.
-   */
-  private boolean inspected;
+  private final InspectedQueues inspected = new InspectedQueues();
 
   /**
    * Queues whose prefetch overflowed in the last session. Owned by the engine's thread, like the
@@ -67,7 +63,6 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     this.prefetch = Prefetch.of(config);
   }
 
-  /** Those that are new have been inspected by whoever found them. */
   @Override
   public void read(SourceConfig other) {
     super.read(other);
@@ -78,7 +73,8 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   public void open() throws BrokerException {
     long next = epoch + 1;
     Connection connection = connections.open();
-    session = ChannelSession.open(config, connections.failures(), prefetch, next, connection);
+    session =
+        ChannelSession.open(config, connections.failures(), prefetch, inspected, next, connection);
     epoch = next;
     try {
       connected(session).awaitRequeued(overflowed, REQUEUE_WAIT);
@@ -86,13 +82,10 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
       throw interrupted(e);
     }
     // The inspection finds a missing queue too, and of many each look is seconds.
-    if (inspected || config.declaration().declares() || config.queues().size() == 1) {
+    if (!inspected.isEmpty() || config.declaration().declares() || config.queues().size() == 1) {
       connected(session).lookForQueues(config);
     }
-    if (!inspected) {
-      new QueueInspection(config, connections.failures(), connection).run();
-      inspected = true;
-    }
+    inspected.update(config, connections.failures(), connection);
   }
 
   @Override
@@ -138,6 +131,11 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   public boolean needsReconnect() {
     ChannelSession current = session;
     return current != null && current.hasOverflowed();
+  }
+
+  /** Whether the broker has pushed more than is kept, while kept messages may still wait. */
+  boolean hasOverflowed() {
+    return prefetch.bytes().hasOverflowed();
   }
 
   @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.harness.TaskCounters;
 import com.babelqueue.connect.harness.TopicReader;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
 import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
@@ -18,7 +19,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.junit.jupiter.api.AfterAll;
@@ -128,7 +128,6 @@ class RabbitMqDeliveryLimitIT {
 
     fixture.connectSource(name, settings);
     fixture.awaitEmpty(name);
-    fixture.rest().delete(name);
 
     try (TopicReader reader = fixture.kafka().reader(name)) {
       List<ConsumerRecord<byte[], byte[]>> records = reader.readToEnd(LIMIT);
@@ -139,12 +138,10 @@ class RabbitMqDeliveryLimitIT {
         assertThat(new String(record.value(), UTF_8).equals(body(number, sizes.get(number))))
             .as("message %s is unchanged", number)
             .isTrue();
-        Header failures = record.headers().lastHeader("x-delivery-count");
-        assertThat(failures == null ? "0" : new String(failures.value(), UTF_8))
-            .as("earlier deliveries of message %s", number)
-            .isIn("0", "1");
       }
     }
+    assertThat((Long) TaskCounters.of(name).get("HighestDeliveryCount")).isBetween(1L, 2L);
+    fixture.rest().delete(name);
     try (Admin admin = fixture.kafka().admin()) {
       admin.deleteTopics(List.of(name)).all().get();
     }

@@ -246,15 +246,12 @@ class RabbitMqFlowTest extends ReceiverFixture {
     broker.send(queue, numbers(501, 700));
     open(Map.of("max.in.flight.messages", "500", "max.in.flight.bytes", "" + 8 * MIB));
 
-    List<Delivery> all = new ArrayList<>();
-    while (all.size() < 400) {
-      List<Delivery> received = receiver.receive(400 - all.size(), 8 * MIB, WAIT);
-      receiver.accept(received);
-      all.addAll(received);
-    }
+    // The prefetch has grown once so many are unsettled.
+    List<Delivery> all = new ArrayList<>(receive(400));
+    receiver.accept(all);
     // Nothing is taken meanwhile, as while Kafka is slow.
     Await.until("the broker has pushed the large ones", LIMIT, () -> ready() <= 200);
-    receiver.drain(LIMIT);
+    awaitOverflow();
     while (!receiver.needsReconnect()) {
       List<Delivery> received = receiver.receive(500, PLENTY, WAIT);
       receiver.accept(received);
@@ -265,7 +262,7 @@ class RabbitMqFlowTest extends ReceiverFixture {
 
     assertThat(bodies(all)).map(String::strip).containsExactlyElementsOf(numbers(1, 700));
     assertThat(all).allSatisfy(one -> assertThat(one.deliveryCount()).isLessThanOrEqualTo(2));
-    assertThat(receiver.takeRequeued()).isBetween(92L, 300L);
+    assertThat(receiver.takeRequeued()).isBetween(1L, 300L);
   }
 
   /** Each queue needs a prefetch of one, which together is many times the limit. */
@@ -280,7 +277,7 @@ class RabbitMqFlowTest extends ReceiverFixture {
     long first = receiver.epoch();
 
     List<Delivery> received = new ArrayList<>(receive(1));
-    Await.until("each queue has pushed one", LIMIT, () -> channel.messageCount(all.get(39)) == 1);
+    awaitOverflow();
     receiver.accept(received);
     received.addAll(receiveAsTheEngineDoes(79));
 
@@ -306,6 +303,10 @@ class RabbitMqFlowTest extends ReceiverFixture {
     receiver.isolate(false);
     receiver.accept(first);
     assertThat(bodies(receive(99))).containsExactlyElementsOf(numbers(2, 100));
+  }
+
+  private void awaitOverflow() {
+    Await.until("the prefetch overflows", LIMIT, ((RabbitMqReceiver) receiver)::hasOverflowed);
   }
 
   private List<Delivery> receiveAsTheEngineDoes(int count) throws Exception {

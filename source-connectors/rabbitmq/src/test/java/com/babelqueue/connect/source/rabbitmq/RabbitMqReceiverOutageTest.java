@@ -108,7 +108,12 @@ class RabbitMqReceiverOutageTest extends ReceiverFixture {
                   return result;
                 });
     return ChannelSession.open(
-        config, connections.failures(), new Prefetch(10, PLENTY, 1), epoch, observed);
+        config,
+        connections.failures(),
+        new Prefetch(10, PLENTY, 1),
+        new InspectedQueues(),
+        epoch,
+        observed);
   }
 
   @ParameterizedTest
