@@ -286,7 +286,7 @@ abstract class SourceDefinition extends AbstractConfig {
     new ConfigSection(def, "Failure")
         .add(POISON_POLICY)
         .addWith(Map.of(POISON_POLICY, "dead-letter-topic|forward"), DEAD_LETTER_TOPIC)
-        .add(MAX_DELIVERIES, OVERSIZE_POLICY, DROPPED_RECORDS);
+        .add(MAX_DELIVERIES, OVERSIZE_POLICY, DROPPED_RECORDS, ExactlyOnce.IDENTICAL_MESSAGES);
   }
 
   private static void headers(ConfigDef def) {
