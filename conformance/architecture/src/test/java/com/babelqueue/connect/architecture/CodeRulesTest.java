@@ -1,14 +1,22 @@
 package com.babelqueue.connect.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.library.GeneralCodingRules;
+import java.util.IntSummaryStatistics;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Names and calls that shipped code does without. */
+/** Names, calls and sizes that shipped code does without. */
 class CodeRulesTest {
+  private static final int MOST_LINES = 60;
+  private static final int MOST_CLASSES = 35;
   private static final String LOGGING = "com.babelqueue.connect.logging.";
 
   @Test
@@ -17,6 +25,47 @@ class CodeRulesTest {
         .should()
         .haveNameMatching(".*(Utils?|Helpers?|Managers?|Impl)(\\$.*)?")
         .check(Modules.all().shippedClasses());
+  }
+
+  /** From a method's first statement to the last call or field access in it, lambdas included. */
+  @Test
+  void methodsStayShort() {
+    Map<String, Integer> lengths = new TreeMap<>();
+    for (JavaClass type : Modules.all().shippedClasses()) {
+      for (JavaMethod method : type.getMethods()) {
+        IntSummaryStatistics lines =
+            method.getAccessesFromSelf().stream()
+                .mapToInt(JavaAccess::getLineNumber)
+                .summaryStatistics();
+        if (lines.getCount() > 0 && lines.getMax() - lines.getMin() >= MOST_LINES) {
+          lengths.put(method.getFullName(), lines.getMax() - lines.getMin() + 1);
+        }
+      }
+    }
+    assertThat(lengths).as("methods of more than %s lines", MOST_LINES).isEmpty();
+  }
+
+  @Test
+  void noClassKnowsTooManyOthers() {
+    Map<String, Long> coupled = new TreeMap<>();
+    for (JavaClass type : Modules.all().shippedClasses()) {
+      long others =
+          type.getDirectDependenciesFromSelf().stream()
+              .map(
+                  dependency ->
+                      dependency
+                          .getTargetClass()
+                          .getBaseComponentType()
+                          .getName()
+                          .replaceFirst("\\$.*", ""))
+              .filter(name -> name.startsWith("com.babelqueue.") && !name.equals(type.getName()))
+              .distinct()
+              .count();
+      if (others > MOST_CLASSES) {
+        coupled.put(type.getName(), others);
+      }
+    }
+    assertThat(coupled).as("classes that use more than %s of ours", MOST_CLASSES).isEmpty();
   }
 
   @Test

@@ -13,9 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** What is read in files rather than in classes: lengths, package comments, service files. */
+/** What is read in files rather than in classes: names, package comments, service files. */
 class SourceRulesTest {
-  private static final int MOST_LINES = 320;
 
   /** What is found by service files: plugins by the worker, a store by the idempotency settings. */
   private static final List<String> PLUGINS =
@@ -27,20 +26,6 @@ class SourceRulesTest {
           "org.apache.kafka.connect.transforms.predicates.Predicate",
           "org.apache.kafka.connect.storage.Converter",
           "org.apache.kafka.connect.storage.HeaderConverter");
-
-  @Test
-  void sourceFilesStayShort() throws IOException {
-    List<String> tooLong = new ArrayList<>();
-    for (Module module : Modules.all().modules()) {
-      for (Path source : module.sources()) {
-        int lines = Files.readAllLines(source).size();
-        if (lines > MOST_LINES) {
-          tooLong.add(module.path() + ": " + source.getFileName() + " has " + lines + " lines");
-        }
-      }
-    }
-    assertThat(tooLong).as("files of more than %s lines", MOST_LINES).isEmpty();
-  }
 
   @Test
   void filesAreNotCalledAfterNothing() {
