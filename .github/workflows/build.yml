@@ -20,8 +20,10 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+          # The upgrade test builds the last release from its commit.
+          fetch-depth: 0
       - name: Run all tests
-        run: JAVA_HOME="$JAVA_HOME_17_X64" .ci/run
+        run: PATH="$PATH:$CONDA/bin" JAVA_HOME="$JAVA_HOME_17_X64" .ci/run
 
   # Built by each Java that is supported, and tried with it in stock workers of Kafka 3.9 and 4.x.
   stock-workers:
