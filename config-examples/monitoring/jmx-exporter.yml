@@ -23,7 +23,7 @@ rules:
     type: GAUGE
     value: 1
     labels: {direction: "$1", connector: "$2", task: "$3", topic: "$4"}
-  - pattern: "babelqueue.connect<type=(source|sink)-task, connector=(.+), task=(\\d+)><>(connected|in_flight_messages|in_flight_bytes|max_in_flight_messages|max_in_flight_bytes|messages_in_doubt|seconds_since_last_receive|oldest_in_flight_seconds|waiting_messages):"
+  - pattern: "babelqueue.connect<type=(source|sink)-task, connector=(.+), task=(\\d+)><>(connected|in_flight_messages|in_flight_bytes|max_in_flight_messages|max_in_flight_bytes|messages_in_doubt|seconds_since_last_receive|oldest_in_flight_seconds|waiting_messages|highest_delivery_count):"
     attrNameSnakeCase: true
     name: babelqueue_$4
     type: GAUGE
