@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.babelqueue.connect.harness.NativeMessage;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -81,6 +82,29 @@ public abstract class SinkContract extends SinkOddityContract {
                 "traceparent",
                 "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"));
     rest().delete("headers");
+  }
+
+  @Test
+  void bookkeepingOfBrokersIsNotCopiedOntoTheMessage() throws Exception {
+    assumeTrue(broker().carriesHeaders(), "this broker has no place for headers");
+    connect("bookkeeping");
+    Map<String, String> headers = new HashMap<>(Map.of("tenant", "acme"));
+    for (String name :
+        List.of(
+            "artemis.message.id",
+            "JMSXDeliveryCount",
+            "pulsar.redelivery.count",
+            "rabbitmq.redelivered",
+            "x-delivery-count",
+            "redis.stream.id",
+            "servicebus.delivery.count",
+            "sqs.approximate.receive.count")) {
+      headers.put(name, "9");
+    }
+    stage().feed("bookkeeping", null, Envelopes.of(7), headers);
+
+    assertThat(take("bookkeeping", 1).get(0).headers()).isEqualTo(Map.of("tenant", "acme"));
+    rest().delete("bookkeeping");
   }
 
   @Test

@@ -114,6 +114,11 @@ public final class OutboundMessage {
     return template.render(variables);
   }
 
+  /** The text of a record's header, also of one that is not carried; null when it has none. */
+  public @Nullable String header(String name) {
+    return variables.apply(SinkConfig.VARIABLE_HEADER + name);
+  }
+
   /**
    * What a broker can know a second copy by: {@code meta.id}. A body without one gets a digest of
    * itself and of where its record lies, the same however often it is sent. The place alone does

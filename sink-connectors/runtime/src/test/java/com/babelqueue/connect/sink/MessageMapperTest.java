@@ -280,6 +280,47 @@ class MessageMapperTest {
     assertThat(error(mapped).detail()).contains(TestSinkConfig.DESTINATION);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "servicebus.delivery.count",
+        "sqs.sent.timestamp",
+        "sns.topic.arn",
+        "rabbitmq.redelivered",
+        "redis.stream.id",
+        "pulsar.redelivery.count",
+        "artemis.message.id",
+        "JMSXDeliveryCount",
+        "x-death",
+        "x-first-death-queue"
+      })
+  void bookkeepingIsCopiedOnlyWhereHeadersIncludeNamesIt(String name) {
+    SinkRecord record = withHeaders(name, bytes("3"), "sqs.tenant", bytes("acme"));
+
+    assertThat(message(map(record)).headers())
+        .containsExactly(new NativeHeader("sqs.tenant", "acme"));
+    assertThat(message(map(record, "headers.include", "*," + name)).headers())
+        .hasSize(2)
+        .contains(new NativeHeader(name, "3"));
+  }
+
+  @Test
+  void templatesStillReadBookkeeping() {
+    SinkRecord record = withHeaders("rabbitmq.routing.key", bytes("orders"));
+
+    OutboundMessage message =
+        message(
+            map(
+                record,
+                TestSinkConfig.DESTINATION,
+                "${header.rabbitmq.routing.key}",
+                TestSinkConfig.ALLOWED,
+                "orders"));
+
+    assertThat(message.destination()).isEqualTo("orders");
+    assertThat(message.headers()).isEmpty();
+  }
+
   private OutboundMessage mapped(Object... headers) {
     return message(map(withHeaders(headers)));
   }

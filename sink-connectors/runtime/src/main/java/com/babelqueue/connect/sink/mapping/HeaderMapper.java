@@ -19,19 +19,22 @@ import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Picks the record headers that travel beside the envelope: none of Kafka's contract names, none
- * blank, the last of a repeated name, sorted (HDR-1 to HDR-6, KFK-5). Immutable.
+ * Picks the record headers that travel beside the envelope: none of Kafka's contract names, no
+ * {@link BookkeepingHeaders}, none blank, the last of a repeated name, sorted (HDR-1 to HDR-6,
+ * KFK-5). Immutable.
  */
 public final class HeaderMapper {
   /** What Kafka's binding owns; delays and tiers are not forwarded (HDR-3, CON-5). */
   private static final Set<String> OWNED = owned();
 
   private final HeaderFilter filter;
+  private final Set<String> bookkeeping;
 
   HeaderMapper(SinkConfig config) {
     this.filter =
         new HeaderFilter(
             SinkConfig.HEADERS_INCLUDE.of(config), SinkConfig.HEADERS_EXCLUDE.of(config));
+    this.bookkeeping = BookkeepingHeaders.except(SinkConfig.HEADERS_INCLUDE.of(config));
   }
 
   private static Set<String> owned() {
@@ -53,7 +56,10 @@ public final class HeaderMapper {
     Map<String, Object> carried = new TreeMap<>();
     for (Header header : headers) {
       String name = header.key();
-      if (!OWNED.contains(name) && !AsciiWhitespace.isBlank(name) && filter.carries(name)) {
+      if (!OWNED.contains(name)
+          && !bookkeeping.contains(name)
+          && !AsciiWhitespace.isBlank(name)
+          && filter.carries(name)) {
         carried.put(name, textOrBytes(header.value()));
       }
     }
