@@ -1,7 +1,10 @@
 package com.babelqueue.connect.broker.servicebus;
 
+import com.azure.messaging.servicebus.implementation.MessageUtils;
 import com.babelqueue.connect.broker.NativeHeader;
+import java.lang.reflect.Array;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,7 +13,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.apache.qpid.proton.amqp.Binary;
+import org.apache.qpid.proton.amqp.DescribedType;
+import org.apache.qpid.proton.amqp.Symbol;
 import org.apache.qpid.proton.amqp.UnsignedByte;
 import org.apache.qpid.proton.amqp.UnsignedInteger;
 import org.apache.qpid.proton.amqp.UnsignedLong;
@@ -26,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  * {@code BigDecimal}, which it refuses even where they are whole. Stateless; for any thread.
  */
 final class AmqpValues {
+  private static final Symbol TIME_SPAN = Symbol.valueOf("com.microsoft:timespan");
+  private static final long TICKS_PER_SECOND = 10_000_000;
+  private static final long NANOS_PER_TICK = 100;
+
   private AmqpValues() {}
 
   /** A value in its plain type; null for null. */
@@ -47,11 +57,34 @@ final class AmqpValues {
     if (value instanceof OffsetDateTime time) {
       return time.toInstant();
     }
-    if (value instanceof List<?> || value instanceof Object[]) {
-      return list(value instanceof List<?> list ? list : List.of((Object[]) value));
+    if (value instanceof DescribedType described) {
+      return plain(meaning(described));
+    }
+    if (value instanceof List<?> list) {
+      return list(list);
+    }
+    if (value.getClass().isArray()) {
+      return list(
+          IntStream.range(0, Array.getLength(value)).mapToObj(i -> Array.get(value, i)).toList());
     }
     // Symbols, characters, durations and addresses have no plain type; their text is their value.
     return value instanceof Map<?, ?> map ? table(map) : value.toString();
+  }
+
+  /** What a value with a type of its own stands for; the bare value where the type is unknown. */
+  static @Nullable Object meaning(DescribedType value) {
+    if (TIME_SPAN.equals(value.getDescriptor()) && value.getDescribed() instanceof Long ticks) {
+      // The SDK counts in nanoseconds, which overflow beyond 292 years.
+      return Duration.ofSeconds(
+          ticks / TICKS_PER_SECOND, ticks % TICKS_PER_SECOND * NANOS_PER_TICK);
+    }
+    try {
+      return MessageUtils.<Object>describedToOrigin(value) instanceof OffsetDateTime time
+          ? time
+          : value.getDescribed();
+    } catch (RuntimeException e) {
+      return value.getDescribed();
+    }
   }
 
   private static boolean isPlain(Object value) {

@@ -89,9 +89,13 @@ final class ConnectionString {
   /** Where its namespace is, unresolved. */
   InetSocketAddress address() {
     URI endpoint = URI.create(parts.get(ENDPOINT));
-    int usual = Boolean.parseBoolean(parts.get(EMULATOR)) ? EMULATOR_PORT : PORT;
+    int usual = isOfEmulator() ? EMULATOR_PORT : PORT;
     return InetSocketAddress.createUnresolved(
         endpoint.getHost(), endpoint.getPort() < 0 ? usual : endpoint.getPort());
+  }
+
+  boolean isOfEmulator() {
+    return Boolean.parseBoolean(parts.get(EMULATOR));
   }
 
   /** The one entity that its key is good for; empty where it is good for the whole namespace. */

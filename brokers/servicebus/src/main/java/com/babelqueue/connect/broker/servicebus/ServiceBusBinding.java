@@ -46,6 +46,9 @@ public final class ServiceBusBinding {
     if (body.getBodyType() == AmqpMessageBodyType.DATA) {
       return body.getFirstData();
     }
+    if (hasNullBody(message)) {
+      return new byte[0];
+    }
     Object value =
         AmqpValues.plain(
             body.getBodyType() == AmqpMessageBodyType.SEQUENCE
@@ -55,6 +58,13 @@ public final class ServiceBusBinding {
       return bytes;
     }
     return value == null ? new byte[0] : NativeText.of(value).getBytes(UTF_8);
+  }
+
+  /** Whether the body is AMQP's null, which is not the same as an empty one. */
+  public static boolean hasNullBody(ServiceBusReceivedMessage message) {
+    AmqpMessageBody body = message.getRawAmqpMessage().getBody();
+    return body.getBodyType() == AmqpMessageBodyType.VALUE
+        && WholeBodies.NULL_BODY.equals(body.getValue());
   }
 
   /**
@@ -80,6 +90,10 @@ public final class ServiceBusBinding {
     add(metadata, "subject", message.getSubject());
     add(metadata, "correlation.id", message.getCorrelationId());
     add(metadata, "content.type", message.getContentType());
+    add(
+        metadata,
+        "content.encoding",
+        message.getRawAmqpMessage().getProperties().getContentEncoding());
     add(metadata, "session.id", message.getSessionId());
     add(metadata, "partition.key", message.getPartitionKey());
     add(metadata, "sequence.number", message.getSequenceNumber());

@@ -140,7 +140,7 @@ public final class ServiceBusClients {
         .blockOptional();
   }
 
-  private static ServiceBusAdministrationClientBuilder management(ServiceBusSettings settings) {
+  static ServiceBusAdministrationClientBuilder management(ServiceBusSettings settings) {
     ServiceBusAdministrationClientBuilder builder = new ServiceBusAdministrationClientBuilder();
     settings
         .connectionString()

@@ -34,6 +34,9 @@ public final class ServiceBusFailures {
   /** How Service Bus calls what a message to an entity with sessions lacks. */
   private static final String SESSION_ID = "SessionId";
 
+  /** Named beside the session id where messages of a batch belong to different partitions. */
+  private static final String MESSAGE_ID = "MessageId";
+
   /** Time-outs and throttling among the statuses that blame the caller. */
   private static final Set<Integer> PASSING_STATUS = Set.of(408, 429);
 
@@ -76,8 +79,7 @@ public final class ServiceBusFailures {
     if (isNotAllowed(failure)) {
       // A receiver of the wrong kind, or of an entity that forwards its messages and gives none.
       boolean ofSessions = said.toLowerCase(Locale.ROOT).contains("session");
-      return BrokerException.misconfigured(
-          ofSessions ? sessionsSetting : entitySetting, said, failure);
+      return BrokerException.unusable(ofSessions ? sessionsSetting : entitySetting, said, failure);
     }
     Optional<TlsFault> tls = TlsFault.in(failure);
     if (tls.isPresent()) {
@@ -112,10 +114,13 @@ public final class ServiceBusFailures {
     Optional<AmqpException> amqp = find(failure, AmqpException.class);
     AmqpErrorCondition condition = amqp.map(AmqpException::getErrorCondition).orElse(null);
     if (condition == AmqpErrorCondition.UNAUTHORIZED_ACCESS) {
-      return BrokerException.misconfigured(settings.addressKey(), said, failure);
+      // A role may be granted for some entities only.
+      return said.contains(RIGHT)
+          ? BrokerException.unusable(settings.addressKey(), said, failure)
+          : BrokerException.misconfigured(settings.addressKey(), said, failure);
     }
     if (condition == AmqpErrorCondition.NOT_FOUND && !amqp.get().isTransient()) {
-      return BrokerException.misconfigured(entitySetting, said, failure);
+      return BrokerException.unusable(entitySetting, said, failure);
     }
     // Throttling, quotas, disabled entities and time-outs end without a change of settings.
     return BrokerException.outage(said, failure);
@@ -172,9 +177,11 @@ public final class ServiceBusFailures {
     Optional<UnsupportedOperationException> notAllowed =
         find(failure, UnsupportedOperationException.class);
     if (notAllowed.isPresent()) {
-      return String.valueOf(notAllowed.get().getMessage()).contains(SESSION_ID)
-          ? Undelivered.NO_SESSION
-          : Undelivered.NOT_ALLOWED;
+      String said = String.valueOf(notAllowed.get().getMessage());
+      if (said.contains(MESSAGE_ID)) {
+        return Undelivered.MIXED_PARTITIONS;
+      }
+      return said.contains(SESSION_ID) ? Undelivered.NO_SESSION : Undelivered.NOT_ALLOWED;
     }
     Optional<AmqpException> amqp = find(failure, AmqpException.class);
     if (amqp.isEmpty() && find(failure, IllegalArgumentException.class).isPresent()) {
@@ -225,6 +232,8 @@ public final class ServiceBusFailures {
     TOO_LARGE,
     /** The entity has sessions, and the message names none. */
     NO_SESSION,
+    /** The entity has partitions and duplicate detection, so that each message id selects one. */
+    MIXED_PARTITIONS,
     /** The entity does not take such messages. */
     NOT_ALLOWED,
     /** A field holds what Service Bus does not take. */

@@ -181,6 +181,13 @@ public final class ServiceBusSettings {
         .filter(value -> !value.isEmpty());
   }
 
+  /**
+   * Whether it is known where entities are described; an emulator does that at a port of its own.
+   */
+  boolean hasManagement() {
+    return managementUrl() != null || connectionString == null || !connectionString.isOfEmulator();
+  }
+
   /** Null for the namespace's own. */
   @Nullable String managementUrl() {
     return MANAGEMENT_URL.of(config);

@@ -1,6 +1,5 @@
 package com.babelqueue.connect.broker.servicebus;
 
-import com.azure.messaging.servicebus.implementation.MessageUtils;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -43,6 +42,9 @@ import reactor.core.scheduler.Schedulers;
  * is an empty one.
  */
 final class WholeBodies {
+  /** Stands for a body that is null, which the SDK cannot hold. */
+  static final Object NULL_BODY = new Object();
+
   private static final String HOOK = "babelqueue-whole-bodies";
 
   /** The one property of a message whose properties cannot be read: their bytes. */
@@ -117,7 +119,7 @@ final class WholeBodies {
             decoder,
             AmqpValue::getValue,
             null,
-            bytes -> new AmqpValue(bytes == null ? "null" : bytes)));
+            bytes -> new AmqpValue(bytes == null ? NULL_BODY : bytes)));
     register(
         0x78,
         "amqp:footer:map",
@@ -157,28 +159,21 @@ final class WholeBodies {
   }
 
   /**
-   * The properties, with the bare value in place of each that has a type of its own over which the
-   * SDK would fail: to it, every message behind such a one would be out of reach.
+   * The properties, each with a type of its own replaced by what it stands for. The SDK converts
+   * some wrongly and fails over others, and then every message behind such a one is out of reach.
    */
   private static Map<String, Object> convertible(ApplicationProperties section) {
     Map<String, Object> properties = section.getValue();
     if (properties != null) {
-      properties.replaceAll(
-          (name, value) ->
-              value instanceof DescribedType described && !isConvertible(described)
-                  ? described.getDescribed()
-                  : value);
+      properties.replaceAll((name, value) -> convertible(value));
     }
     return properties;
   }
 
-  private static boolean isConvertible(DescribedType value) {
-    try {
-      MessageUtils.<Object>describedToOrigin(value);
-      return true;
-    } catch (RuntimeException e) {
-      return false;
-    }
+  private static @Nullable Object convertible(@Nullable Object value) {
+    return value instanceof DescribedType described
+        ? convertible(AmqpValues.meaning(described))
+        : value;
   }
 
   private static Data joinData(List<Data> sections) {

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink.servicebus;
 
 import com.azure.messaging.servicebus.ServiceBusException;
+import com.azure.messaging.servicebus.ServiceBusMessage;
 import com.azure.messaging.servicebus.ServiceBusMessageBatch;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.util.ArrayList;
@@ -65,10 +66,21 @@ final class BatchSend {
           || (!first && batch.getSizeInBytes() + next.size() > maxBytes)) {
         return;
       }
+      ServiceBusMessage message = next.message();
+      boolean ownPartition =
+          group.entity().partitionsById()
+              && message.getSessionId() == null
+              && message.getPartitionKey() == null;
+      if (ownPartition && !first) {
+        return;
+      }
+      if (ownPartition && message.getMessageId() == null) {
+        message.setMessageId(next.send().message().deduplicationId());
+      }
       Fit fit = tryAdd(batch, next);
       if (fit == Fit.FITS) {
         batched.add(group.waiting().remove());
-        if (first && group.nextGoesAlone()) {
+        if (first && (group.nextGoesAlone() || ownPartition)) {
           return;
         }
       } else if (first || fit == Fit.NEVER) {

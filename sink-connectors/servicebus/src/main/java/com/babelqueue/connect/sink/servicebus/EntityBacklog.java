@@ -34,6 +34,9 @@ final class EntityBacklog {
   /** The last call of the engine that may hold messages which would overtake. */
   private long heldUpTo = NO_CALL;
 
+  /** Whether it has refused a batch since each message id selects a partition. */
+  private boolean partitionsById;
+
   EntityBacklog(String name, ServiceBusSenderAsyncClient client) {
     this.name = name;
     this.client = client;
@@ -45,6 +48,14 @@ final class EntityBacklog {
 
   ServiceBusSenderAsyncClient client() {
     return client;
+  }
+
+  boolean partitionsById() {
+    return partitionsById;
+  }
+
+  void notePartitionsById() {
+    partitionsById = true;
   }
 
   /**

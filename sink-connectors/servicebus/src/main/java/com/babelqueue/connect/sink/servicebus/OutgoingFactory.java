@@ -26,6 +26,9 @@ final class OutgoingFactory {
 
   private static final Pattern POSITIVE = Pattern.compile("[1-9][0-9]{0,9}");
 
+  /** AMQP takes ASCII only for content type and encoding. */
+  private static final Pattern SYMBOL = Pattern.compile("[ -~]{1,255}");
+
   private final ServiceBusSinkConfig config;
   private final Clock clock;
   private final @Nullable NameTemplate to;
@@ -79,6 +82,9 @@ final class OutgoingFactory {
     if (made.getMessageId() == null && config.delivery() == SinkConfig.Delivery.EFFECTIVELY_ONCE) {
       made.setMessageId(message.deduplicationId());
     }
+    if (message.envelope() == null) {
+      describeBody(message, made);
+    }
     String life = render(message, timeToLive);
     if (life != null) {
       if (!isTimeToLive(life)) {
@@ -88,6 +94,18 @@ final class OutgoingFactory {
       made.setTimeToLive(Duration.ofMillis(Long.parseLong(life)));
     }
     return new Outgoing(send, made, group(send, made));
+  }
+
+  /** A raw body that a Service Bus source has read cannot be decoded without these. */
+  private static void describeBody(OutboundMessage message, ServiceBusMessage made) {
+    String type = message.header("servicebus.content.type");
+    if (type != null && SYMBOL.matcher(type).matches()) {
+      made.setContentType(type);
+    }
+    String encoding = message.header("servicebus.content.encoding");
+    if (encoding != null && SYMBOL.matcher(encoding).matches()) {
+      made.getRawAmqpMessage().getProperties().setContentEncoding(encoding);
+    }
   }
 
   private boolean isName(String destination) {

@@ -196,6 +196,13 @@ final class SendSession implements AutoCloseable {
       case FORBIDDEN -> forbidden(group, List.of(), cause);
       case DISABLED -> refuse(group, List.of(), "entity_disabled");
       case BUSY -> throttled(group, List.of());
+      case FULL -> refuse(group, List.of(), "queue_full");
+      case NOT_ALLOWED ->
+          ofEntity(
+              group,
+              List.of(),
+              cause,
+              send -> send.unroutable("not_allowed", group.entity().name() + " accepts no sender"));
       default -> end(failures.of("connecting to " + group.entity().name(), cause));
     }
   }
@@ -214,9 +221,23 @@ final class SendSession implements AutoCloseable {
           config
               .missingSession()
               .ifPresentOrElse(this::end, () -> reject(group, batched, "not_allowed"));
+      case MIXED_PARTITIONS -> sendByPartition(group, batched);
       case NOT_ALLOWED -> reject(group, batched, "not_allowed");
       case INVALID -> reject(group, batched, "invalid_message");
       case LOST -> end(failures.of("sending to " + group.entity().name(), cause));
+    }
+  }
+
+  /** Remembered, so that an entity refuses one batch and not each. */
+  private void sendByPartition(OrderGroup group, List<Outgoing> batched) {
+    boolean news = !group.entity().partitionsById();
+    group.entity().notePartitionsById();
+    // Another batch may have been made before that was known.
+    if (news || batched.size() > 1) {
+      group.putBackAlone(batched);
+      done(group);
+    } else {
+      reject(group, batched, "not_allowed");
     }
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.azure.messaging.servicebus.ServiceBusReceivedMessage;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.contract.Envelopes;
@@ -19,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -267,5 +269,46 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
           .contains(Envelopes.of(4))
           .doesNotContain(Envelopes.of(3));
     }
+  }
+
+  @Test
+  void aPartitionedQueueWithDuplicateDetectionGetsMessagesOneByOne() throws Exception {
+    broker.createQueue("orders", EntityOptions.standard().withDuplicateDetection());
+    emulator.partition("orders");
+    open("orders");
+    List<SendProbe> probes = new ArrayList<>(numbered("orders", 0, 5));
+    probes.add(SendProbe.of(OutboundMessage.to("orders", new byte[] {'x'}, "here").build()));
+
+    send(probes);
+
+    Await.until(
+        "the sender is done",
+        LIMIT,
+        () -> !losses.isEmpty() || probes.stream().allMatch(SendProbe::isDone));
+    assertThat(losses).isEmpty();
+    List<ServiceBusReceivedMessage> arrived = take("orders", 6);
+    assertThat(bodies(arrived)).startsWith(Envelopes.range(0, 5).toArray(String[]::new));
+    assertThat(arrived.get(5).getMessageId()).as("what decides its partition").isNotNull();
+  }
+
+  @Test
+  void aRawBodyKeepsItsContentTypeAndEncoding() throws Exception {
+    open(queue("orders"));
+    Map<String, String> headers =
+        Map.of(
+            "header.servicebus.content.type",
+            "text/xml",
+            "header.servicebus.content.encoding",
+            "gzip");
+
+    deliver(
+        SendProbe.of(
+            OutboundMessage.to("orders", new byte[] {'x'}, "here")
+                .variables(headers::get)
+                .build()));
+
+    ServiceBusReceivedMessage message = takeOne("orders");
+    assertThat(message.getContentType()).isEqualTo("text/xml");
+    assertThat(message.getRawAmqpMessage().getProperties().getContentEncoding()).isEqualTo("gzip");
   }
 }

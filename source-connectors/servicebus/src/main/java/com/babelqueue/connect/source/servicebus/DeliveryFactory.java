@@ -16,29 +16,37 @@ final class DeliveryFactory {
   /**
    * @param epoch in which the handle is good
    */
-  static Delivery of(BufferedMessage buffered, long epoch) {
+  static Delivery of(BufferedMessage buffered, long epoch, int deliveryLimit) {
     ServiceBusReceivedMessage message = buffered.message();
     return Delivery.read(
         buffered.stream().source().entity().toString(),
         new LockedMessage(message, buffered.stream()),
         epoch,
-        reading -> read(message, reading));
+        reading -> read(buffered, reading.deliveryLimit(deliveryLimit).keptAtLimit(true)));
   }
 
-  private static void read(ServiceBusReceivedMessage message, DeliveryBuilder reading) {
+  private static void read(BufferedMessage buffered, DeliveryBuilder reading) {
+    ServiceBusReceivedMessage message = buffered.message();
+    int deliveryCount = ServiceBusBinding.deliveryCount(message);
     reading
         .messageId(message.getMessageId())
         .identity(identity(message))
-        .body(ServiceBusBinding.body(message));
+        .deliveryCount(deliveryCount)
+        .redelivered(deliveryCount > 1);
+    if (buffered.tooLarge()) {
+      reading.tooLarge(buffered.size());
+    } else if (ServiceBusBinding.hasNullBody(message)) {
+      reading.nullBody();
+    } else {
+      reading.body(ServiceBusBinding.body(message));
+    }
     List<NativeHeader> headers = ServiceBusBinding.headers(message);
-    int deliveryCount = ServiceBusBinding.deliveryCount(message);
     reading
         .headers(headers)
         .metadata(ServiceBusBinding.metadata(message))
         .group(ServiceBusBinding.group(message))
         .versionField(ServiceBusBinding.versionField(message))
         .attemptsField(deliveryCount)
-        .deliveryCount(deliveryCount)
         .overhead(headers.stream().mapToInt(DeliveryFactory::size).sum());
   }
 

@@ -27,6 +27,14 @@ interface EntitySource {
    */
   void suspend();
 
+  /** Closes a link that {@link #suspend} or an overflow has left open for messages in transit. */
+  default void closeWhenQuiet() {}
+
+  /** The same as {@link #suspend} for a task that stops, and so cannot wait for anything. */
+  default void drain() {
+    suspend();
+  }
+
   /**
    * Takes back what one link was asked for, if that voids no lock.
    *

@@ -21,6 +21,12 @@ final class LockDurations {
   /** A clock that is far off must not make renewals spin. */
   private static final Duration SHORTEST = Duration.ofSeconds(1);
 
+  /** Service Bus's longest lock. */
+  private static final Duration LONGEST = Duration.ofMinutes(5);
+
+  /** No clock is so far off: a message of a session says that it is locked until the year 9999. */
+  private static final Duration ENDLESS = Duration.ofDays(365);
+
   private final Duration configured;
   private final Clock clock;
   private final Map<EntityPath, Duration> seen = new HashMap<>();
@@ -39,13 +45,22 @@ final class LockDurations {
   /** A message came. */
   void observe(EntityPath entity, @Nullable OffsetDateTime lockedUntil) {
     if (lockedUntil != null && configured.isZero()) {
-      Duration lock = Duration.between(clock.instant(), lockedUntil.toInstant());
+      Duration lock = left(clock, lockedUntil);
       Duration before = seen.get(entity);
       if (before == null || lock.compareTo(before) > 0) {
         seen.put(entity, lock);
         learned = Collections.min(seen.values());
       }
     }
+  }
+
+  /** What is left of a lock, within what Service Bus grants, so that no arithmetic overflows. */
+  static Duration left(Clock clock, OffsetDateTime lockedUntil) {
+    Duration left = Duration.between(clock.instant(), lockedUntil.toInstant());
+    if (left.compareTo(ENDLESS) > 0) {
+      return UNKNOWN;
+    }
+    return left.isNegative() ? Duration.ZERO : left.compareTo(LONGEST) > 0 ? LONGEST : left;
   }
 
   Duration shortest() {

@@ -1,7 +1,10 @@
 package com.babelqueue.connect.source.servicebus;
 
 import com.azure.messaging.servicebus.ServiceBusReceivedMessage;
+import com.babelqueue.connect.broker.servicebus.DeliveryLimits;
+import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusBinding;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -18,8 +21,14 @@ final class MessageBuffer {
   /** So many bytes may come beyond those that are free, since a mean of sizes may be off. */
   private static final long SPARE_BYTES = 16L << 20;
 
+  /** Credit that is unused for so long is of a link whose message went to another consumer. */
+  private static final Duration EXPECTED_WITHIN = Duration.ofSeconds(5);
+
   private final LongSupplier ticker;
-  private final Overflow overflow = new Overflow();
+  private final long largestMessage;
+  private final DeliveryLimits limits;
+  private final RequeuedMessages requeued = new RequeuedMessages();
+  private final Overflow overflow = new Overflow(requeued);
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
@@ -44,7 +53,12 @@ final class MessageBuffer {
   /** Whether somebody wants a waiting engine back; guarded by {@link #lock}. */
   private boolean woken;
 
-  MessageBuffer(LongSupplier ticker) {
+  /**
+   * @param largestMessage the bytes of the largest body that is kept
+   */
+  MessageBuffer(long largestMessage, DeliveryLimits limits, LongSupplier ticker) {
+    this.largestMessage = largestMessage;
+    this.limits = limits;
     this.ticker = ticker;
     this.lastSign = ticker.getAsLong();
   }
@@ -64,10 +78,15 @@ final class MessageBuffer {
     lock.lock();
     try {
       freeBytes = bytes;
-      arrivedBytes = buffer.stream().mapToLong(BufferedMessage::size).sum();
+      arrivedBytes = buffer.stream().mapToLong(BufferedMessage::keptBytes).sum();
     } finally {
       lock.unlock();
     }
+  }
+
+  /** The ticker's value. */
+  long now() {
+    return ticker.getAsLong();
   }
 
   long freeBytes() {
@@ -76,6 +95,65 @@ final class MessageBuffer {
 
   Overflow overflow() {
     return overflow;
+  }
+
+  /** Whether messages were asked for that have not come. */
+  boolean hasCreditOut() {
+    lock.lock();
+    try {
+      return outstanding > 0;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Whether messages were requeued that have not come again. */
+  boolean expectsRequeued() {
+    return !requeued.isEmpty();
+  }
+
+  /** The most credit for a link, by the largest message that was requeued on its entity. */
+  int mostRequeued(EntityPath entity, int parts) {
+    int largest = requeued.largest(entity);
+    return largest == 0
+        ? Integer.MAX_VALUE
+        : (int) Math.min(Integer.MAX_VALUE, Math.max(0, unusedBytes()) / parts / largest);
+  }
+
+  /**
+   * The links that may get credit now. Each gets one message at least, and one that was requeued is
+   * kept whatever its size, so where a thousand links expect a large one they take turns.
+   *
+   * @param now ticker value
+   */
+  List<MessageStream> affordable(List<MessageStream> streams, long now) {
+    if (requeued.isEmpty()) {
+      return streams;
+    }
+    long left = Math.min(unusedBytes(), Long.MAX_VALUE - SPARE_BYTES) + SPARE_BYTES;
+    for (MessageStream stream : streams) {
+      if (stream.wasAsked(now - EXPECTED_WITHIN.toNanos())) {
+        left -= (long) stream.outstanding() * requeued.largest(stream.source().entity());
+      }
+    }
+    List<MessageStream> affordable = new ArrayList<>();
+    for (MessageStream stream : streams) {
+      int needed = stream.outstanding() > 0 ? 0 : requeued.largest(stream.source().entity());
+      if (needed == 0 || left > 0) {
+        affordable.add(stream);
+        left -= needed;
+      }
+    }
+    return affordable;
+  }
+
+  private long unusedBytes() {
+    lock.lock();
+    try {
+      return freeBytes - arrivedBytes;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** So many more messages are on their way. */
@@ -90,25 +168,37 @@ final class MessageBuffer {
   }
 
   /**
-   * An SDK thread brings a message. The first that a link brings of a request is kept whatever its
-   * size, or a large one would go back and forth until it is a dead letter.
+   * An SDK thread brings a message. One that was requeued before, or that a requeue would make a
+   * dead letter, is kept whatever its size; in a session only where it overtakes none.
    */
   void add(MessageStream stream, ServiceBusReceivedMessage message) {
     int size = size(message);
+    boolean tooLarge = size > largestMessage;
+    EntityPath entity = stream.source().entity();
+    int limit = limits.of(entity);
+    boolean ofSession = stream.client().getSessionId() != null;
+    boolean lastDelivery =
+        !ofSession && limit > 0 && ServiceBusBinding.deliveryCount(message) >= limit;
+    BufferedMessage buffered =
+        new BufferedMessage(
+            stream, tooLarge ? BodilessMessages.describing(message) : message, size, tooLarge);
     lock.lock();
     try {
-      if (arrivedBytes + size - SPARE_BYTES > freeBytes && stream.hasAnswered()) {
+      boolean mustKeep = requeued.arrived(entity, message.getSequenceNumber()) || lastDelivery;
+      if (!mustKeep
+          && arrivedBytes > 0
+          && arrivedBytes + buffered.keptBytes() - SPARE_BYTES > freeBytes) {
         stream.overflow();
       }
       lastSign = ticker.getAsLong();
       // One that comes when its stream has ended was given up already.
-      outstanding -= stream.arrived(lastSign) ? 1 : 0;
-      if (stream.hasOverflowed()) {
+      outstanding -= stream.arrived(lastSign, size) ? 1 : 0;
+      if (stream.hasOverflowed() && (ofSession || !mustKeep)) {
         overflow.add(stream, message, size);
         signalled = true;
       } else {
-        arrivedBytes += size;
-        buffer.add(new BufferedMessage(stream, message, size));
+        arrivedBytes += buffered.keptBytes();
+        buffer.add(buffered);
       }
       changed.signalAll();
     } finally {
@@ -235,6 +325,16 @@ final class MessageBuffer {
     }
   }
 
-  /** A message that came, with the bytes of its body. */
-  record BufferedMessage(MessageStream stream, ServiceBusReceivedMessage message, int size) {}
+  /**
+   * A message that came.
+   *
+   * @param size the bytes of its body
+   * @param tooLarge whether the body was left out
+   */
+  record BufferedMessage(
+      MessageStream stream, ServiceBusReceivedMessage message, int size, boolean tooLarge) {
+    int keptBytes() {
+      return tooLarge ? 0 : size;
+    }
+  }
 }

@@ -23,6 +23,15 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
   /** After so long without a message, what was asked for is not on its way. */
   static final Duration QUIET = Duration.ofMillis(150);
 
+  /** A slow network, of 1 MB a second. */
+  private static final long NANOS_PER_BYTE = 1_000;
+
+  /** Well within the shortest lock that is recommended. */
+  private static final Duration LONGEST_TRANSIT = Duration.ofSeconds(5);
+
+  /** The SDK closes a link in the background, and does not say when the broker has heard of it. */
+  static final Duration CLOSING = Duration.ofSeconds(1);
+
   private final EntitySource source;
   private final ServiceBusReceiverAsyncClient client;
   private final MessageBuffer messages;
@@ -32,6 +41,9 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
 
   /** Written by an SDK thread or the engine's. */
   private volatile boolean ended;
+
+  /** Ticker value at which it ended; written before {@link #ended}. */
+  private volatile long endedAt;
 
   /** Written by an SDK thread, read by the engine's; null when nothing failed. */
   private volatile @Nullable Throwable failure;
@@ -45,8 +57,8 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
   /** Whether there was one; the same. */
   private volatile boolean used;
 
-  /** Whether one has come since the last request; set by an SDK thread, cleared by the engine's. */
-  private volatile boolean answered;
+  /** The bytes of that message; the same. */
+  private volatile int lastSize;
 
   /** Whether it brings nothing but {@link Overflow} any more; set by an SDK thread. */
   private volatile boolean overflowed;
@@ -90,6 +102,13 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
     return !ended;
   }
 
+  /**
+   * Whether the broker has forgotten its credit, so that a requeued message cannot be sent to it.
+   */
+  boolean isGone() {
+    return ended && messages.now() - endedAt >= CLOSING.toNanos();
+  }
+
   /** Why it ended; empty while it has not, or when it ended without an error. */
   Optional<Throwable> failure() {
     return Optional.ofNullable(failure);
@@ -119,8 +138,11 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
     return subscribed && !ended && !overflowed;
   }
 
-  boolean hasAnswered() {
-    return answered;
+  /** Whether nothing is in transit, as far as can be told: large messages take longer to arrive. */
+  boolean isQuiet(long now) {
+    long since =
+        now - QUIET.toNanos() - Math.min(LONGEST_TRANSIT.toNanos(), lastSize * NANOS_PER_BYTE);
+    return outstanding() == 0 || (!hasBrought(since) && !wasAsked(since));
   }
 
   /** This message has no room, and none behind it may overtake it. An SDK thread. */
@@ -134,7 +156,9 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
 
   @Override
   public int fitting(int parts) {
-    return source.size().fitting(messages.freeBytes() / parts, Integer.MAX_VALUE);
+    return source
+        .size()
+        .fitting(messages.freeBytes() / parts, messages.mostRequeued(source.entity(), parts));
   }
 
   @Override
@@ -160,7 +184,7 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
   @Override
   public void ask(int count, long now) {
     asked = true;
-    answered = false;
+
     lastRequest = now;
     outstanding.addAndGet(count);
     messages.asked(count);
@@ -177,10 +201,10 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
    *
    * @return whether it was still waited for
    */
-  boolean arrived(long now) {
+  boolean arrived(long now, int size) {
     lastArrival = now;
     used = true;
-    answered = true;
+    lastSize = size;
     return outstanding.getAndUpdate(count -> Math.max(0, count - 1)) > 0;
   }
 
@@ -207,6 +231,7 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
   }
 
   private void end() {
+    endedAt = messages.now();
     ended = true;
     messages.ended(outstanding.getAndSet(0));
   }

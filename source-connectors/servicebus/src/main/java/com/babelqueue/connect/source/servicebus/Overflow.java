@@ -1,18 +1,16 @@
 package com.babelqueue.connect.source.servicebus;
 
-import com.azure.core.util.BinaryData;
 import com.azure.messaging.servicebus.ServiceBusReceivedMessage;
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The messages that came beyond the bound in bytes (SOURCE-3), without their content. Credit counts
@@ -28,10 +26,29 @@ final class Overflow {
   private static final EscapingLogger LOG = EscapingLogger.of(Overflow.class);
 
   private final Queue<Unkept> unkept = new ConcurrentLinkedQueue<>();
+  private final AtomicLong count = new AtomicLong();
+  private final RequeuedMessages requeued;
+
+  Overflow(RequeuedMessages requeued) {
+    this.requeued = requeued;
+  }
 
   /** Keeps the lock token of a message, and its size in bytes. */
   void add(MessageStream stream, ServiceBusReceivedMessage message, int size) {
-    unkept.add(new Unkept(new LockedMessage(lockOf(message), stream), size));
+    unkept.add(
+        new Unkept(
+            new LockedMessage(BodilessMessages.lockOf(message), stream),
+            message.getSequenceNumber(),
+            size));
+  }
+
+  boolean isEmpty() {
+    return unkept.isEmpty();
+  }
+
+  /** Whether messages of an entity have yet to be requeued, so that a new link would pass them. */
+  boolean holds(EntityPath entity) {
+    return unkept.stream().anyMatch(one -> one.lock().stream().source().entity().equals(entity));
   }
 
   /** Hands back those whose links have ended; one that cannot be comes when its lock expires. */
@@ -43,9 +60,11 @@ final class Overflow {
     for (Iterator<Unkept> all = unkept.iterator(); all.hasNext(); ) {
       Unkept next = all.next();
       MessageStream stream = next.lock().stream();
-      if (!stream.isOpen()) {
+      if (stream.client().getSessionId() == null ? stream.isGone() : !stream.isOpen()) {
         all.remove();
         stream.source().size().seen(next.size());
+        requeued.add(stream.source().entity(), next.sequenceNumber(), next.size());
+        count.incrementAndGet();
         if (stream.client().getSessionId() == null) {
           String entity = stream.source().entity().toString();
           locked.add(Delivery.read(entity, next.lock(), 0, empty -> empty.body(new byte[0])));
@@ -54,7 +73,7 @@ final class Overflow {
     }
     if (!locked.isEmpty()) {
       LOG.warn(
-          "Service Bus has sent more than {} has room for. {} messages, the first of {}, are abandoned, which counts as a delivery",
+          "Service Bus has sent more than {} has room for. {} messages, the first of {}, are abandoned, which counts as one delivery. Raise the setting where the heap allows",
           ServiceBusSourceConfig.MAX_IN_FLIGHT_BYTES,
           locked.size(),
           locked.get(0).queue());
@@ -62,21 +81,10 @@ final class Overflow {
     }
   }
 
-  /** The SDK settles nothing but its own messages, and lets nobody else make one. */
-  private static ServiceBusReceivedMessage lockOf(ServiceBusReceivedMessage message) {
-    try {
-      Constructor<ServiceBusReceivedMessage> make =
-          ServiceBusReceivedMessage.class.getDeclaredConstructor(BinaryData.class);
-      make.setAccessible(true);
-      ServiceBusReceivedMessage empty = make.newInstance(BinaryData.fromBytes(new byte[0]));
-      Field token = ServiceBusReceivedMessage.class.getDeclaredField("lockToken");
-      token.setAccessible(true);
-      token.set(empty, UUID.fromString(message.getLockToken()));
-      return empty;
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("another version of the SDK than the one built with", e);
-    }
+  /** How many messages were requeued since the last call. */
+  long takeRequeued() {
+    return count.getAndSet(0);
   }
 
-  private record Unkept(LockedMessage lock, int size) {}
+  private record Unkept(LockedMessage lock, long sequenceNumber, int size) {}
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueSource implements EntitySource {
   private final EntityPath entity;
-  private final ServiceBusSourceConfig config;
+  private final int prefetch;
   private final ServiceBusClients clients;
   private final MessageBuffer messages;
   private final LongSupplier ticker;
@@ -24,14 +24,17 @@ final class QueueSource implements EntitySource {
   /** Null while closed. */
   private @Nullable MessageStream stream;
 
+  private boolean suspended;
+
   QueueSource(
       EntityPath entity,
       ServiceBusSourceConfig config,
       ServiceBusClients clients,
+      int prefetch,
       MessageBuffer messages,
       LongSupplier ticker) {
     this.entity = entity;
-    this.config = config;
+    this.prefetch = prefetch;
     this.clients = clients;
     this.messages = messages;
     this.ticker = ticker;
@@ -56,20 +59,13 @@ final class QueueSource implements EntitySource {
           stream.failure().orElseGet(() -> new IllegalStateException("its link was closed")));
       close();
     }
-    // What comes to a link that is gone stays locked, so that is waited for.
-    if (stream != null
-        && stream.hasOverflowed()
-        && (stream.outstanding() == 0
-            || !stream.hasBrought(ticker.getAsLong() - MessageStream.QUIET.toNanos()))) {
-      close();
-    }
-    if (!pause.isOver()) {
+    suspended = false;
+    closeWhenQuiet();
+    if (!pause.isOver() || (stream == null && messages.overflow().holds(entity))) {
       return List.of();
     }
     if (stream == null) {
-      stream =
-          MessageStream.open(
-              this, clients.receiver(entity, ServiceBusSourceConfig.PREFETCH.of(config)), messages);
+      stream = MessageStream.open(this, clients.receiver(entity, prefetch), messages);
     }
     pause.reads();
     return stream.isReady() ? List.of(stream) : List.of();
@@ -77,6 +73,22 @@ final class QueueSource implements EntitySource {
 
   @Override
   public void suspend() {
+    suspended = true;
+    closeWhenQuiet();
+  }
+
+  /** What is in transit to a closed link stays locked, and its expiry counts as a delivery. */
+  @Override
+  public void closeWhenQuiet() {
+    if (stream != null
+        && (stream.hasOverflowed() || (suspended && stream.outstanding() > 0))
+        && stream.isQuiet(ticker.getAsLong())) {
+      close();
+    }
+  }
+
+  @Override
+  public void drain() {
     if (stream != null && (stream.outstanding() > 0 || stream.hasOverflowed())) {
       close();
     }
@@ -84,7 +96,9 @@ final class QueueSource implements EntitySource {
 
   @Override
   public void takeBack(MessageStream idle) {
-    close();
+    if (idle.isQuiet(ticker.getAsLong())) {
+      close();
+    }
   }
 
   @Override

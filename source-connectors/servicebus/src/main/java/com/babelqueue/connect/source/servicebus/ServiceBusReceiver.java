@@ -5,6 +5,7 @@ import static com.babelqueue.connect.source.Receiver.connected;
 import com.azure.messaging.servicebus.ServiceBusReceivedMessage;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.servicebus.DeliveryLimits;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -59,6 +60,7 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
   private final Clock clock;
   private final LongSupplier ticker;
   private final MessageBuffer messages;
+  private final DeliveryLimits limits;
 
   /** Written by the engine's thread, read by those that settle too; null while closed. */
   private volatile @Nullable Session session;
@@ -72,6 +74,9 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
   /** Whether only settlements follow; written by the engine's thread, read by any. */
   private volatile boolean drained;
 
+  /** Owned by the engine's thread. */
+  private boolean isolating;
+
   private final LinkCredit credit;
 
   /** Owned by the engine's thread. */
@@ -81,7 +86,8 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
     super(config);
     this.clock = clock;
     this.ticker = ticker;
-    this.messages = new MessageBuffer(ticker);
+    this.limits = new DeliveryLimits(config.settings());
+    this.messages = new MessageBuffer(config.largestMessage(), limits, ticker);
     this.credit = new LinkCredit(config.mostAsked());
     this.locks = new LockDurations(config.lockDuration(), clock);
   }
@@ -102,12 +108,13 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
       Thread.currentThread().interrupt();
       throw BrokerException.outage("connecting was interrupted", e);
     }
+    int prefetch = isolating ? 0 : ServiceBusSourceConfig.PREFETCH.of(config);
     List<EntitySource> sources = new ArrayList<>();
     for (EntityPath entity : config.entities()) {
       sources.add(
           config.sessionsEnabled()
-              ? new SessionSource(entity, config, clients, messages, clock, ticker)
-              : new QueueSource(entity, config, clients, messages, ticker));
+              ? new SessionSource(entity, config, clients, prefetch, messages, clock, ticker)
+              : new QueueSource(entity, config, clients, prefetch, messages, ticker));
     }
     session =
         new Session(
@@ -125,7 +132,8 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
     long end = ticker.getAsLong() + wait.toNanos();
     int slots = Math.min(maxMessages, Math.max(1, size.fitting(maxBytes, maxMessages)));
     messages.free(maxBytes);
-    if (credit.dealToBusy(slots, messages::size, ticker.getAsLong())) {
+    if (!messages.expectsRequeued()
+        && credit.dealToBusy(slots, messages::size, ticker.getAsLong())) {
       messages.await(Math.min(wait.toNanos(), LinkCredit.ROUND.toNanos()));
     } else {
       do {
@@ -134,7 +142,8 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
           streams.addAll(source.advance());
         }
         messages.overflow().handBack(connected(session).calls());
-        credit.deal(streams, slots, messages::size, ticker.getAsLong());
+        long now = ticker.getAsLong();
+        credit.deal(messages.affordable(streams, now), slots, messages::size, now);
       } while (messages.await(end - ticker.getAsLong()));
     }
     List<Delivery> received = deliveries(messages.take(maxMessages));
@@ -148,9 +157,11 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
     for (BufferedMessage buffered : taken) {
       locks.observe(buffered.stream().source().entity(), buffered.message().getLockedUntil());
       buffered.stream().handOn();
-      Delivery delivery = DeliveryFactory.of(buffered, epoch);
+      EntitySource source = buffered.stream().source();
+      Delivery delivery = DeliveryFactory.of(buffered, epoch, limits.of(source.entity()));
       size.seen(delivery.size());
-      buffered.stream().source().size().seen(delivery.size());
+      // The SDK loads a body that is too large all the same, so few of them may be in transit.
+      source.size().seen(Math.max(buffered.size(), delivery.size()));
       all.add(delivery);
       if (isStale(buffered.message())) {
         stale.add(delivery);
@@ -171,8 +182,7 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
   private boolean isStale(ServiceBusReceivedMessage message) {
     OffsetDateTime end = message.getLockedUntil();
     return end != null
-        && Duration.between(clock.instant(), end.toInstant()).toNanos()
-            < FRESH * lockDuration().toNanos();
+        && LockDurations.left(clock, end).toNanos() < FRESH * lockDuration().toNanos();
   }
 
   @Override
@@ -188,6 +198,7 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
   /** Messages that were on their way when their link was closed. */
   @Override
   public List<Delivery> late() throws BrokerException {
+    connected(session).sources().forEach(EntitySource::closeWhenQuiet);
     messages.overflow().handBack(connected(session).calls());
     return deliveries(messages.take(Integer.MAX_VALUE));
   }
@@ -199,9 +210,26 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
   @Override
   public List<Delivery> drain(Duration wait) throws BrokerException, InterruptedException {
     messages.awaitQuiet(MessageStream.QUIET.toNanos(), wait.toNanos());
-    suspend();
+    boolean hadCredit = messages.hasCreditOut();
+    connected(session).sources().forEach(EntitySource::drain);
+    // What is abandoned sooner may be sent to a link that is being closed, and stay locked.
+    if (!config.sessionsEnabled() && !messages.overflow().isEmpty()) {
+      Thread.sleep(MessageStream.CLOSING.toMillis() + 1);
+    } else if (!config.sessionsEnabled() && hadCredit) {
+      Thread.sleep(MessageStream.QUIET.toMillis());
+    }
     drained = true;
     return late();
+  }
+
+  @Override
+  public long takeRequeued() {
+    return messages.overflow().takeRequeued();
+  }
+
+  @Override
+  public void isolate(boolean oneAtATime) {
+    isolating = oneAtATime;
   }
 
   @Override

@@ -76,7 +76,7 @@ public final class ServiceBusSourceConnector extends BridgeSourceConnector {
             .next()
             .blockOptional();
     if (wrong.isPresent()) {
-      throw BrokerException.misconfigured(
+      throw BrokerException.unusable(
           ServiceBusSourceConfig.SESSIONS_ENABLED.key(),
           wrong.get() + (enabled ? " has no sessions" : " has sessions"),
           null);

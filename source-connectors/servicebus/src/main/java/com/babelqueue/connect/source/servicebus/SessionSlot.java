@@ -149,7 +149,7 @@ final class SessionSlot {
 
   private Duration lockDuration(OffsetDateTime until) {
     Duration configured = config.lockDuration();
-    return configured.isZero() ? Duration.between(clock.instant(), until.toInstant()) : configured;
+    return configured.isZero() ? LockDurations.left(clock, until) : configured;
   }
 
   private boolean isOver(MessageStream held) {

@@ -25,12 +25,13 @@ final class SessionSource implements EntitySource {
       EntityPath entity,
       ServiceBusSourceConfig config,
       ServiceBusClients clients,
+      int prefetch,
       MessageBuffer messages,
       Clock clock,
       LongSupplier ticker) {
     this.entity = entity;
     this.pause = new EntityPause(entity, config.failures(), ticker);
-    this.client = clients.sessions(entity, ServiceBusSourceConfig.PREFETCH.of(config));
+    this.client = clients.sessions(entity, prefetch);
     for (int i = 0; i < ServiceBusSourceConfig.SESSIONS_MAX.of(config); i++) {
       slots.add(new SessionSlot(this, client, config, messages, clock, ticker));
     }

@@ -22,6 +22,12 @@ import reactor.core.publisher.Mono;
 final class SettlementClients implements AutoCloseable {
   private static final long SILENCE = TimeUnit.SECONDS.toNanos(10);
 
+  /**
+   * A sequence number that no message has, since the upper 16 bits name a partition. A peek from
+   * the head would load a message of each entity at once, however large or unreadable it is.
+   */
+  private static final long BEYOND_ALL = (1L << 48) - 1;
+
   private final ServiceBusSourceConfig config;
   private final ServiceBusFailures failures;
 
@@ -108,7 +114,7 @@ final class SettlementClients implements AutoCloseable {
 
   private static CompletableFuture<?> peek(ServiceBusReceiverAsyncClient client) {
     return client
-        .peekMessage()
+        .peekMessage(BEYOND_ALL)
         // What is busy or disabled is there.
         .onErrorResume(ServiceBusFailures::isOfEntity, refusal -> Mono.empty())
         .toFuture();

@@ -42,7 +42,7 @@ final class OpenReceiver implements AutoCloseable {
     return new OpenReceiver(receiver);
   }
 
-  private static ServiceBusSourceConfig config(
+  static ServiceBusSourceConfig config(
       ServiceBusTestBroker broker, String queues, String... pairs) {
     Map<String, String> props = broker.source(queues, broker.address());
     props.put("name", "test");

@@ -12,7 +12,10 @@ import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -20,6 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OverflowTest {
   private static final long FREE_BYTES = 1 << 20;
   private static final int LARGE = 100;
+  private static final String TIMEOUT = "servicebus.operation.timeout.ms";
+  private static final EntityOptions LONG_LOCKS =
+      EntityOptions.standard().withLockDuration(Duration.ofMinutes(5));
   private static final String PADDING = " ".repeat(250_000);
 
   @ParameterizedTest
@@ -53,5 +59,110 @@ class OverflowTest {
         assertThat(broker.unsettled("orders")).isZero();
       }
     }
+  }
+
+  /** Each window of credit holds several runs of large messages, and ends with small ones. */
+  @Test
+  void runsOfLargeMessagesAreAbandonedOnceAtMost() throws Exception {
+    List<String> sent = new ArrayList<>();
+    for (int i = 0; i < 250; i++) {
+      sent.add(i % 125 < 25 ? i + " ".repeat(900_000) : String.valueOf(i));
+    }
+    try (ServiceBusTestBroker broker = ServiceBusTestBroker.on(ServiceBusEmulator.start())) {
+      broker.createQueue("orders", LONG_LOCKS);
+      broker.send("orders", bodies(20));
+      try (OpenReceiver receiver = OpenReceiver.of(broker, "orders", TIMEOUT, "60000")) {
+        List<Delivery> small = receiver.receiveWithRoom(20);
+        assertThat(receiver.get().receive(1_000, FREE_BYTES, Duration.ZERO)).isEmpty();
+        broker.send("orders", sent);
+        Await.until("all are pushed", LIMIT, () -> broker.ready("orders") == 0);
+
+        List<Delivery> all = receiveSlowly(receiver, small, sent.size(), 18 << 20);
+
+        assertThat(all).extracting(Delivery::deliveryCount).containsOnly(1, 2);
+        assertThat(all)
+            .extracting(one -> OpenReceiver.body(one).strip())
+            .isEqualTo(sent.stream().map(String::strip).toList());
+        assertThat(receiver.get().takeRequeued())
+            .isEqualTo(all.stream().filter(one -> one.deliveryCount() == 2).count());
+      }
+    }
+  }
+
+  @Test
+  void aMessageOnItsLastDeliveryIsNeverAbandoned() throws Exception {
+    try (ServiceBusTestBroker broker = ServiceBusTestBroker.on(ServiceBusEmulator.start())) {
+      broker.createQueue("orders", LONG_LOCKS.withMaxDeliveryCount(1));
+      try (OpenReceiver receiver =
+          OpenReceiver.of(
+              broker,
+              "orders",
+              TIMEOUT,
+              "60000",
+              "servicebus.management.url",
+              broker.managementUrl())) {
+        List<Delivery> small =
+            Await.value(
+                "the limit is known",
+                LIMIT,
+                () -> {
+                  broker.send("orders", bodies(1));
+                  return Optional.of(receiver.receiveWithRoom(1))
+                      .filter(one -> one.get(0).deliveryLimit() == 1);
+                });
+        assertThat(receiver.get().receive(1_000, FREE_BYTES, Duration.ZERO)).isEmpty();
+        broker.send("orders", Collections.nCopies(25, " ".repeat(900_000)));
+        Await.until("all are pushed", LIMIT, () -> broker.ready("orders") == 0);
+
+        assertThat(receiveSlowly(receiver, small, 25, Long.MAX_VALUE)).hasSize(25);
+        assertThat(broker.ready("orders" + ServiceBusTestBroker.DEAD_LETTERS)).isZero();
+      }
+    }
+  }
+
+  @Test
+  void aMessageFannedOutToIdleQueuesStaysWithinTheLimit() throws Exception {
+    List<String> paths = new ArrayList<>();
+    ServiceBusEmulator emulator = ServiceBusEmulator.start();
+    try (ServiceBusTestBroker broker = ServiceBusTestBroker.on(emulator)) {
+      emulator.createTopic("all");
+      for (int i = 0; i < 60; i++) {
+        paths.add(emulator.createSubscription("all", "s" + i, LONG_LOCKS));
+      }
+      try (OpenReceiver receiver =
+          OpenReceiver.of(broker, String.join(",", paths), TIMEOUT, "60000")) {
+        broker.send("all", List.of("small"));
+        List<Delivery> small = receiver.receiveWithRoom(paths.size());
+        assertThat(receiver.get().receive(1_000, FREE_BYTES, Duration.ZERO)).isEmpty();
+        broker.send("all", List.of(" ".repeat(900_000)));
+
+        Await.until(
+            "all are pushed",
+            LIMIT,
+            () -> paths.stream().allMatch(path -> emulator.ready(path) == 0));
+
+        List<Delivery> all = receiveSlowly(receiver, small, paths.size(), 36 << 20);
+
+        assertThat(all).hasSize(paths.size()).extracting(Delivery::deliveryCount).isSubsetOf(1, 2);
+      }
+    }
+  }
+
+  /**
+   * Takes so many messages, of which no call may bring more than so many bytes. Before each call it
+   * renews a lock, whose answer comes behind all that the broker has pushed.
+   */
+  private static List<Delivery> receiveSlowly(
+      OpenReceiver receiver, List<Delivery> locked, int count, long mostBytes) throws Exception {
+    List<Delivery> all = new ArrayList<>();
+    long end = System.nanoTime() + LIMIT.toNanos();
+    while (all.size() < count && System.nanoTime() < end) {
+      assertThat(receiver.get().renew(locked.subList(0, 1))).isEmpty();
+      List<Delivery> next = receiver.get().receive(1_000, FREE_BYTES, Duration.ofMillis(200));
+      assertThat(next.stream().mapToLong(Delivery::size).sum()).isLessThanOrEqualTo(mostBytes);
+      assertThat(receiver.get().accept(next)).isEmpty();
+      all.addAll(next);
+    }
+    return all;
   }
 }

@@ -4,7 +4,10 @@ import static com.babelqueue.connect.source.servicebus.OpenReceiver.LIMIT;
 import static com.babelqueue.connect.source.servicebus.OpenReceiver.bodies;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.azure.messaging.servicebus.ServiceBusMessage;
+import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
@@ -28,12 +31,14 @@ import org.apache.qpid.proton.amqp.messaging.AmqpValue;
 import org.apache.qpid.proton.amqp.messaging.ApplicationProperties;
 import org.apache.qpid.proton.amqp.messaging.Data;
 import org.apache.qpid.proton.amqp.messaging.Footer;
+import org.apache.qpid.proton.amqp.messaging.Properties;
 import org.apache.qpid.proton.amqp.messaging.Section;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages and settings that are allowed and that nobody thinks of. */
 class ReceiverOddCasesTest {
@@ -213,6 +218,123 @@ class ReceiverOddCasesTest {
       assertThat(all)
           .extracting(OpenReceiver::body)
           .containsExactlyInAnyOrderElementsOf(bodies(20));
+    }
+  }
+
+  @Test
+  void aNullBodyIsNoText() throws Exception {
+    broker.createQueue("null");
+    emulator.put("null", List.of(new AmqpValue(null)));
+    try (OpenReceiver receiver = OpenReceiver.of(broker, "null")) {
+      Delivery delivery = receiver.receiveOne();
+      assertThat(delivery.body()).isEmpty();
+      assertThat(delivery.hasNullBody()).isTrue();
+    }
+  }
+
+  @Test
+  void contentEncodingIsMetadata() throws Exception {
+    Properties fields = new Properties();
+    fields.setContentEncoding(Symbol.valueOf("gzip"));
+    broker.createQueue("encoded");
+    emulator.put("encoded", List.of(fields, data("x")));
+    try (OpenReceiver receiver = OpenReceiver.of(broker, "encoded")) {
+      assertThat(receiver.receiveOne().metadata())
+          .contains(new NativeHeader("servicebus.content.encoding", "gzip"));
+    }
+  }
+
+  @Test
+  void timeSpansKeepTheirValue() throws Exception {
+    broker.createQueue("spans");
+    for (long ticks : List.of(Long.MAX_VALUE, Long.MIN_VALUE, 900_000_001L)) {
+      emulator.put("spans", List.of(described("com.microsoft:timespan", ticks), data("x")));
+    }
+    try (OpenReceiver receiver = OpenReceiver.of(broker, "spans")) {
+      assertThat(receiver.receiveAll(3))
+          .extracting(one -> one.headers().get(0).value())
+          .containsExactly(
+              "PT256204778H48M5.4775807S", "PT-256204778H-48M-5.4775808S", "PT1M30.0000001S");
+    }
+  }
+
+  @Test
+  void arraysAndDescribedValuesInABodyKeepTheirValues() throws Exception {
+    broker.createQueue("arrays");
+    emulator.put("arrays", List.of(new AmqpValue(new int[] {1, 2})));
+    emulator.put(
+        "arrays",
+        List.of(new AmqpValue(List.of(new UnknownDescribedType(Symbol.valueOf("of:nobody"), 7)))));
+    try (OpenReceiver receiver = OpenReceiver.of(broker, "arrays")) {
+      assertThat(receiver.receiveAll(2))
+          .extracting(OpenReceiver::body)
+          .containsExactly("[1,2]", "[7]");
+    }
+  }
+
+  @Test
+  void aLockWithoutEndOverflowsNothing() throws Exception {
+    broker.createQueue("endless", EntityOptions.standard().withSessions());
+    broker.send("endless", bodies(20));
+    try (OpenReceiver receiver =
+        OpenReceiver.of(broker, "endless", "servicebus.sessions.enabled", "true")) {
+      assertThat(receiver.receiveAll(20)).extracting(OpenReceiver::body).isEqualTo(bodies(20));
+      assertThat(receiver.get().lockDuration()).isLessThanOrEqualTo(Duration.ofMinutes(5));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"gone", "now-with-sessions"})
+  void aQueueThatCannotBeReadIsThatQueuesFault(String queue) {
+    broker.createQueue("now-with-sessions", EntityOptions.standard().withSessions());
+    ServiceBusSourceConfig config =
+        OpenReceiver.config(broker, queue, "servicebus.sessions.enabled", "false");
+
+    assertThatThrownBy(() -> new ServiceBusSourceConnector().tryConnection(config))
+        .isInstanceOfSatisfying(BrokerException.class, e -> assertThat(e.isOfPlace()).isTrue());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMessageAboveTheSizeLimitIsRefusedAndTheNextArrives(boolean sessions) throws Exception {
+    String queue = "huge-" + sessions;
+    EntityOptions options = EntityOptions.standard().withMaxMessageBytes(4 << 20);
+    broker.createQueue(queue, sessions ? options.withSessions() : options);
+    broker.send(queue, new ServiceBusMessage("x".repeat(3 << 20)).setMessageId("huge"));
+    broker.send(queue, List.of("next"));
+    try (OpenReceiver receiver =
+        OpenReceiver.of(
+            broker,
+            queue,
+            "max.receive.bytes",
+            String.valueOf(2 << 20),
+            "servicebus.sessions.enabled",
+            String.valueOf(sessions))) {
+      List<Delivery> both = receiver.receiveAll(2);
+
+      assertThat(both).extracting(OpenReceiver::body).containsExactly("", "next");
+      Delivery huge = both.get(0);
+      assertThat(huge.refusedBytes()).isEqualTo(3 << 20);
+      assertThat(huge.messageId()).isEqualTo("huge");
+      assertThat(huge.deliveryLimit()).isEqualTo(10);
+      assertThat(receiver.get().renew(both)).isEmpty();
+      assertThat(receiver.get().release(List.of(huge))).isEmpty();
+      assertThat(receiver.receiveOne().deliveryCount()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void anIsolatingReceiverPrefetchesNothing() throws Exception {
+    broker.createQueue("isolated");
+    try (OpenReceiver receiver = OpenReceiver.of(broker, "isolated", "servicebus.prefetch", "50")) {
+      receiver.get().close();
+      receiver.get().isolate(true);
+      broker.send("isolated", bodies(20));
+      receiver.get().open();
+
+      assertThat(receiver.get().accept(receiver.receiveAll(1))).isEmpty();
+
+      assertThat(emulator.ready("isolated")).isEqualTo(19);
     }
   }
 }

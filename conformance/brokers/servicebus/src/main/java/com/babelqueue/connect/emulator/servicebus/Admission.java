@@ -1,8 +1,10 @@
 package com.babelqueue.connect.emulator.servicebus;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.qpid.proton.amqp.Symbol;
 import org.apache.qpid.proton.amqp.transport.ErrorCondition;
 import org.apache.qpid.proton.message.Message;
@@ -21,6 +23,7 @@ final class Admission {
   private final Namespace namespace;
   private final Map<String, SendRefusal> refusals = new HashMap<>();
   private final Map<String, Integer> taken = new HashMap<>();
+  private final Set<String> partitioned = new HashSet<>();
 
   Admission(Namespace namespace) {
     this.namespace = namespace;
@@ -31,6 +34,10 @@ final class Admission {
    */
   void refuse(String address, SendRefusal refusal) {
     refusals.put(Namespace.key(address), refusal);
+  }
+
+  void partition(String address) {
+    partitioned.add(Namespace.key(address));
   }
 
   /** How many transfers an address has taken. */
@@ -65,6 +72,14 @@ final class Admission {
       return error("amqp:internal-error", "The service was unable to process the request.");
     }
     Entity entity = namespace.entity(address);
+    if (entity != null
+        && entity.detectsDuplicates()
+        && partitioned.contains(Namespace.key(address))
+        && messages.stream().map(Admission::partitionOf).distinct().count() > 1) {
+      return error(
+          "amqp:not-allowed",
+          "A batch needs one SessionId, PartitionKey, or MessageId where the entity has partitioning and duplicate detection.");
+    }
     boolean sessions = entity != null && entity.requiresSessions();
     for (byte[] encoded : messages) {
       Message message = MessageCodec.decode(encoded);
@@ -79,6 +94,17 @@ final class Admission {
       }
     }
     return null;
+  }
+
+  private static Object partitionOf(byte[] encoded) {
+    Message message = MessageCodec.decode(encoded);
+    Object key =
+        message.getMessageAnnotations() == null
+            ? null
+            : message.getMessageAnnotations().getValue().get(Symbol.valueOf("x-opt-partition-key"));
+    return message.getGroupId() != null
+        ? message.getGroupId()
+        : key != null ? key : message.getMessageId();
   }
 
   private static ErrorCondition error(String condition, String description) {

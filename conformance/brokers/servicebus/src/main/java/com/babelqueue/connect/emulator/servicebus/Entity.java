@@ -81,6 +81,10 @@ final class Entity {
     return throttled > 0 && throttled-- > 0;
   }
 
+  int maxDeliveryCount() {
+    return options.maxDeliveryCount();
+  }
+
   int maxMessageBytes() {
     return options.maxMessageBytes();
   }

@@ -30,6 +30,7 @@ final class QueueFeed implements AutoCloseable {
             xmlns="http://schemas.microsoft.com/netservices/2010/10/servicebus/connect">
           <RequiresDuplicateDetection>%s</RequiresDuplicateDetection>
           <RequiresSession>%s</RequiresSession>
+          <MaxDeliveryCount>%s</MaxDeliveryCount>
           <Status>Active</Status>
         </QueueDescription>
       </content></entry>""";
@@ -75,7 +76,8 @@ final class QueueFeed implements AutoCloseable {
   }
 
   private static String entry(String name, Entity queue) {
-    return ENTRY.formatted(name, queue.detectsDuplicates(), queue.requiresSessions());
+    return ENTRY.formatted(
+        name, queue.detectsDuplicates(), queue.requiresSessions(), queue.maxDeliveryCount());
   }
 
   private String feed(int skip, int top) {

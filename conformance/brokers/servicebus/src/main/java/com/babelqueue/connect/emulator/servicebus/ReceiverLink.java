@@ -15,6 +15,9 @@ import org.apache.qpid.proton.engine.Sender;
  * thread.
  */
 final class ReceiverLink {
+  /** What Service Bus writes on a message of a session, since the lock is the session's. */
+  private static final Instant NO_END = Instant.parse("9999-12-31T23:59:59.999Z");
+
   private final Sender link;
   private final boolean settlesOnDelivery;
 
@@ -49,7 +52,8 @@ final class ReceiverLink {
    */
   Lock deliver(BrokeredMessage message, Instant lockedUntil) {
     UUID token = UUID.randomUUID();
-    byte[] bytes = MessageCodec.outgoing(message, settlesOnDelivery ? null : lockedUntil);
+    Instant shown = sessionId == null ? lockedUntil : NO_END;
+    byte[] bytes = MessageCodec.outgoing(message, settlesOnDelivery ? null : shown);
     Delivery delivery = link.delivery(MessageCodec.deliveryTag(token));
     delivery.setContext(message);
     link.send(bytes, 0, bytes.length);

@@ -31,7 +31,7 @@ import org.apache.qpid.proton.reactor.impl.AcceptorImpl;
  *
  * <p><b>Not imitated:</b> TLS, web sockets and SASL beyond ANONYMOUS; signatures and expiry of
  * tokens (only the key's name is looked at); subscription rules (each subscription gets every
- * message of its topic); transactions, partitioned entities with their demands on batches, the
+ * message of its topic); transactions, partitioned entities but for one demand on batches, the
  * window of duplicate detection, auto-forwarding, time to live; partition keys beyond carrying
  * them; peeking at locked messages, receiving deferred messages, cancelling schedules, session
  * state and all other management operations; quotas, idle detach and redirects; of the management
@@ -174,6 +174,11 @@ public final class ServiceBusEmulator implements ServiceBusServer {
    */
   public void refuseSends(String path, SendRefusal refusal) {
     run(() -> handler.admission().refuse(path, refusal));
+  }
+
+  /** Has a queue with duplicate detection refuse batches as a partitioned one does. */
+  public void partition(String queue) {
+    run(() -> handler.admission().partition(queue));
   }
 
   /**

@@ -1,0 +1,73 @@
+package com.babelqueue.connect.broker.servicebus;
+
+import com.azure.messaging.servicebus.administration.ServiceBusAdministrationAsyncClient;
+import com.azure.messaging.servicebus.administration.models.QueueProperties;
+import com.azure.messaging.servicebus.administration.models.SubscriptionProperties;
+import com.babelqueue.connect.logging.EscapingLogger;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * Knows after how many deliveries Service Bus dead-letters a message of an entity. That is looked
+ * up in the background with the entity's first message, and needs the right Manage; until then, and
+ * without it, Service Bus's default is assumed. Thread-safe.
+ */
+public final class DeliveryLimits {
+  private static final int DEFAULT = 10;
+
+  private static final EscapingLogger LOG = EscapingLogger.of(DeliveryLimits.class);
+
+  private final ServiceBusSettings settings;
+  private final Map<EntityPath, Integer> limits = new ConcurrentHashMap<>();
+
+  /** Each lookup follows the one before, and none follows a failed one; guarded by this. */
+  private CompletableFuture<?> lookups = CompletableFuture.completedFuture(null);
+
+  /** Looks nothing up yet. */
+  public DeliveryLimits(ServiceBusSettings settings) {
+    this.settings = settings;
+  }
+
+  /** The maximum delivery count, without waiting; 0 for dead letters, which have none. */
+  public int of(EntityPath entity) {
+    if (entity.deadLetters()) {
+      return 0;
+    }
+    Integer known = limits.putIfAbsent(entity, DEFAULT);
+    if (known == null && settings.hasManagement()) {
+      lookUp(entity);
+    }
+    return known == null ? DEFAULT : known;
+  }
+
+  private synchronized void lookUp(EntityPath entity) {
+    lookups =
+        lookups.thenCompose(
+            previous ->
+                Mono.defer(() -> ask(entity))
+                    .subscribeOn(Schedulers.boundedElastic())
+                    .timeout(ServiceBusClients.longestCall(settings))
+                    .doOnNext(limit -> limits.put(entity, limit))
+                    .doOnError(
+                        failure ->
+                            LOG.info(
+                                "The maximum delivery count of {} cannot be read ({}), so {} is assumed for it and further entities. Reading it needs the right Manage",
+                                entity,
+                                failure.getClass().getSimpleName(),
+                                DEFAULT))
+                    .toFuture());
+  }
+
+  private Mono<Integer> ask(EntityPath entity) {
+    ServiceBusAdministrationAsyncClient client =
+        ServiceBusClients.management(settings).buildAsyncClient();
+    return entity.subscription() == null
+        ? client.getQueue(entity.name()).map(QueueProperties::getMaxDeliveryCount)
+        : client
+            .getSubscription(entity.name(), entity.subscription())
+            .map(SubscriptionProperties::getMaxDeliveryCount);
+  }
+}
