@@ -10,8 +10,8 @@ import java.time.Duration;
  * @param fifo whether SQS keeps the order of each message group
  * @param visibilityTimeout how long a received message stays invisible unless the receive call says
  *     otherwise
- * @param redrives whether a redrive policy moves a message to a dead-letter queue in the end
- *     (SQS-7)
+ * @param maxReceives after how many receives a redrive policy moves a message to a dead-letter
+ *     queue (SQS-7); 0 without one
  * @param maxMessageBytes the largest message it takes, attributes included
  * @param contentDeduplication whether SQS makes a deduplication id from the body where a message
  *     has none; FIFO queues only (SQS-3)
@@ -21,12 +21,17 @@ public record ResolvedQueue(
     String url,
     boolean fifo,
     Duration visibilityTimeout,
-    boolean redrives,
+    int maxReceives,
     int maxMessageBytes,
     boolean contentDeduplication) {
+  /** Whether it has a redrive policy. */
+  public boolean redrives() {
+    return maxReceives > 0;
+  }
+
   /** The same queue for a reader that sets a visibility timeout of its own. */
   public ResolvedQueue withVisibilityTimeout(Duration timeout) {
     return new ResolvedQueue(
-        name, url, fifo, timeout, redrives, maxMessageBytes, contentDeduplication);
+        name, url, fifo, timeout, maxReceives, maxMessageBytes, contentDeduplication);
   }
 }

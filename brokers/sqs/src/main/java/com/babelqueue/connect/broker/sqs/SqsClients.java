@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
@@ -42,6 +44,12 @@ public final class SqsClients implements AutoCloseable {
 
   /** Servers that only speak SQS's protocol take any region; a signature needs one. */
   private static final String REGION_OF_OTHER_SERVERS = "us-east-1";
+
+  /** A number or a string, as whoever set the redrive policy wrote it. */
+  private static final Pattern MAX_RECEIVES =
+      Pattern.compile("\"maxReceiveCount\"\\s*:\\s*\"?(\\d{1,9})");
+
+  private static final int DEFAULT_MAX_RECEIVES = 10;
 
   private final SqsSettings settings;
   private final SqsFailures failures;
@@ -188,11 +196,19 @@ public final class SqsClients implements AutoCloseable {
         url,
         queue.fifo(),
         Duration.ofSeconds(visibility),
-        attributes.containsKey(QueueAttributeName.REDRIVE_POLICY),
+        maxReceives(attributes.get(QueueAttributeName.REDRIVE_POLICY)),
         Integer.parseInt(
             attributes.getOrDefault(
                 QueueAttributeName.MAXIMUM_MESSAGE_SIZE, DEFAULT_MAX_MESSAGE_BYTES)),
         Boolean.parseBoolean(attributes.get(QueueAttributeName.CONTENT_BASED_DEDUPLICATION)));
+  }
+
+  private static int maxReceives(@Nullable String redrivePolicy) {
+    if (redrivePolicy == null || redrivePolicy.isBlank()) {
+      return 0;
+    }
+    Matcher count = MAX_RECEIVES.matcher(redrivePolicy);
+    return count.find() ? Integer.parseInt(count.group(1)) : DEFAULT_MAX_RECEIVES;
   }
 
   private String lookUp(SqsQueue queue) {

@@ -32,6 +32,15 @@ public final class SqsFailures {
           "QueueDoesNotExist",
           "AWS.SimpleQueueService.NonExistentQueue",
           "AWS.SimpleQueueService.QueueDeletedRecently");
+
+  /** What one queue may answer while others work, as an encrypted one does without TLS. */
+  private static final Set<String> UNFIT_QUEUE =
+      Set.of(
+          "InvalidAddress",
+          "InvalidSecurity",
+          "UnsupportedOperation",
+          "AWS.SimpleQueueService.UnsupportedOperation");
+
   private static final Set<String> UNKNOWN_KEY =
       Set.of("InvalidClientTokenId", "UnrecognizedClientException", "InvalidAccessKeyId");
   private static final Set<String> BAD_SIGNATURE =
@@ -183,6 +192,7 @@ public final class SqsFailures {
     String setting = settingAtFault(code, answer);
     boolean ofQueue =
         MISSING_QUEUE.contains(code)
+            || UNFIT_QUEUE.contains(code)
             || isOfQueue(code)
             || (DENIED.contains(code) && !(answer instanceof StsException));
     return ofQueue

@@ -30,7 +30,11 @@ public record SqsQueue(
   /** The second form is the older one. */
   private static final Pattern AWS_HOST =
       Pattern.compile(
-          "(?:.+\\.)?sqs(?:-fips)?\\.([a-z0-9-]+)\\.(?:(?:vpce\\.)?amazonaws\\.(?:com|eu)|api\\.aws)(?:\\.cn)?"
+          "(?:.+\\.)?sqs(?:-fips)?\\.([a-z0-9-]+)\\.(?:vpce\\.)?"
+              + "(?:(?:amazonaws|api\\.amazonwebservices)\\.(?:com|com\\.cn|eu)"
+              + "|api\\.aws(?:\\.cn|\\.scloud|(?:\\.hci)?\\.ic\\.gov)?"
+              + "|c2s\\.ic\\.gov|sc2s\\.sgov\\.gov|csp\\.hci\\.ic\\.gov"
+              + "|(?:cloud|api\\.cloud-aws)\\.adc-e\\.uk)"
               + "|([a-z0-9-]+)\\.queue\\.amazonaws\\.com(?:\\.cn)?");
 
   /**
@@ -90,6 +94,20 @@ public record SqsQueue(
     URI uri = URI.create(url);
     String host = uri.getHost().toLowerCase(Locale.ROOT);
     return region != null && host.startsWith("sqs." + region + ".")
+        ? null
+        : URI.create(uri.getScheme() + "://" + uri.getRawAuthority());
+  }
+
+  /**
+   * The address in its URL where the SDK might choose another one for the region: a dual-stack
+   * host, or one of a separate partition. Null for any other queue.
+   */
+  @Nullable URI regionalHost() {
+    if (url == null || server() != null) {
+      return null;
+    }
+    URI uri = URI.create(url);
+    return uri.getHost().toLowerCase(Locale.ROOT).contains(".amazonaws.com")
         ? null
         : URI.create(uri.getScheme() + "://" + uri.getRawAuthority());
   }

@@ -153,7 +153,9 @@ public final class SqsSettings {
 
   /** Where to find queues; empty for their region's own address. */
   Optional<URI> endpointFor(Collection<SqsQueue> queues) {
-    return endpoint().or(() -> QueuePlaces.servers(queues).filter(Objects::nonNull).findFirst());
+    return endpoint()
+        .or(() -> QueuePlaces.servers(queues).filter(Objects::nonNull).findFirst())
+        .or(() -> queues.stream().map(SqsQueue::regionalHost).filter(Objects::nonNull).findFirst());
   }
 
   CredentialMemory credentialMemory() {

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +84,25 @@ class SqsQueueTest {
       })
   void aUrlNamesAServerWhereItIsNotTheRegionsOwn(String reference, URI server) {
     assertThat(SqsQueue.parse("sqs.queues", reference).server()).isEqualTo(server);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "sqs.eu-west-1.api.aws, eu-west-1",
+    "sqs.cn-north-1.api.amazonwebservices.com.cn, cn-north-1",
+    "sqs.eusc-de-east-1.api.amazonwebservices.eu, eusc-de-east-1",
+    "sqs.us-iso-east-1.c2s.ic.gov, us-iso-east-1",
+    "sqs.us-isob-east-1.sc2s.sgov.gov, us-isob-east-1",
+    "sqs.eu-isoe-west-1.cloud.adc-e.uk, eu-isoe-west-1",
+    "sqs.us-isof-south-1.csp.hci.ic.gov, us-isof-south-1"
+  })
+  void hostsOfOtherPartitionsAndDualStackTellTheRegionAndAreUsed(String host, String region) {
+    SqsQueue queue = SqsQueue.parse("sqs.queues", "https://" + host + "/1/orders");
+    SqsSettings settings =
+        new SqsSettings(new AbstractConfig(SqsSettings.define(new ConfigDef()), Map.of(), false));
+
+    assertThat(queue.region()).isEqualTo(region);
+    assertThat(settings.endpointFor(List.of(queue))).contains(URI.create("https://" + host));
   }
 
   @Test

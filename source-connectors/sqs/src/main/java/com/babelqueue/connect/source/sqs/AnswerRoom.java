@@ -2,17 +2,23 @@ package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.source.Delivery;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
+import java.util.concurrent.TimeoutException;
 
 /**
- * Leaves large answers of SQS unread while the task holds as many bytes as it may (SOURCE-3). When
- * large messages follow small ones, dozens of receive calls are under way, and each may bring ten
- * MiB. Thread-safe.
+ * Leaves answers of SQS unread while the task holds as many bytes as it may (SOURCE-3). When large
+ * messages follow small ones, dozens of receive calls are in flight, and each may bring ten MiB; a
+ * thousand idle queues may each bring a large message at once. Thread-safe.
  */
 final class AnswerRoom {
-  /** All calls together bring little with answers of up to so many bytes, so none of them waits. */
+  /** Answers of up to so many bytes wait only when {@link #LEAST_BYTES} more are held. */
   private static final long SMALL = 256 * 1024;
 
   /** The task may hold so much beside its bound, and a smaller one would stop ordinary calls. */
@@ -23,51 +29,61 @@ final class AnswerRoom {
 
   private final long maxBytes;
 
-  /** Of answers that are being read, and of messages that are not settled; guarded by this. */
+  /** Of reservations, and of messages that are not settled; guarded by this. */
   private long held;
+
+  /** How many calls have reserved before they were made; guarded by this. */
+  private int reservedAhead;
+
+  /** Oldest first; guarded by this. */
+  private final Set<Reservation> waiting = new LinkedHashSet<>();
 
   AnswerRoom(long maxInFlightBytes) {
     this.maxBytes = Math.max(LEAST_BYTES, maxInFlightBytes);
   }
 
   /** A call has brought these. */
-  void received(List<Delivery> deliveries) {
-    add(bytes(deliveries));
+  synchronized void received(List<Delivery> deliveries) {
+    held += bytes(deliveries);
   }
 
-  /** These are deleted, handed back, or left to their visibility timeout. */
+  /** These are deleted, requeued, or left to their visibility timeout. */
   void settled(List<Delivery> deliveries) {
-    add(-bytes(deliveries));
+    free(bytes(deliveries));
   }
 
   private static long bytes(List<Delivery> deliveries) {
     return deliveries.stream().mapToLong(Delivery::size).sum();
   }
 
-  private synchronized void add(long bytes) {
-    // What an earlier connection brought is settled over this one.
-    held = Math.max(0, held + bytes);
-    if (bytes < 0 && held < maxBytes) {
-      notifyAll();
+  private void free(long bytes) {
+    List<CompletableFuture<Void>> admitted = new ArrayList<>();
+    synchronized (this) {
+      // What an earlier connection brought is settled over this one.
+      held = Math.max(0, held - bytes);
+      for (Iterator<Reservation> all = waiting.iterator(); all.hasNext() && hasRoomFor(0); ) {
+        Reservation next = all.next();
+        if (hasRoomFor(next.wanted)) {
+          all.remove();
+          admitted.add(next.admit());
+        }
+      }
     }
+    admitted.forEach(turn -> turn.complete(null));
   }
 
-  /** Returns how long it has waited, in ns. */
-  private synchronized long take(long bytes) throws InterruptedException {
-    long begun = System.nanoTime();
-    long waited = 0;
-    while (bytes > SMALL && held >= maxBytes && waited < LONGEST.toNanos()) {
-      TimeUnit.NANOSECONDS.timedWait(this, LONGEST.toNanos() - waited);
-      waited = System.nanoTime() - begun;
-    }
-    held += bytes;
-    return waited;
+  private boolean hasRoomFor(long bytes) {
+    return held - (bytes > SMALL ? 0 : LEAST_BYTES) < maxBytes;
   }
 
-  /** The room for the answer to one call, until it is read. Owned by the caller's thread. */
-  final class Reservation implements LongConsumer, AutoCloseable {
+  /** The room for the answer to one call, until it is read. Its fields are guarded by the room. */
+  final class Reservation implements AutoCloseable {
     private final long patienceNanos;
+    private CompletableFuture<Void> turn = new CompletableFuture<>();
+    private long wanted;
+    private long waitingSince;
     private long reserved;
+    private boolean ahead;
     private boolean inVain;
 
     /**
@@ -78,28 +94,96 @@ final class AnswerRoom {
       this.patienceNanos = visibilityTimeout.toNanos() / 3;
     }
 
-    /** Waits for room for so many bytes; an interrupt is left for the SDK, which ends the call. */
-    @Override
-    public void accept(long bytes) {
-      close();
+    /**
+     * Reserves for the largest possible answer before the call is made, so that it need not wait.
+     * One such call at a time gets one message in any case, since the engine has asked for it.
+     *
+     * @param each the bytes of the largest message
+     * @return how many messages the call may ask for; 0 when it must not be made now
+     */
+    int reserveAhead(int messages, int each) {
+      synchronized (AnswerRoom.this) {
+        long fitting = Math.max(reservedAhead == 0 ? 1 : 0, (maxBytes - held) / each);
+        int granted = (int) Math.min(messages, fitting);
+        if (granted > 0) {
+          ahead = true;
+          reservedAhead++;
+          reserve((long) granted * each);
+        }
+        return granted;
+      }
+    }
+
+    /**
+     * Asks for room for an answer.
+     *
+     * @param mayWait false for one that has to be read, however much is held
+     * @return completes when it may be read; never where this is closed before
+     */
+    CompletableFuture<Void> request(long bytes, boolean mayWait) {
+      synchronized (AnswerRoom.this) {
+        // The SDK has given up an earlier attempt of the call.
+        inVain |= waiting.remove(this);
+        if (!mayWait || hasRoomFor(bytes)) {
+          reserve(Math.max(reserved, bytes));
+          return CompletableFuture.completedFuture(null);
+        }
+        wanted = bytes;
+        waitingSince = System.nanoTime();
+        turn = new CompletableFuture<>();
+        waiting.add(this);
+        return turn;
+      }
+    }
+
+    private CompletableFuture<Void> admit() {
+      inVain |= System.nanoTime() - waitingSince > patienceNanos;
+      reserve(wanted);
+      return turn;
+    }
+
+    private void reserve(long bytes) {
+      held += bytes - reserved;
+      reserved = bytes;
+    }
+
+    /** Waits for what was requested; an interrupt is left for the SDK, which ends the call. */
+    void await(CompletableFuture<Void> requested) {
       try {
-        inVain = take(bytes) > patienceNanos;
-        reserved = bytes;
+        requested.get(LONGEST.toNanos(), TimeUnit.NANOSECONDS);
       } catch (InterruptedException e) {
-        inVain = true;
+        giveUp();
         Thread.currentThread().interrupt();
+      } catch (ExecutionException | TimeoutException e) {
+        giveUp();
+      }
+    }
+
+    private void giveUp() {
+      synchronized (AnswerRoom.this) {
+        waiting.remove(this);
+        inVain = true;
       }
     }
 
     /** Whether the call ended while it waited for room, or its messages might come twice by now. */
     boolean wasInVain() {
-      return inVain;
+      synchronized (AnswerRoom.this) {
+        return inVain || waiting.contains(this);
+      }
     }
 
     @Override
     public void close() {
-      add(-reserved);
-      reserved = 0;
+      long freed;
+      synchronized (AnswerRoom.this) {
+        inVain |= waiting.remove(this);
+        reservedAhead -= ahead ? 1 : 0;
+        ahead = false;
+        freed = reserved;
+        reserved = 0;
+      }
+      free(freed);
     }
   }
 }

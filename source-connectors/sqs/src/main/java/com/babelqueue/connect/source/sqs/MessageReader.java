@@ -17,17 +17,30 @@ import software.amazon.awssdk.services.sqs.model.Message;
  */
 final class MessageReader {
   private final boolean unwrapsSns;
+  private final long largestMessage;
 
-  MessageReader(boolean unwrapsSns) {
+  /**
+   * @param largestMessage the bytes of the largest body that is kept
+   */
+  MessageReader(boolean unwrapsSns, long largestMessage) {
+    this.largestMessage = largestMessage;
     this.unwrapsSns = unwrapsSns;
   }
 
   /** Takes what SQS delivered apart. */
   void read(Message received, DeliveryBuilder reading) {
+    int deliveryCount = SqsBinding.deliveryCount(received);
     reading
         .messageId(received.messageId())
         .identity(received.messageId())
-        .body(received.body().getBytes(UTF_8));
+        .deliveryCount(deliveryCount)
+        .redelivered(deliveryCount > 1);
+    byte[] body = received.body().getBytes(UTF_8);
+    if (body.length > largestMessage) {
+      reading.tooLarge(body.length).group(SqsBinding.group(received));
+      return;
+    }
+    reading.body(body);
     List<NativeHeader> metadata = new ArrayList<>(SqsBinding.metadata(received));
     Optional<SnsNotification> notification =
         unwrapsSns ? SnsNotification.in(received) : Optional.empty();
@@ -38,6 +51,7 @@ final class MessageReader {
     }
     Optional<PackedAttribute.Contents> packed = PackedAttribute.unpack(message);
     packed.ifPresent(contents -> reading.body(contents.body().asByteArrayUnsafe()));
+    packed.map(PackedAttribute.Contents::fault).ifPresent(reading::unreadable);
     List<NativeHeader> headers =
         packed.isPresent() ? packed.get().headers() : SqsBinding.headers(message);
     reading
@@ -46,7 +60,6 @@ final class MessageReader {
         .group(SqsBinding.group(message))
         .versionField(SqsBinding.versionField(message))
         .attemptsField(SqsBinding.attemptsField(message))
-        .deliveryCount(SqsBinding.deliveryCount(message))
         .overhead(message.receiptHandle().length() + size(headers));
   }
 

@@ -31,8 +31,13 @@ final class PollWaits {
 
   /** The wanted wait, or what is allowed of it now. */
   Duration bounded(String queue, Duration wanted) {
-    Duration most = held.containsKey(queue) ? SHORT : longest;
+    Duration most = holds(queue) ? SHORT : longest;
     return wanted.compareTo(most) < 0 ? wanted : most;
+  }
+
+  /** Whether messages of a queue are received and not settled. */
+  boolean holds(String queue) {
+    return held.containsKey(queue);
   }
 
   /** A call has brought so many messages. */

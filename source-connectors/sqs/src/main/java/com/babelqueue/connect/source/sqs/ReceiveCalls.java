@@ -8,15 +8,16 @@ import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsFailures;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
-import com.babelqueue.connect.source.sqs.SqsReceiver.Receipt;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -33,6 +34,15 @@ final class ReceiveCalls implements AutoCloseable {
   /** The SDK has paused and tried again several times before. */
   private static final Duration THROTTLED_PAUSE = Duration.ofSeconds(1);
 
+  /** Before a queue that cannot be read is tried again. */
+  private static final Duration UNREADABLE_PAUSE = Duration.ofSeconds(10);
+
+  /** Before a call that found no room for its answer asks for room again. */
+  private static final Duration NO_ROOM_PAUSE = Duration.ofMillis(200);
+
+  /** The longest wait of a call that keeps room from others. */
+  private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
+
   private static final EscapingLogger LOG = EscapingLogger.of(ReceiveCalls.class);
 
   private final SqsSourceConfig config;
@@ -41,134 +51,92 @@ final class ReceiveCalls implements AutoCloseable {
   private final PollWaits waits;
   private final AnswerRoom room;
   private final LineSpeed line;
+  private final UnreadAnswers unread;
+  private final Set<String> named;
+  private final LongSupplier ticker;
   private final MessageReader messages;
 
   /** Queues that the log says are slowed, and why; it says so once for each cause. */
   private final Map<String, Slowdown> slowed = new ConcurrentHashMap<>();
 
-  ReceiveCalls(SqsSourceConfig config, SqsClients clients, LineSpeed line) {
+  /**
+   * @param named the queues that no pattern has matched
+   */
+  ReceiveCalls(
+      SqsSourceConfig config,
+      SqsClients clients,
+      LineSpeed line,
+      UnreadAnswers unread,
+      Set<String> named,
+      LongSupplier ticker) {
     this.config = config;
     this.clients = clients;
     this.longPolls = new LongPolls(clients, config);
     this.waits = new PollWaits(SqsSourceConfig.WAIT.of(config));
     this.room = new AnswerRoom(SqsSourceConfig.MAX_IN_FLIGHT_BYTES.of(config));
     this.line = line;
-    this.messages = new MessageReader(SqsSourceConfig.UNWRAP_SNS.of(config));
+    this.unread = unread;
+    this.named = named;
+    this.ticker = ticker;
+    this.messages =
+        new MessageReader(SqsSourceConfig.UNWRAP_SNS.of(config), config.largestMessage());
   }
 
-  /** Waits for the answer. A throttled queue counts as empty. */
+  /** Waits for the answer. A queue that is throttled or skipped counts as empty. */
   List<Delivery> receive(ResolvedQueue queue, int max, Duration wait)
       throws BrokerException, InterruptedException {
-    long begun = System.nanoTime();
-    AnswerRoom.Reservation reservation = room.new Reservation(queue.visibilityTimeout());
-    try (reservation) {
-      ReceiveMessageResponse answer =
-          clients.sqs().receiveMessage(request(queue, max, wait, reservation));
-      if (!reservation.wasInVain()) {
-        return answered(queue, begun, answer);
+    try (Call call = new Call(queue, max, wait, true)) {
+      if (call.count == 0) {
+        return List.of();
       }
-    } catch (AbortedException e) {
-      InterruptedException interrupted = new InterruptedException("receive call abandoned");
-      interrupted.initCause(e);
-      throw interrupted;
-    } catch (SdkException e) {
-      if (!reservation.wasInVain()) {
-        failed(queue, e);
+      try {
+        return call.answered(clients.sqs().receiveMessage(call.request()));
+      } catch (AbortedException e) {
+        InterruptedException interrupted = new InterruptedException("receive call abandoned");
+        interrupted.initCause(e);
+        throw interrupted;
+      } catch (SdkException e) {
+        call.failed(e);
         return List.of();
       }
     }
-    if (slowed.put(queue.name(), Slowdown.NO_ROOM) != Slowdown.NO_ROOM) {
-      LOG.warn(
-          "Queue {} has sent more than {} has room for. What stays unread comes again after its visibility timeout",
-          queue.name(),
-          SqsSourceConfig.MAX_IN_FLIGHT_BYTES);
-    }
-    return List.of();
   }
 
-  /** The same without a thread that waits; a throttled queue rests before it is asked again. */
+  /** The same without a thread that waits; such a queue rests before it is asked again. */
   CompletableFuture<List<Delivery>> longPoll(ResolvedQueue queue, int max, Duration wait) {
-    long begun = System.nanoTime();
+    Call call = new Call(queue, max, wait, false);
+    if (call.count == 0) {
+      return nothingAfter(NO_ROOM_PAUSE);
+    }
     return longPolls
-        .receive(request(queue, max, wait, length -> {}))
-        .thenApply(answer -> answered(queue, begun, answer))
+        .receive(call.request())
+        .thenApply(call::answered)
+        .whenComplete((deliveries, failure) -> call.close())
         .exceptionallyCompose(
             failure -> {
               try {
-                failed(
-                    queue,
+                call.failed(
                     Causes.find(failure, SdkException.class)
                         .orElseThrow(() -> new IllegalStateException(failure)));
-                return new CompletableFuture<List<Delivery>>()
-                    .completeOnTimeout(
-                        List.of(), THROTTLED_PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+                return nothingAfter(
+                    slowed.get(queue.name()) == Slowdown.UNREADABLE
+                        ? UNREADABLE_PAUSE
+                        : THROTTLED_PAUSE);
               } catch (BrokerException e) {
                 return CompletableFuture.failedFuture(e);
               }
             });
   }
 
-  private List<Delivery> answered(ResolvedQueue queue, long begun, ReceiveMessageResponse answer) {
-    line.answered(Duration.ofNanos(System.nanoTime() - begun), config.settings().requestTimeout());
-    waits.received(queue.name(), answer.messages().size());
-    if (slowed.remove(queue.name()) != null) {
-      LOG.info("Queue {} is read at full speed again", queue.name());
-    }
-    List<Delivery> deliveries =
-        answer.messages().stream().map(message -> delivery(queue, message)).toList();
-    room.received(deliveries);
-    return deliveries;
+  private static CompletableFuture<List<Delivery>> nothingAfter(Duration pause) {
+    return new CompletableFuture<List<Delivery>>()
+        .completeOnTimeout(List.of(), pause.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** These are deleted, handed back, or left to their visibility timeout. */
+  /** These are deleted, requeued, or left to their visibility timeout. */
   void settled(List<Delivery> deliveries) {
     waits.settled(deliveries);
     room.settled(deliveries);
-  }
-
-  /**
-   * Returns where SQS asks for fewer calls for this queue, or has too many of its messages in
-   * flight.
-   */
-  private void failed(ResolvedQueue queue, SdkException failure) throws BrokerException {
-    if (failure instanceof ApiCallTimeoutException) {
-      line.tooSlow();
-    }
-    String throttling = SqsFailures.throttling(failure);
-    if (throttling == null) {
-      throw clients.failure("receiving from queue " + queue.name(), failure);
-    }
-    if (slowed.put(queue.name(), Slowdown.THROTTLED) != Slowdown.THROTTLED) {
-      LOG.warn("Queue {} is read more slowly, since SQS says {}", queue.name(), throttling);
-    }
-  }
-
-  private ReceiveMessageRequest request(
-      ResolvedQueue queue, int max, Duration wanted, LongConsumer beforeReading) {
-    Duration wait = waits.bounded(queue.name(), wanted);
-    return ReceiveMessageRequest.builder()
-        .queueUrl(queue.url())
-        .maxNumberOfMessages(line.messages(Math.min(max, MAX_RECEIVE)))
-        .waitTimeSeconds((int) wait.toSeconds())
-        .visibilityTimeout((int) queue.visibilityTimeout().toSeconds())
-        .messageAttributeNames("All")
-        .messageSystemAttributeNames(MessageSystemAttributeName.ALL)
-        // When the answer is lost, the SDK's retry under the same id gets the same messages back;
-        // otherwise their groups would stay locked until the visibility timeout is over.
-        .receiveRequestAttemptId(queue.fifo() ? UUID.randomUUID().toString() : null)
-        .overrideConfiguration(
-            call ->
-                call.apiCallTimeout(line.limit(config.settings().requestTimeout()).plus(wait))
-                    .putExecutionAttribute(AnswerLength.LISTENER, beforeReading))
-        .build();
-  }
-
-  private Delivery delivery(ResolvedQueue queue, Message message) {
-    return Delivery.read(
-        queue.name(),
-        new Receipt(queue, message.receiptHandle()),
-        SqsReceiver.ONLY_EPOCH,
-        reading -> messages.read(message, reading));
   }
 
   @Override
@@ -176,8 +144,168 @@ final class ReceiveCalls implements AutoCloseable {
     longPolls.close();
   }
 
+  /** One receive call. */
+  private final class Call implements AutoCloseable {
+    private final ResolvedQueue queue;
+    private final boolean blocking;
+    private final long begun = ticker.getAsLong();
+    private final AnswerRoom.Reservation reservation;
+    private final boolean reservedAhead;
+    private final Duration wait;
+
+    /** How many messages it asks for; 0 when there is no room to make it. */
+    private final int count;
+
+    /** Null unless its answer had to wait; written by the thread that brings the answer. */
+    private volatile UnreadAnswers.@Nullable Answer waited;
+
+    Call(ResolvedQueue queue, int max, Duration wanted, boolean blocking) {
+      this.queue = queue;
+      this.blocking = blocking;
+      this.reservation = room.new Reservation(queue.visibilityTimeout());
+      // An ordinary call ends before messages of an unread answer can be in it.
+      Duration ordinary =
+          Duration.ofNanos(unread.nanosToVisible(queue.name(), begun)).minus(SHORT_WAIT);
+      this.reservedAhead = ordinary.compareTo(SHORT_WAIT) < 0 || (blocking && hasOneReceive());
+      Duration longest = reservedAhead ? SHORT_WAIT : ordinary;
+      this.wait = waits.bounded(queue.name(), wanted.compareTo(longest) < 0 ? wanted : longest);
+      int most = line.messages(Math.min(max, MAX_RECEIVE));
+      this.count = reservedAhead ? reservation.reserveAhead(most, queue.maxMessageBytes()) : most;
+    }
+
+    /** Whether an unread answer would send its messages to the dead-letter queue. */
+    private boolean hasOneReceive() {
+      return queue.maxReceives() == 1;
+    }
+
+    ReceiveMessageRequest request() {
+      return ReceiveMessageRequest.builder()
+          .queueUrl(queue.url())
+          .maxNumberOfMessages(count)
+          .waitTimeSeconds((int) wait.toSeconds())
+          .visibilityTimeout((int) queue.visibilityTimeout().toSeconds())
+          .messageAttributeNames("All")
+          .messageSystemAttributeNames(MessageSystemAttributeName.ALL)
+          // When the answer is lost, the SDK's retry under the same id gets the same messages back;
+          // otherwise their groups would stay locked until the visibility timeout is over.
+          .receiveRequestAttemptId(queue.fifo() ? UUID.randomUUID().toString() : null)
+          .overrideConfiguration(
+              call -> {
+                call.apiCallTimeout(line.limit(config.settings().requestTimeout()).plus(wait));
+                if (blocking) {
+                  call.putExecutionAttribute(
+                      AnswerLength.LISTENER, length -> reservation.await(arriving(length)));
+                } else {
+                  call.putExecutionAttribute(AnswerLength.GATE, this::arriving);
+                }
+              })
+          .build();
+    }
+
+    /** Completes when an answer of so many bytes may be read. */
+    private CompletableFuture<Void> arriving(long length) {
+      long now = ticker.getAsLong();
+      boolean mayWait =
+          !reservedAhead && !hasOneReceive() && unread.nanosToVisible(queue.name(), now) > 0;
+      CompletableFuture<Void> turn = reservation.request(length, mayWait);
+      if (!turn.isDone()) {
+        long visible = now + queue.visibilityTimeout().toNanos();
+        long transit = Math.min(now - begun, config.settings().requestTimeout().toNanos());
+        UnreadAnswers.Answer answer =
+            new UnreadAnswers.Answer(queue.name(), visible - transit, visible);
+        unread.add(answer);
+        waited = answer;
+      }
+      return turn;
+    }
+
+    List<Delivery> answered(ReceiveMessageResponse answer) {
+      if (reservation.wasInVain()) {
+        warnOfUnreadAnswer();
+        return List.of();
+      }
+      UnreadAnswers.Answer late = waited;
+      if (late != null) {
+        unread.remove(late);
+      }
+      long now = ticker.getAsLong();
+      line.answered(Duration.ofNanos(now - begun), config.settings().requestTimeout());
+      waits.received(queue.name(), answer.messages().size());
+      if (slowed.remove(queue.name()) != null) {
+        LOG.info("Queue {} is read at full speed again", queue.name());
+      }
+      List<Delivery> deliveries =
+          answer.messages().stream().map(message -> delivery(message, now)).toList();
+      room.received(deliveries);
+      // A call that does not wait asks some servers only, and messages in flight block their group.
+      unread.received(
+          queue.name(),
+          begun,
+          deliveries,
+          !wait.isZero() && deliveries.isEmpty() && !waits.holds(queue.name()));
+      return deliveries;
+    }
+
+    private Delivery delivery(Message message, long now) {
+      return Delivery.read(
+          queue.name(),
+          new Receipt(queue, message.receiptHandle(), begun, now),
+          SqsReceiver.ONLY_EPOCH,
+          reading ->
+              messages.read(message, reading.deliveryLimit(queue.maxReceives()).keptAtLimit(true)));
+    }
+
+    /** Returns where the failure is this queue's alone, and no reason to stop reading others. */
+    void failed(SdkException cause) throws BrokerException {
+      if (reservation.wasInVain()) {
+        warnOfUnreadAnswer();
+        return;
+      }
+      if (cause instanceof ApiCallTimeoutException) {
+        line.tooSlow();
+      }
+      String throttling = SqsFailures.throttling(cause);
+      if (throttling != null) {
+        if (isNews(Slowdown.THROTTLED)) {
+          LOG.warn("Queue {} is read more slowly, since SQS says {}", queue.name(), throttling);
+        }
+        return;
+      }
+      BrokerException failure = clients.failure("receiving from queue " + queue.name(), cause);
+      // Only a receive shows that it is denied, or the queue's key is: no probe could leave it out.
+      if (!failure.isOfPlace() || named.contains(queue.name())) {
+        throw failure;
+      }
+      if (isNews(Slowdown.UNREADABLE)) {
+        LOG.warn(
+            "Queue {} cannot be read and is skipped until it can: {}",
+            queue.name(),
+            failure.getMessage());
+      }
+    }
+
+    private void warnOfUnreadAnswer() {
+      if (isNews(Slowdown.NO_ROOM)) {
+        LOG.warn(
+            "Queue {} has sent more than {} has room for. What stays unread comes again after its visibility timeout, which counts as one receive. Raise the setting where the heap allows",
+            queue.name(),
+            SqsSourceConfig.MAX_IN_FLIGHT_BYTES);
+      }
+    }
+
+    private boolean isNews(Slowdown cause) {
+      return slowed.put(queue.name(), cause) != cause;
+    }
+
+    @Override
+    public void close() {
+      reservation.close();
+    }
+  }
+
   private enum Slowdown {
     THROTTLED,
-    NO_ROOM
+    NO_ROOM,
+    UNREADABLE
   }
 }

@@ -3,6 +3,8 @@ package com.babelqueue.connect.source.sqs;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.SideBySide;
 import com.babelqueue.connect.broker.sqs.SqsClients;
+import com.babelqueue.connect.broker.sqs.SqsFailures;
+import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import java.util.Collection;
@@ -19,6 +21,8 @@ final class SqsQueueListing implements QueueListing {
 
   /** The most that one call returns. */
   private static final int PAGE = 1_000;
+
+  private static final EscapingLogger LOG = EscapingLogger.of(SqsQueueListing.class);
 
   private SqsQueueListing() {}
 
@@ -53,14 +57,16 @@ final class SqsQueueListing implements QueueListing {
       return SideBySide.ask(
               found,
               "sqs-queue-search",
-              queue -> holdsDeadLetters(clients, queue) ? List.<String>of() : List.of(queue))
+              queue -> mayHoldDeadLetters(clients, queue) ? List.<String>of() : List.of(queue))
           .stream()
           .flatMap(List::stream)
           .toList();
     }
   }
 
-  private static boolean holdsDeadLetters(SqsClients clients, String queue) throws BrokerException {
+  /** One that cannot be asked is left out, and keeps no other from being found. */
+  private static boolean mayHoldDeadLetters(SqsClients clients, String queue)
+      throws BrokerException {
     try {
       String url = clients.sqs().getQueueUrl(request -> request.queueName(queue)).queueUrl();
       return !clients
@@ -69,7 +75,15 @@ final class SqsQueueListing implements QueueListing {
           .queueUrls()
           .isEmpty();
     } catch (SdkException e) {
-      throw clients.failure("looking whether queue " + queue + " holds dead letters", e);
+      BrokerException failure =
+          clients.failure("checking whether queue " + queue + " holds dead letters", e);
+      if (!failure.isOfPlace()) {
+        throw failure;
+      }
+      if (!SqsFailures.isMissingQueue(e)) {
+        LOG.warn("Queue {} matches a pattern and is skipped: {}", queue, failure.getMessage());
+      }
+      return true;
     }
   }
 

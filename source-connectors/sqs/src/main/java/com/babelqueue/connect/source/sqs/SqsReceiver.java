@@ -9,12 +9,16 @@ import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.PullReceiver;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /**
  * Receives from SQS by long polling and settles by receipt handle (SQS-4, SQS-6).
@@ -53,11 +57,18 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
   private volatile Session session;
 
   private final LineSpeed line = new LineSpeed();
+  private final UnreadAnswers unread = new UnreadAnswers();
+  private final LongSupplier ticker;
+
+  /** The queues that the settings name; those that a pattern matches come later. */
+  private final Set<String> named;
 
   private final AtomicBoolean rejectionExplained = new AtomicBoolean();
 
-  SqsReceiver(SqsSourceConfig config) {
+  SqsReceiver(SqsSourceConfig config, LongSupplier ticker) {
     super(config, "sqs-pull-" + config.connectorName() + "-" + config.taskId());
+    this.ticker = ticker;
+    this.named = Set.copyOf(config.queueNames());
   }
 
   @Override
@@ -78,8 +89,8 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
               queues,
               Collections.min(
                   queues.values().stream().map(ResolvedQueue::visibilityTimeout).toList()),
-              new ReceiveCalls(config, clients, line),
-              new SqsSettlement(clients, config));
+              new ReceiveCalls(config, clients, line, unread, named, ticker),
+              new SqsSettlement(clients, config, named));
     } catch (BrokerException | RuntimeException e) {
       clients.close();
       throw e;
@@ -174,7 +185,13 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
   @Override
   public List<Unsettled> release(List<Delivery> deliveries) throws BrokerException {
     session.receives().settled(deliveries);
-    return session.calls().changeVisibility(deliveries, queue -> Duration.ZERO);
+    // A task that was frozen must not make visible what its successor has received meanwhile.
+    long now = ticker.getAsLong();
+    return session
+        .calls()
+        .changeVisibility(
+            deliveries.stream().filter(one -> !Receipt.of(one).hasExpired(now)).toList(),
+            receipt -> 0);
   }
 
   /** The shortest of all queues; each lock is extended by its own queue's timeout. */
@@ -185,19 +202,29 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
 
   @Override
   public List<Unsettled> renew(List<Delivery> deliveries) throws BrokerException {
-    return session.calls().changeVisibility(deliveries, ResolvedQueue::visibilityTimeout);
+    long begun = ticker.getAsLong();
+    long by = begun + config.settings().requestTimeout().toNanos();
+    List<Delivery> renewable = new ArrayList<>();
+    List<Unsettled> lost = new ArrayList<>();
+    for (Delivery delivery : deliveries) {
+      if (Receipt.of(delivery).renewalSeconds(by) > 0) {
+        renewable.add(delivery);
+      } else {
+        lost.add(new Unsettled(delivery, "SQS hides a message for 12 hours at most"));
+      }
+    }
+    lost.addAll(session.calls().changeVisibility(renewable, receipt -> receipt.renewalSeconds(by)));
+    Set<Delivery> refused = lost.stream().map(Unsettled::delivery).collect(Collectors.toSet());
+    long answered = ticker.getAsLong();
+    renewable.stream()
+        .filter(one -> !refused.contains(one))
+        .forEach(one -> Receipt.of(one).renewed(begun, answered));
+    return lost;
   }
 
-  /**
-   * What settles a message.
-   *
-   * @param queue where it came from
-   * @param handle SQS's name of this one receive
-   */
-  record Receipt(ResolvedQueue queue, String handle) {
-    static Receipt of(Delivery delivery) {
-      return (Receipt) delivery.handle();
-    }
+  @Override
+  public long takeRequeued() {
+    return unread.takeRequeued();
   }
 
   /**

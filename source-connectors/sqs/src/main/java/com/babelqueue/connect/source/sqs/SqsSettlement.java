@@ -8,17 +8,17 @@ import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsFailures;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver.Unsettled;
-import com.babelqueue.connect.source.sqs.SqsReceiver.Receipt;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.sqs.model.BatchResultErrorEntry;
@@ -36,11 +36,16 @@ final class SqsSettlement implements AutoCloseable {
   private final SqsClients clients;
   private final ExecutorService pool;
   private final int threads;
+  private final Set<String> named;
 
   /** How long one call may take before it is given up; the client's own bound comes first. */
   private final Duration callLimit;
 
-  SqsSettlement(SqsClients clients, SqsSourceConfig config) {
+  /**
+   * @param named the queues that no pattern has matched
+   */
+  SqsSettlement(SqsClients clients, SqsSourceConfig config, Set<String> named) {
+    this.named = named;
     this.clients = clients;
     this.threads = config.settleThreads();
     this.callLimit = config.settings().requestTimeout().plusSeconds(1);
@@ -59,17 +64,17 @@ final class SqsSettlement implements AutoCloseable {
   }
 
   /**
-   * Makes messages visible after a time that depends on their queue.
+   * Makes messages visible after a number of seconds.
    *
    * @return those that SQS would not change, with its code
    * @throws BrokerException when no call succeeded, or a setting is at fault
    */
-  List<Unsettled> changeVisibility(
-      List<Delivery> deliveries, Function<ResolvedQueue, Duration> timeout) throws BrokerException {
+  List<Unsettled> changeVisibility(List<Delivery> deliveries, ToLongFunction<Receipt> seconds)
+      throws BrokerException {
     return send(
         deliveries,
         "changing visibility in queue ",
-        (queue, batch) -> changeBatch(queue, batch, (int) timeout.apply(queue).toSeconds()));
+        (queue, batch) -> changeBatch(queue, batch, seconds));
   }
 
   /** Abandons calls under way. */
@@ -95,7 +100,7 @@ final class SqsSettlement implements AutoCloseable {
   }
 
   private List<BatchResultErrorEntry> changeBatch(
-      ResolvedQueue queue, List<Delivery> batch, int seconds) {
+      ResolvedQueue queue, List<Delivery> batch, ToLongFunction<Receipt> seconds) {
     List<ChangeMessageVisibilityBatchRequestEntry> entries =
         IntStream.range(0, batch.size())
             .mapToObj(
@@ -103,13 +108,23 @@ final class SqsSettlement implements AutoCloseable {
                     ChangeMessageVisibilityBatchRequestEntry.builder()
                         .id(Integer.toString(i))
                         .receiptHandle(Receipt.of(batch.get(i)).handle())
-                        .visibilityTimeout(seconds)
+                        .visibilityTimeout((int) seconds.applyAsLong(Receipt.of(batch.get(i))))
                         .build())
             .toList();
-    return clients
-        .sqs()
-        .changeMessageVisibilityBatch(request -> request.queueUrl(queue.url()).entries(entries))
-        .failed();
+    try {
+      return clients
+          .sqs()
+          .changeMessageVisibilityBatch(request -> request.queueUrl(queue.url()).entries(entries))
+          .failed();
+    } catch (SdkException e) {
+      if (named.contains(queue.name()) || !SqsFailures.isDenied(e)) {
+        throw e;
+      }
+      // The messages come again by themselves, and the other queues of a pattern go on.
+      return entries.stream()
+          .map(entry -> BatchResultErrorEntry.builder().id(entry.id()).code("AccessDenied").build())
+          .toList();
+    }
   }
 
   private List<Unsettled> send(List<Delivery> deliveries, String verb, BatchCall call)

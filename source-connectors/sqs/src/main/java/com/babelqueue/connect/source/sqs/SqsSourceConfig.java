@@ -152,7 +152,7 @@ public final class SqsSourceConfig extends SourceConfig {
             ? queue.visibilityTimeout()
             : VISIBILITY_TIMEOUT.of(this);
     if (timeout.isZero()) {
-      throw BrokerException.misconfigured(
+      throw BrokerException.unusable(
           VISIBILITY_TIMEOUT.key(),
           "queue " + queue.name() + " makes messages visible again at once; set a timeout here",
           null);

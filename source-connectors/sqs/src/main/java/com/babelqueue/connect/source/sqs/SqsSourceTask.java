@@ -22,6 +22,6 @@ public final class SqsSourceTask extends BridgeSourceTask {
 
   @Override
   protected Receiver receiver(SourceConfig config, Clock clock) {
-    return new SqsReceiver((SqsSourceConfig) config);
+    return new SqsReceiver((SqsSourceConfig) config, System::nanoTime);
   }
 }

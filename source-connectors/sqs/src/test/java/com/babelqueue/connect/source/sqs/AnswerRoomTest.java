@@ -18,8 +18,8 @@ class AnswerRoomTest {
     AnswerRoom room = new AnswerRoom(1);
     AnswerRoom.Reservation first = room.new Reservation(timeout);
     AnswerRoom.Reservation second = room.new Reservation(timeout);
-    first.accept(16 << 20);
-    Thread call = new Thread(() -> second.accept(1 << 20));
+    first.await(first.request(16 << 20, true));
+    Thread call = new Thread(() -> second.await(second.request(1 << 20, true)));
     call.start();
     Await.until("it waits", LIMIT, () -> call.getState() == Thread.State.TIMED_WAITING);
 

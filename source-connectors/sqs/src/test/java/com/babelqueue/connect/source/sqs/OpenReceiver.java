@@ -34,6 +34,15 @@ final class OpenReceiver implements AutoCloseable {
   /** Opens a receiver; pairs are more settings. */
   static OpenReceiver of(SqsTestBroker broker, String queues, String... pairs)
       throws BrokerException {
+    return of(new SqsReceiver(config(broker, queues, pairs), System::nanoTime));
+  }
+
+  static OpenReceiver of(SqsReceiver receiver) throws BrokerException {
+    receiver.open();
+    return new OpenReceiver(receiver);
+  }
+
+  static SqsSourceConfig config(SqsTestBroker broker, String queues, String... pairs) {
     Map<String, String> props = broker.connection(broker.address());
     props.put("name", "test");
     props.put("kafka.topic", "orders");
@@ -41,9 +50,7 @@ final class OpenReceiver implements AutoCloseable {
     for (int i = 0; i < pairs.length; i += 2) {
       props.put(pairs[i], pairs[i + 1]);
     }
-    SqsReceiver receiver = new SqsReceiver(new SqsSourceConfig(props));
-    receiver.open();
-    return new OpenReceiver(receiver);
+    return new SqsSourceConfig(props);
   }
 
   SqsReceiver get() {

@@ -139,6 +139,35 @@ class SqsReceiverTest {
   }
 
   @Test
+  void aMessageKnowsTheLimitOfItsRedrivePolicy() throws Exception {
+    broker.createQueue("limited-dead");
+    broker.createQueue("limited", 600, "limited-dead", 7);
+    broker.send("limited", List.of("x"));
+    open("limited");
+
+    Delivery first = receiver.receive(1).get(0);
+    receiver.get().release(List.of(first));
+
+    assertThat(first.deliveryLimit()).isEqualTo(7);
+    assertThat(first.isRedelivered()).isFalse();
+    assertThat(receiver.receive(1).get(0).isRedelivered()).isTrue();
+  }
+
+  @Test
+  void aBodyInAnUnknownCodingIsNotTakenForTheMessage() throws Exception {
+    broker.createQueue("coded", 30);
+    broker.send(
+        "coded",
+        new NativeMessage(
+            "KLUv".getBytes(UTF_8),
+            Map.of(),
+            Map.of("bq-packed", "{\"body\":\"zstd\"}".getBytes(UTF_8))));
+    open("coded");
+
+    assertThat(receiver.receive(1).get(0)).extracting("fault").isNotNull();
+  }
+
+  @Test
   void neverMoreThanAskedFor() throws Exception {
     broker.createQueue("bounded", 30);
     broker.send("bounded", OpenReceiver.bodies(25));

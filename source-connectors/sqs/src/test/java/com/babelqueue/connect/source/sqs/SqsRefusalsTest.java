@@ -1,9 +1,12 @@
 package com.babelqueue.connect.source.sqs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConfigErrors;
+import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver.Unsettled;
 import com.babelqueue.connect.testbroker.sqs.SqsGateway;
@@ -15,6 +18,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** SQS throttles, denies and lacks what the settings name. */
 class SqsRefusalsTest {
@@ -120,6 +125,51 @@ class SqsRefusalsTest {
     assertThat(errors("there,missing")).containsExactly("sqs.queues");
     assertThat(errors("there", "sqs.endpoint", "http://127.0.0.1:1"))
         .containsExactly("sqs.endpoint");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"AccessDeniedException", "KmsAccessDenied"})
+  void aMatchedQueueThatRefusesReceivesIsSkipped(String code) throws Exception {
+    broker.createQueue("found-bad");
+    broker.createQueue("found-good");
+    gateway.refuseAll("ReceiveMessage", "found-bad", code);
+    SqsReceiver matching = new SqsReceiver(config("found-example"), System::nanoTime);
+    matching.read(config("found-bad,found-good"));
+
+    try (LogCapture log = LogCapture.of("Queue found-bad cannot be read");
+        OpenReceiver receiver = OpenReceiver.of(matching)) {
+      Await.until(
+          "it is reported",
+          OpenReceiver.LIMIT,
+          () -> receiver.receive(10, Duration.ofMillis(100)).isEmpty() && !log.lines().isEmpty());
+      broker.send("found-good", List.of("flows"));
+
+      assertThat(receiver.receiveAll(1)).extracting(OpenReceiver::body).containsExactly("flows");
+    }
+  }
+
+  @Test
+  void aQueueThatCannotBeCheckedForDeadLettersHidesNoOther() throws Exception {
+    broker.createQueue("listed-denied");
+    broker.createQueue("listed-good");
+    gateway.refuseAll("ListDeadLetterSourceQueues", "listed-denied", "AccessDeniedException");
+
+    assertThat(
+            SqsQueueListing.LISTING.withoutDeadLetters(
+                config("any"), List.of("listed-denied", "listed-gone", "listed-good")))
+        .containsExactly("listed-good");
+  }
+
+  @Test
+  void aQueueWithoutVisibilityTimeoutIsThatQueuesFault() {
+    broker.createQueue("visible", 0);
+
+    assertThatThrownBy(() -> new SqsSourceConnector().tryConnection(config("visible")))
+        .isInstanceOfSatisfying(BrokerException.class, e -> assertThat(e.isOfPlace()).isTrue());
+  }
+
+  private SqsSourceConfig config(String queues) {
+    return OpenReceiver.config(broker, queues, "sqs.endpoint", gateway.endpoint());
   }
 
   /** The keys at fault. */

@@ -10,10 +10,10 @@ import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver.Unsettled;
-import com.babelqueue.connect.source.sqs.SqsReceiver.Receipt;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -52,7 +52,7 @@ class SqsSettlementTest {
         Delivery.of(
                 "deleted",
                 new byte[0],
-                new Receipt(Receipt.of(received.get(0)).queue(), "bogus"),
+                new Receipt(Receipt.of(received.get(0)).queue(), "bogus", 0, 0),
                 receiver.get().epoch())
             .build();
     received.add(17, bogus);
@@ -168,6 +168,44 @@ class SqsSettlementTest {
 
     assertThat(failure.setting()).isEqualTo(SqsSourceConfig.QUEUES.key());
     assertThat(broker.unsettled("partly")).as("the calls for the other queue went out").isZero();
+  }
+
+  @Test
+  void aRenewalAsksForNoMoreThanIsLeftOfTwelveHours() throws Exception {
+    AtomicLong ticker = new AtomicLong();
+    List<Delivery> received = receiveOne("half-a-day", ticker);
+    ticker.set(Duration.ofHours(12).minusSeconds(6).toNanos());
+
+    assertThat(receiver.get().renew(received)).isEmpty();
+
+    assertThat(receiver.receive(1))
+        .as("long before its 600 s are over")
+        .extracting(Delivery::deliveryCount)
+        .containsExactly(2);
+    ticker.set(Duration.ofHours(12).toNanos());
+    assertThat(receiver.get().renew(received))
+        .extracting(Unsettled::reason)
+        .containsExactly("SQS hides a message for 12 hours at most");
+  }
+
+  /** The test's clock passes the timeout; at the broker the handle would still work. */
+  @Test
+  void aTaskThatWasFrozenBeyondTheVisibilityTimeoutReleasesNothing() throws Exception {
+    AtomicLong ticker = new AtomicLong();
+    List<Delivery> received = receiveOne("frozen", ticker);
+    receiver.get().drain(LIMIT);
+    ticker.set(Duration.ofSeconds(601).toNanos());
+
+    assertThat(receiver.get().release(received)).isEmpty();
+
+    assertThat(broker.ready("frozen")).isZero();
+  }
+
+  private List<Delivery> receiveOne(String queue, AtomicLong ticker) throws BrokerException {
+    broker.createQueue(queue, 600);
+    broker.send(queue, List.of("x"));
+    receiver = OpenReceiver.of(new SqsReceiver(OpenReceiver.config(broker, queue), ticker::get));
+    return receiver.receive(1);
   }
 
   private void open(String queues, String... pairs) throws BrokerException {

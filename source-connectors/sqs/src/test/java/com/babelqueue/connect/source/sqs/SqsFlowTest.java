@@ -1,0 +1,83 @@
+package com.babelqueue.connect.source.sqs;
+
+import static com.babelqueue.connect.source.sqs.OpenReceiver.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Large messages stay within the limit in bytes, and that costs each one receive at most. */
+class SqsFlowTest {
+  private static final String LARGE = "x".repeat(240_000);
+
+  @AutoClose private final SqsTestBroker broker = SqsTestBroker.start();
+
+  /** The engine offers all slots, as it does after small messages, and Kafka takes nothing. */
+  @Test
+  void anUnreadAnswerCostsItsMessagesOneReceiveAtMost() throws Exception {
+    broker.createQueue("dead");
+    broker.createQueue("orders", 10, "dead", 2);
+    IntStream.range(0, 100).forEach(i -> broker.send("orders", List.of(LARGE)));
+    try (OpenReceiver receiver =
+        OpenReceiver.of(broker, "orders", "max.in.flight.bytes", "1048576")) {
+      List<Delivery> held = new ArrayList<>();
+
+      // Messages beyond the limit come in spite of it once they have been requeued, or die.
+      Await.until(
+          "every message is received or dead",
+          LIMIT,
+          () -> {
+            held.addAll(receiver.receive(2_000, Duration.ofMillis(100)));
+            receiver.get().renew(held);
+            return held.size() + broker.unsettled("dead") >= 100;
+          });
+
+      assertThat(broker.unsettled("dead")).as("dead letters").isZero();
+      assertThat(held).extracting(Delivery::deliveryCount).containsOnly(1, 2);
+      assertThat(receiver.get().takeRequeued())
+          .isEqualTo(held.stream().filter(one -> one.deliveryCount() == 2).count());
+    }
+  }
+
+  @Test
+  void aMessageFannedOutToIdleQueuesStaysWithinTheLimit() throws Exception {
+    List<String> queues = IntStream.range(0, 160).mapToObj(i -> "idle-" + i).toList();
+    queues.forEach(queue -> broker.createQueue(queue, 600));
+    try (OpenReceiver receiver =
+        OpenReceiver.of(
+            broker,
+            String.join(",", queues),
+            "max.in.flight.bytes",
+            "1048576",
+            "sqs.request.timeout.ms",
+            "120000")) {
+      assertThat(receiver.receive(40, Duration.ofSeconds(1))).isEmpty();
+      queues.forEach(queue -> broker.send(queue, List.of(LARGE)));
+      Await.until(
+          "SQS has answered every long poll",
+          LIMIT,
+          () -> queues.stream().allMatch(queue -> broker.ready(queue) == 0));
+
+      List<Delivery> all = new ArrayList<>();
+      Await.until(
+          "all are received",
+          LIMIT,
+          () -> {
+            List<Delivery> next = receiver.get().late();
+            assertThat(next.size()).as("32 MiB and one answer").isLessThanOrEqualTo(141);
+            receiver.get().accept(next);
+            all.addAll(next);
+            return all.size() == queues.size();
+          });
+
+      assertThat(all).extracting(Delivery::deliveryCount).containsOnly(1);
+    }
+  }
+}
