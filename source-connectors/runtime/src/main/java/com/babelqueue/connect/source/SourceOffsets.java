@@ -60,9 +60,7 @@ final class SourceOffsets {
     if (reader == null || config.readsLogs()) {
       return;
     }
-    mayDuplicate =
-        config.values().containsKey(ExactlyOnce.IDENTICAL_MESSAGES.key())
-            && ExactlyOnce.IDENTICAL_MESSAGES.of(config) == IdenticalMessages.MAY_DUPLICATE;
+    mayDuplicate = ExactlyOnce.IDENTICAL_MESSAGES.of(config) == IdenticalMessages.MAY_DUPLICATE;
     List<String> names = new ArrayList<>(config.queueNames());
     int inFlight = SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
     int known = SETTLED + inFlight / names.size();

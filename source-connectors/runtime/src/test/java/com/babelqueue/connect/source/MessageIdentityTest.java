@@ -111,7 +111,7 @@ class MessageIdentityTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"may-lose, 1"})
+  @CsvSource({"may-lose, 1", "may-duplicate, 2"})
   void theSettingDecidesAboutAnIdenticalMessageWithoutAnId(String setting, int records)
       throws Exception {
     crashWithTheSecondInFlight("{\"ping\":1}", "first", "identical.messages", setting);
