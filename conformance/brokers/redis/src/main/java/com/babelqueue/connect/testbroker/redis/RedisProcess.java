@@ -3,6 +3,7 @@ package com.babelqueue.connect.testbroker.redis;
 import com.babelqueue.connect.harness.ChildProcess;
 import com.babelqueue.connect.harness.FreePorts;
 import com.babelqueue.connect.harness.HarnessException;
+import com.babelqueue.connect.harness.InstalledServers;
 import com.babelqueue.connect.harness.TempDirectory;
 import com.babelqueue.connect.harness.TlsEndpoint;
 import com.babelqueue.connect.harness.TlsListener;
@@ -26,7 +27,20 @@ final class RedisProcess {
   private RedisProcess() {}
 
   static boolean isInstalled() {
-    return ChildProcess.program(PROGRAM).isPresent();
+    return redis().isPresent();
+  }
+
+  /** The current version where it is installed, else the machine's own. */
+  static Optional<Path> redis() {
+    return installed(PROGRAM).or(() -> ChildProcess.program(PROGRAM));
+  }
+
+  static Optional<Path> valkey() {
+    return installed("valkey-server").or(() -> ChildProcess.program("valkey-server"));
+  }
+
+  private static Optional<Path> installed(String program) {
+    return InstalledServers.folder(program).map(folder -> folder.resolve("bin").resolve(program));
   }
 
   /**
@@ -35,9 +49,12 @@ final class RedisProcess {
    * @param more lines for its configuration
    */
   static RedisServer start(List<String> more, TlsListener listener) {
-    Path binary =
-        ChildProcess.program(PROGRAM)
-            .orElseThrow(() -> new HarnessException("no redis-server on this machine"));
+    return start(redis(), more, listener);
+  }
+
+  /** The same with another program. */
+  static RedisServer start(Optional<Path> program, List<String> more, TlsListener listener) {
+    Path binary = program.orElseThrow(() -> new HarnessException("no such server on this machine"));
     TempDirectory directory = TempDirectory.create("redis");
     try {
       return start(binary, directory, more, listener);
@@ -75,14 +92,15 @@ final class RedisProcess {
       return RedisServer.answering(
               RedisServer.LOOPBACK,
               port,
-              "redis-server process",
+              binary.getFileName() + " process",
               tls,
               () -> stop(running.get(), directory))
           .startedAgainBy(
               () -> {
                 running.get().stop(STOP_LIMIT);
                 running.set(start.get());
-              });
+              },
+              () -> running.get().stop(Duration.ZERO));
     } catch (HarnessException e) {
       server.stop(STOP_LIMIT);
       throw new HarnessException(

@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import redis.clients.jedis.Jedis;
 
 /**
@@ -23,6 +24,7 @@ import redis.clients.jedis.Jedis;
  * @param tls the TLS listener, where there is one
  * @param stop stops it, or leaves it alone where somebody else runs it
  * @param startAgain after it has shut down; empty where that is not possible
+ * @param kill ends it at once, where that is possible
  */
 record RedisServer(
     String host,
@@ -30,12 +32,13 @@ record RedisServer(
     String description,
     Optional<TlsEndpoint> tls,
     Runnable stop,
-    Optional<Runnable> startAgain) {
+    Optional<Runnable> startAgain,
+    Runnable kill) {
   static final String LOOPBACK = "127.0.0.1";
   private static final String IMAGE = "redis:7.2.5";
   private static final int IMAGE_PORT = 6379;
   private static final Duration ANSWER_LIMIT = Duration.ofMinutes(5);
-  private static final String VERSION = "redis_version:";
+  private static final Pattern VERSION = Pattern.compile("(redis|valkey)_version:(\\S+)");
 
   /** A plain one, the first that there is in the order of {@link Kind}. */
   static RedisServer start() {
@@ -101,21 +104,21 @@ record RedisServer(
             ANSWER_LIMIT,
             () -> version(host, port));
     return new RedisServer(
-        host, port, "Redis " + version + " (" + kind + ")", tls, stop, Optional.empty());
+        host, port, version + " (" + kind + ")", tls, stop, Optional.empty(), stop);
   }
 
-  RedisServer startedAgainBy(Runnable start) {
-    return new RedisServer(host, port, description, tls, stop, Optional.of(start));
+  RedisServer startedAgainBy(Runnable start, Runnable end) {
+    return new RedisServer(host, port, description, tls, stop, Optional.of(start), end);
   }
 
   private static Optional<String> version(String host, int port) {
     try (Jedis client = new Jedis(host, port)) {
-      return client
-          .info("server")
-          .lines()
-          .filter(line -> line.startsWith(VERSION))
-          .map(line -> line.substring(VERSION.length()))
-          .findFirst();
+      // Valkey names the Redis that it descends from, and then itself.
+      return VERSION
+          .matcher(client.info("server"))
+          .results()
+          .map(found -> (found.group(1).equals("redis") ? "Redis " : "Valkey ") + found.group(2))
+          .reduce((first, last) -> last);
     }
   }
 }

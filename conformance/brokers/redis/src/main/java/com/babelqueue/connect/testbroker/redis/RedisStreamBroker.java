@@ -39,6 +39,11 @@ public final class RedisStreamBroker implements TestBroker {
     return new RedisStreamBroker(RedisTestBroker.start());
   }
 
+  /** The streams of a server, which is closed with this. */
+  public static RedisStreamBroker on(RedisTestBroker server) {
+    return new RedisStreamBroker(server);
+  }
+
   /** The server itself. */
   public RedisTestBroker redis() {
     return redis;

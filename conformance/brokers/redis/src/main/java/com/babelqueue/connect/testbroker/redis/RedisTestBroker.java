@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.harness.Administrator;
 import com.babelqueue.connect.harness.BrokerChoice;
+import com.babelqueue.connect.harness.ChildProcess;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.OddMessage;
 import com.babelqueue.connect.harness.TestBroker;
@@ -14,6 +15,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,6 +58,32 @@ public final class RedisTestBroker implements TestBroker {
   /** Starts, or finds, a server with a plain listener. */
   public static RedisTestBroker start() {
     return new RedisTestBroker(RedisServer.start());
+  }
+
+  /** Every server of this machine: the current Redis, the machine's own, and Valkey. */
+  public static List<Path> programs() {
+    return Stream.of(
+            RedisProcess.redis(), ChildProcess.program("redis-server"), RedisProcess.valkey())
+        .flatMap(Optional::stream)
+        .distinct()
+        .toList();
+  }
+
+  /** Starts one of the {@link #programs}. */
+  public static RedisTestBroker startProgram(Path program) {
+    return new RedisTestBroker(
+        RedisProcess.start(Optional.of(program), List.of(), TlsListener.NONE));
+  }
+
+  /** Whether {@link #startValkey} can work on this machine. */
+  public static boolean isValkeyInstalled() {
+    return RedisProcess.valkey().isPresent();
+  }
+
+  /** Starts a valkey-server of this machine. */
+  public static RedisTestBroker startValkey() {
+    return new RedisTestBroker(
+        RedisProcess.start(RedisProcess.valkey(), List.of(), TlsListener.NONE));
   }
 
   /** Whether {@link #startServer} and {@link #startWithTls} can work on this machine. */
