@@ -42,9 +42,28 @@ public final class OffsetTracker {
       partition.open.removeIf(entry -> entry.offset >= origin.offset());
     }
     partition.highest = origin.offset();
+    partition.rewoundTo = Long.MAX_VALUE;
     Entry entry = new Entry(partition, origin.offset(), metrics.now());
     partition.open.addLast(entry);
     return entry;
+  }
+
+  /**
+   * Forgets the records of a partition that is to be read again. No commit passes that offset, also
+   * while Connect still counts from the old position.
+   *
+   * @return where to read from: the offset given, or an earlier record that is not done
+   */
+  long rewind(TopicPartition name, long offset) {
+    Partition before = partitions.get(name);
+    Partition rewound = new Partition();
+    rewound.rewoundTo = offset;
+    if (before != null) {
+      long next = before.highest < 0 ? Long.MAX_VALUE : before.highest + 1;
+      rewound.rewoundTo = Math.min(Math.min(offset, next), before.firstOpen());
+    }
+    partitions.put(name, rewound);
+    return rewound.rewoundTo;
   }
 
   /** Begins partitions afresh, whatever was known of them. */
@@ -65,9 +84,9 @@ public final class OffsetTracker {
     offsets.replaceAll(
         (name, position) -> {
           Partition partition = partitions.get(name);
-          Entry first = partition == null ? null : partition.open.peekFirst();
           return new OffsetAndMetadata(
-              first == null ? position.offset() : Math.min(first.offset, position.offset()),
+              Math.min(
+                  position.offset(), partition == null ? Long.MAX_VALUE : partition.firstOpen()),
               PluginVersion.get());
         });
     return offsets;
@@ -92,6 +111,14 @@ public final class OffsetTracker {
 
     /** The highest offset accepted; -1 before the first. */
     private long highest = -1;
+
+    /** Where it is read again from, until a record comes; otherwise the largest value. */
+    private long rewoundTo = Long.MAX_VALUE;
+
+    /** The first offset that is not done; the largest value where there is none. */
+    private long firstOpen() {
+      return open.isEmpty() ? rewoundTo : open.getFirst().offset;
+    }
   }
 
   /** One record that was accepted. */

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The narrow hook below which a sink connector knows its broker: it sends messages and reports, for
@@ -72,6 +73,19 @@ public interface Sender extends AutoCloseable {
    */
   default boolean isAlive() {
     return false;
+  }
+
+  /**
+   * Whether a message may have caused the failure that was just thrown. If not, as when the broker
+   * has said that it is no longer the master, none is singled out, and the order is kept.
+   */
+  default boolean mayHaveFailedByMessage() {
+    return true;
+  }
+
+  /** Null, by default, where the sender cannot tell what its broker has lost. Does not change. */
+  default @Nullable LossDetection lossDetection() {
+    return null;
   }
 
   /**

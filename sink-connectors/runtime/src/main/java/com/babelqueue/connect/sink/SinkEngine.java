@@ -4,6 +4,8 @@ import com.babelqueue.connect.broker.Backoff;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.idempotency.Deduplicator;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
+import com.babelqueue.connect.logging.ConnectErrors;
+import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.errors.ErrantRecords;
 import com.babelqueue.connect.sink.errors.KafkaWrites;
 import com.babelqueue.connect.sink.mapping.MessageMapper;
@@ -42,7 +44,11 @@ final class SinkEngine {
   /** How long a commit, which may be the last one before a stop, waits for confirmations. */
   static final Duration COMMIT_WAIT = Duration.ofSeconds(3);
 
+  private static final EscapingLogger LOG = EscapingLogger.of(SinkEngine.class);
+
   private final String task;
+  private final SinkTaskContext context;
+  private final @Nullable LossDetection losses;
   private final NextCall nextCall;
   private final OffsetTracker offsets;
   private final RecordProcessor processor;
@@ -83,6 +89,8 @@ final class SinkEngine {
       LongSupplier ticker,
       DoubleSupplier random) {
     this.task = config.connectorName() + "-" + config.taskId();
+    this.context = context;
+    this.losses = sender.lossDetection();
     this.failure = new TaskFailure(task);
     this.nextCall = new NextCall(context);
     this.offsets = new OffsetTracker(metrics);
@@ -141,6 +149,7 @@ final class SinkEngine {
       writes.proceed();
       errant.settle();
       if (connection.open()) {
+        rewindToLost();
         send(!records.isEmpty());
         errant.settle();
       }
@@ -174,17 +183,70 @@ final class SinkEngine {
       }
     }
     duplicates.flush();
-    return offsets.committable(current);
+    return withCheckpoints(offsets.committable(current));
+  }
+
+  private Map<TopicPartition, OffsetAndMetadata> withCheckpoints(
+      Map<TopicPartition, OffsetAndMetadata> committable) {
+    if (losses == null) {
+      return committable;
+    }
+    for (Map.Entry<TopicPartition, OffsetAndMetadata> partition : committable.entrySet()) {
+      String checkpoint = losses.checkpoint(partition.getKey());
+      if (checkpoint == null) {
+        // Connect would commit a partition that is left out, too, and without metadata.
+        return Map.of();
+      }
+      OffsetAndMetadata offset = partition.getValue();
+      partition.setValue(
+          new OffsetAndMetadata(offset.offset(), (offset.metadata() + " " + checkpoint).strip()));
+    }
+    return committable;
+  }
+
+  /** Has Connect deliver again what the broker confirmed and then lost. */
+  private void rewindToLost() throws BrokerException {
+    if (losses == null || connection.hasUnreadAnswers()) {
+      return;
+    }
+    Map<TopicPartition, Long> lost;
+    try {
+      lost = losses.findLost();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw ConnectErrors.fatal("The task was interrupted while checking its broker", e);
+    }
+    lost.forEach(
+        (partition, offset) -> {
+          dropRecords(List.of(partition));
+          long from = offsets.rewind(partition, offset);
+          context.offset(partition, from);
+          LOG.warn(
+              "Task {}: the broker has lost confirmed messages of {}, probably in a failover; they"
+                  + " are sent again from offset {}",
+              task,
+              partition,
+              from);
+        });
   }
 
   void open(Collection<TopicPartition> partitions) {
     offsets.forget(partitions);
     backPressure.opened(partitions);
+    if (losses != null) {
+      losses.assigned(partitions);
+      nextCall.soon();
+    }
   }
 
   /** Forgets partitions that are another task's now; what they have in flight is ignored. */
   void close(Collection<TopicPartition> partitions) {
     offsets.forget(partitions);
+    dropRecords(partitions);
+    connection.revoked(partitions);
+  }
+
+  private void dropRecords(Collection<TopicPartition> partitions) {
     processor.forget(partitions);
     pipeline.forget(partitions);
     errant.forget(partitions);
@@ -300,8 +362,8 @@ final class SinkEngine {
       nextCall.after(connection.untilRetry());
     } else if (!processor.isEmpty()) {
       nextCall.after(duplicates.untilNextLook());
-    } else if (!connection.isProvenIdle()) {
-      nextCall.after(SenderConnection.LASTING);
+    } else if (!connection.isProvenIdle() || losses != null) {
+      nextCall.after(losses == null ? SenderConnection.LASTING : LossDetection.INTERVAL);
     }
   }
 }

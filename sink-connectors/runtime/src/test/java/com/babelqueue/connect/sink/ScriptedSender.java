@@ -71,6 +71,14 @@ final class ScriptedSender implements Sender {
     script.computeIfAbsent(label, name -> new ArrayDeque<>()).add(reaction);
   }
 
+  /** Whether failures say that no message has caused them. */
+  boolean explainsFailures;
+
+  @Override
+  public boolean mayHaveFailedByMessage() {
+    return !explainsFailures;
+  }
+
   @Override
   public void patience(int times) {
     patience = times;

@@ -46,6 +46,20 @@ class SinkEngineSuspectTest {
     assertThat(walk.committable(ORDERS_0)).isEqualTo(4);
   }
 
+  /** Such as a demoted master, which accepts connections and refuses every write. */
+  @Test
+  void anOutageThatTheBrokerExplainsKeepsTheOrder() {
+    walk.sender.explainsFailures = true;
+    walk.sender.deadly.addAll(List.of("a", "b", "c", "d"));
+    walk.put(Records.of(ORDERS_0, 0, "a", "b", "c", "d"));
+    pass(4);
+    walk.sender.deadly.clear();
+    pass(10);
+
+    assertThat(reported).isEmpty();
+    assertThat(walk.sender.holds).containsExactly("orders:a", "orders:b", "orders:c", "orders:d");
+  }
+
   @Test
   void aClientThatDoesNotExpectAMessageStopsNobodyElse() {
     walk.sender.script("b", send -> fail());

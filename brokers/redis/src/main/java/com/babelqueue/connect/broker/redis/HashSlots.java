@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
@@ -19,7 +21,10 @@ import redis.clients.jedis.util.JedisClusterCRC16;
 public final class HashSlots {
   private final List<Range> ranges;
 
-  private HashSlots(List<Range> ranges) {
+  private final List<HostAndPort> members;
+
+  private HashSlots(List<Range> ranges, List<HostAndPort> members) {
+    this.members = members;
     this.ranges = ranges;
   }
 
@@ -41,17 +46,35 @@ public final class HashSlots {
     Object answer =
         node.executeCommand(new CommandArguments(Command.CLUSTER).add(ClusterKeyword.SLOTS));
     List<Range> ranges = new ArrayList<>();
+    Set<HostAndPort> members = new LinkedHashSet<>();
     for (Object entry : (List<?>) answer) {
       List<?> fields = (List<?>) entry;
-      List<?> master = (List<?>) fields.get(2);
-      ranges.add(
-          new Range(
-              (Long) fields.get(0),
-              (Long) fields.get(1),
-              (byte[]) master.get(0),
-              ((Long) master.get(1)).intValue()));
+      ranges.add(new Range((Long) fields.get(0), (Long) fields.get(1), address(fields.get(2))));
+      fields.stream()
+          .skip(2)
+          .map(HashSlots::address)
+          .filter(Objects::nonNull)
+          .forEach(members::add);
     }
-    return new HashSlots(ranges);
+    return new HashSlots(ranges, List.copyOf(members));
+  }
+
+  private static @Nullable HostAndPort address(Object node) {
+    List<?> fields = (List<?>) node;
+    byte[] host = (byte[]) fields.get(0);
+    return host == null || host.length == 0
+        ? null
+        : new HostAndPort(new String(host, UTF_8), ((Long) fields.get(1)).intValue());
+  }
+
+  /** The masters and replicas whose addresses are known. */
+  List<HostAndPort> members() {
+    return members;
+  }
+
+  /** Puts a name in braces unless it has a hash tag, so that keys that begin so share its slot. */
+  public static String tagged(String key) {
+    return key.matches("[^{]*\\{[^}]+}.*") ? key : "{" + key + "}";
   }
 
   /**
@@ -77,12 +100,5 @@ public final class HashSlots {
     return nodes;
   }
 
-  private record Range(long first, long last, @Nullable HostAndPort node) {
-    Range(long first, long last, byte[] host, int port) {
-      this(
-          first,
-          last,
-          host == null || host.length == 0 ? null : new HostAndPort(new String(host, UTF_8), port));
-    }
-  }
+  private record Range(long first, long last, @Nullable HostAndPort node) {}
 }

@@ -27,6 +27,9 @@ public final class NodeConnections implements AutoCloseable {
   /** For keys whose slot is on its way to the node. */
   private final Map<HostAndPort, Connection> asking = new HashMap<>();
 
+  /** Null until the first connection. */
+  private @Nullable MasterWatch watch;
+
   /** Null until a cluster was asked, and where one connection reaches all keys. */
   private @Nullable HashSlots slots;
 
@@ -44,6 +47,9 @@ public final class NodeConnections implements AutoCloseable {
    * @throws BrokerException an outage, or the setting that is wrong
    */
   public Connection holding(String key) throws BrokerException {
+    if (watch == null) {
+      watch = connections.watch();
+    }
     HostAndPort node = node(key);
     Connection open = nodes.get(node);
     if (open == null) {
@@ -80,6 +86,13 @@ public final class NodeConnections implements AutoCloseable {
     nodes.values().forEach(connection -> connection.getMany(0));
   }
 
+  /** See {@link MasterWatch#verify}. */
+  public void verifyMaster() throws BrokerException {
+    if (watch != null) {
+      watch.verify();
+    }
+  }
+
   /** Null stands for the only one. */
   private @Nullable HostAndPort node(String key) throws BrokerException {
     if (connections.reachesAllKeys()) {
@@ -103,6 +116,10 @@ public final class NodeConnections implements AutoCloseable {
     close(nodes);
     close(asking);
     slots = null;
+    if (watch != null) {
+      watch.close();
+      watch = null;
+    }
   }
 
   private static void close(Map<HostAndPort, Connection> open) {

@@ -7,25 +7,29 @@ import com.babelqueue.connect.config.EnumSetting;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.Protocol.Keyword;
-import redis.clients.jedis.Protocol.SentinelKeyword;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
  * Finds the node that holds a key, by {@link RedisMode}, and opens connections to it.
  *
- * <p>Nothing is remembered between two calls: after a failover or a moved slot the next connection
- * goes to the right node. A connection does not recover by itself; what fails on it is judged by
- * {@link #failures()}, and it is closed. Any thread may open connections.
+ * <p>After a failover or a moved slot the next connection goes to the right node; only while a
+ * {@link #watch} is open do they all go to the master that it watches. A connection does not
+ * recover by itself; what fails on it is judged by {@link #failures()}, and it is closed. Any
+ * thread may open connections.
  */
 public final class RedisConnections {
   /** Begins a scan, and ends it. */
@@ -37,6 +41,14 @@ public final class RedisConnections {
   private final RedisSettings settings;
   private final String name;
   private final RedisFailures failures;
+
+  private final Sentinels sentinels;
+
+  /** The latest; null before the first. */
+  private volatile @Nullable MasterWatch watch;
+
+  /** The nodes that a cluster named last, for when all seeds are down. */
+  private volatile List<HostAndPort> discovered = List.of();
 
   /** Whether the settings have been seen to work. */
   private volatile boolean proven;
@@ -51,6 +63,29 @@ public final class RedisConnections {
     this.settings = settings;
     this.name = name;
     this.failures = new RedisFailures(settings);
+    this.sentinels = new Sentinels(settings, System::nanoTime);
+  }
+
+  /**
+   * Begins to watch the master, before the connections to it are opened.
+   *
+   * @throws BrokerException an outage, also during a failover, or the setting that is wrong
+   */
+  public MasterWatch watch() throws BrokerException {
+    MasterWatch begun = new MasterWatch(sentinels, System::nanoTime);
+    try {
+      if (settings.mode() == RedisMode.SENTINEL) {
+        begun.begin();
+      }
+    } catch (BrokerException e) {
+      begun.close();
+      throw e;
+    } catch (RuntimeException e) {
+      begun.close();
+      throw failures.sentinel(e, !proven);
+    }
+    watch = begun;
+    return begun;
   }
 
   /**
@@ -104,11 +139,11 @@ public final class RedisConnections {
    * @param blocking how much longer an answer may take than usual, for commands that wait
    * @throws BrokerException an outage, or the setting that is wrong
    */
-  public Connection open(String key, Duration blocking) throws BrokerException {
+  public BoundedConnection open(String key, Duration blocking) throws BrokerException {
     JedisClientConfig client =
         settings.server(name, patience * settings.socketTimeout() + (int) blocking.toMillis());
     try {
-      Connection connection =
+      BoundedConnection connection =
           switch (settings.mode()) {
             case STANDALONE -> first(client, Connecting.PLAIN);
             case SENTINEL -> settings.connect(master(), client);
@@ -173,14 +208,22 @@ public final class RedisConnections {
                       .add(Keyword.TYPE)
                       .add(EnumSetting.text(settings.queueType())));
       cursor = (byte[]) page.get(0);
-      ((List<?>) page.get(1)).forEach(key -> queues.add(text(key)));
+      for (Object key : (List<?>) page.get(1)) {
+        // A name that is not UTF-8 would be decoded to that of another key.
+        if (Arrays.equals(text(key).getBytes(UTF_8), (byte[]) key)) {
+          queues.add(text(key));
+        }
+      }
     } while (!Arrays.equals(cursor, SCAN_START) && !Thread.currentThread().isInterrupted());
   }
 
   /** Tries the addresses in turn; the last failure is the one that is told. */
-  private Connection first(JedisClientConfig client, Connecting connecting) throws BrokerException {
+  private BoundedConnection first(JedisClientConfig client, Connecting connecting)
+      throws BrokerException {
     JedisException last = null;
-    for (HostAndPort address : settings.addresses()) {
+    Set<HostAndPort> addresses = new LinkedHashSet<>(settings.addresses());
+    addresses.addAll(discovered);
+    for (HostAndPort address : addresses) {
       try {
         return connecting.from(settings.connect(address, client));
       } catch (JedisException e) {
@@ -190,40 +233,29 @@ public final class RedisConnections {
     throw last == null ? new JedisException("no address is set") : last;
   }
 
-  /** Asks the sentinels in turn. */
   private HostAndPort master() throws BrokerException {
-    JedisException last = null;
-    boolean asked = false;
-    for (HostAndPort address : settings.addresses()) {
-      try (Connection sentinel = settings.connectSentinel(address)) {
-        Object answer =
-            sentinel.executeCommand(
-                new CommandArguments(Command.SENTINEL)
-                    .add(SentinelKeyword.GET_MASTER_ADDR_BY_NAME)
-                    .add(settings.sentinelMaster()));
-        asked = true;
-        if (answer instanceof List<?> found && found.size() == 2) {
-          return new HostAndPort(text(found.get(0)), Integer.parseInt(text(found.get(1))));
-        }
-      } catch (JedisException e) {
-        last = e;
-      }
+    MasterWatch current = watch;
+    HostAndPort watched = current == null ? null : current.address();
+    if (watched != null) {
+      return watched;
     }
-    if (asked) {
-      throw BrokerException.misconfigured(
-          settings.keys().sentinelMaster.key(), "no sentinel knows a master of this name", null);
+    Map<HostAndPort, Connection> open = new HashMap<>();
+    try {
+      return sentinels.find(open).address();
+    } catch (JedisException e) {
+      throw failures.sentinel(e, !proven);
+    } finally {
+      open.values().forEach(Sentinels::close);
     }
-    if (last != null) {
-      throw failures.sentinel(last, !proven);
-    }
-    throw new JedisException("no sentinel is set");
   }
 
   /** Stays with the seed where it serves the key's slot, else goes where the seed says. */
-  private Connection serving(String key, Connection seed, JedisClientConfig client)
+  private BoundedConnection serving(String key, BoundedConnection seed, JedisClientConfig client)
       throws BrokerException {
     try {
-      HostAndPort node = HashSlots.of(seed).nodeOf(key);
+      HashSlots slots = HashSlots.of(seed);
+      HostAndPort node = slots.nodeOf(key);
+      discovered = slots.members();
       if (node == null) {
         return seed;
       }
@@ -244,6 +276,6 @@ public final class RedisConnections {
   private interface Connecting {
     Connecting PLAIN = connection -> connection;
 
-    Connection from(Connection connection) throws BrokerException;
+    BoundedConnection from(BoundedConnection connection) throws BrokerException;
   }
 }

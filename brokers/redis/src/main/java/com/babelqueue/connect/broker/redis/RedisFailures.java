@@ -149,6 +149,8 @@ public final class RedisFailures {
 
   private static String code(JedisDataException refusal) {
     String said = refusal.getMessage() == null ? "" : refusal.getMessage().replace(ABORTED, "");
+    // A script may repeat an error with the mark that the protocol sets before it.
+    said = said.startsWith("-") ? said.substring(1) : said;
     if (SCRIPT_REFUSED.matcher(said).find()) {
       return "NOPERM";
     }

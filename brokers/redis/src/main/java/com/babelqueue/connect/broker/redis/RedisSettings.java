@@ -254,11 +254,11 @@ public final class RedisSettings {
    * @throws BrokerException naming the setting of a TLS store that cannot be used
    * @throws redis.clients.jedis.exceptions.JedisException when the server is not there or refuses
    */
-  Connection connect(HostAndPort address, JedisClientConfig login) throws BrokerException {
+  BoundedConnection connect(HostAndPort address, JedisClientConfig login) throws BrokerException {
     JedisSocketFactory sockets = sockets(address, login);
     return tokens.areInUse()
         ? new TokenConnection(sockets, login, tokens)
-        : new Connection(sockets, login);
+        : new BoundedConnection(sockets, login);
   }
 
   /** The same with a sentinel, which has a password of its own. */

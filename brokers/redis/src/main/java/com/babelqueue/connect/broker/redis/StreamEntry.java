@@ -20,13 +20,17 @@ public record StreamEntry(String id, List<byte[]> fields) {
   /**
    * Reads an entry from a reply.
    *
-   * @param reply the id and a list of the fields
+   * @param reply the id, and a list of the fields or, from a script that left them out, their size
    */
   public static StreamEntry of(Object reply) {
     List<?> entry = (List<?>) reply;
+    String id = new String((byte[]) entry.get(0), UTF_8);
+    if (entry.get(1) instanceof Long size) {
+      return skipped(id, size);
+    }
     List<byte[]> fields = new ArrayList<>();
     ((List<?>) entry.get(1)).forEach(part -> fields.add((byte[]) part));
-    return new StreamEntry(new String((byte[]) entry.get(0), UTF_8), fields);
+    return new StreamEntry(id, fields);
   }
 
   /**
@@ -77,6 +81,21 @@ public record StreamEntry(String id, List<byte[]> fields) {
       }
     }
     return -1;
+  }
+
+  /** Stands for an entry of so many bytes that was not read. */
+  public static StreamEntry skipped(String id, long size) {
+    return new StreamEntry(id, List.of(SkippedValue.of(size)));
+  }
+
+  /** Bytes of all fields on the server, read or not. */
+  public long storedSize() {
+    return fields.stream().mapToLong(SkippedValue::size).sum();
+  }
+
+  /** Whether any of it was not read. */
+  public boolean isSkipped() {
+    return fields.stream().anyMatch(SkippedValue::is);
   }
 
   /** Bytes of all fields. */

@@ -2,7 +2,6 @@ package com.babelqueue.connect.broker.redis;
 
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
-import redis.clients.jedis.Connection;
 import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.JedisSocketFactory;
 import redis.clients.jedis.Protocol.Command;
@@ -13,7 +12,7 @@ import redis.clients.jedis.util.RedisInputStream;
  * has expired. It does so between two exchanges, when no reply is outstanding; transactions are
  * written in one piece. Used by one thread at a time.
  */
-final class TokenConnection extends Connection {
+final class TokenConnection extends BoundedConnection {
   /** Null while the superclass's constructor logs in. */
   private final @Nullable RedisTokens tokens;
 
@@ -55,7 +54,7 @@ final class TokenConnection extends Connection {
   }
 
   @Override
-  protected Object protocolRead(RedisInputStream in) {
+  protected @Nullable Object protocolRead(RedisInputStream in) {
     outstanding--;
     return super.protocolRead(in);
   }

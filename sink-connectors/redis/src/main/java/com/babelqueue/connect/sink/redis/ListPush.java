@@ -23,7 +23,8 @@ import redis.clients.jedis.exceptions.JedisDataException;
  */
 class ListPush {
   /** States of a server that pass by themselves while the connection stays good. */
-  private static final Set<String> PASSING = Set.of("OOM", "MISCONF", "NOREPLICAS", "BUSY");
+  private static final Set<String> PASSING =
+      Set.of("OOM", "MISCONF", "NOREPLICAS", "BUSY", "TRYAGAIN");
 
   private static final String WRONG_TYPE = "WRONGTYPE";
 
@@ -33,6 +34,8 @@ class ListPush {
 
   /** Null until it was written. */
   private @Nullable Connection connection;
+
+  private boolean accepted;
 
   ListPush(String list) {
     this.list = list;
@@ -74,7 +77,7 @@ class ListPush {
   }
 
   /**
-   * Waits for the reply and reports what became of the sends.
+   * Waits for the reply and reports the sends if they were refused; else see {@link #confirm}.
    *
    * @param fixed whether every message goes to this list, so that a wrong one is a mistake in the
    *     settings and no fault of the record that names it
@@ -92,6 +95,15 @@ class ListPush {
       refused(e, fixed, failures);
       return;
     }
+    accepted = true;
+  }
+
+  boolean isAccepted() {
+    return accepted;
+  }
+
+  /** Reports the sends as sent, once the server that accepted them is known to be the master. */
+  void confirm() {
     sends.forEach(Send::sent);
   }
 
@@ -107,6 +119,11 @@ class ListPush {
           RedisSinkConfig.MAX_ELEMENT_BYTES.key(),
           "the server takes no element as large as one of those for list " + list,
           refusal);
+    } else if (said.contains("exhausted the last possible ID")) {
+      sends.forEach(send -> send.unroutable("no_stream", "stream " + list + " has no ids left"));
+    } else if (!fixed && code.equals("CROSSSLOT")) {
+      String detail = "the braces in the name " + list + " put its keys into several hash slots";
+      sends.forEach(send -> send.unroutable("no_" + type(), detail));
     } else {
       BrokerException failure =
           failures.inUse("pushing to " + type() + " " + list, RedisSinkConfig.QUEUE.key(), refusal);

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.kafka.PartitionIds;
 import com.babelqueue.connect.broker.redis.NodeConnections;
 import com.babelqueue.connect.broker.redis.RedisConnections;
 import com.babelqueue.connect.broker.redis.RedisElement;
+import com.babelqueue.connect.sink.LossDetection;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.Send;
 import com.babelqueue.connect.sink.Sender;
@@ -18,11 +19,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.exceptions.JedisAskDataException;
+import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
@@ -46,7 +49,13 @@ final class ListSender implements Sender {
   private @Nullable NodeConnections nodes;
 
   /** Null while closed, and where records may arrive more than once. */
-  private @Nullable PartitionIds partitions;
+  private OncePush.@Nullable Once once;
+
+  /** Null where records may arrive more than once. */
+  private final @Nullable OffsetAudit audit;
+
+  /** Whether the connection broke during a push, or one was refused without a known reason. */
+  private boolean suspicious;
 
   /** Written, and their replies not read yet. */
   private List<ListPush> unread = List.of();
@@ -58,6 +67,10 @@ final class ListSender implements Sender {
     this.framed = RedisSinkConfig.FRAME_ENABLED.of(config) && !config.writesStreams();
     this.maxElementBytes = RedisSinkConfig.MAX_ELEMENT_BYTES.of(config);
     this.connections = new RedisConnections(config.redis(), config.clientName());
+    this.audit =
+        config.delivery() == Delivery.EXACTLY_ONCE
+            ? new OffsetAudit(config, connections.failures(), System::nanoTime)
+            : null;
   }
 
   /** Redis tells nothing outside of a reply, so {@code lost} is never called. */
@@ -65,8 +78,10 @@ final class ListSender implements Sender {
   public void open(Consumer<BrokerException> lost) throws BrokerException {
     close();
     nodes = new NodeConnections(connections, RedisSinkConfig.QUEUE.key());
-    if (config.delivery() == Delivery.EXACTLY_ONCE) {
-      partitions = PartitionIds.open(config.kafka(), config.clientName());
+    suspicious = false;
+    if (audit != null) {
+      once = new OncePush.Once(PartitionIds.open(config.kafka(), config.clientName()), audit);
+      audit.connected(nodes);
     }
     boolean fixed = config.destination().isFixed();
     String list = fixed ? RedisSinkConfig.QUEUE.of(config) : "";
@@ -87,6 +102,10 @@ final class ListSender implements Sender {
 
   @Override
   public void send(List<Send> sends) throws BrokerException, InterruptedException {
+    if (audit != null) {
+      audit.readCheckpoints();
+    }
+    Objects.requireNonNull(nodes).verifyMaster();
     Collection<ListPush> pushes = pushes(sends);
     BrokerException failure = write(pushes);
     unread = pushes.stream().filter(ListPush::isWritten).toList();
@@ -118,6 +137,15 @@ final class ListSender implements Sender {
       BrokerException other = settle(push);
       failure = failure == null ? other : failure;
     }
+    try {
+      if (!pushes.isEmpty()) {
+        Objects.requireNonNull(nodes).verifyMaster();
+      }
+    } catch (BrokerException e) {
+      suspicious = false;
+      return e;
+    }
+    pushes.stream().filter(ListPush::isAccepted).forEach(ListPush::confirm);
     return failure;
   }
 
@@ -168,11 +196,9 @@ final class ListSender implements Sender {
       return new LaravelPush(list);
     }
     if (config.writesStreams()) {
-      return new StreamPush(list, config, partitions);
+      return new StreamPush(list, config, once);
     }
-    return partitions == null
-        ? new ListPush(list)
-        : new OncePush(list, config.offsetsKey(list), partitions);
+    return once == null ? new ListPush(list) : new OncePush(list, config.offsetsKey(list), once);
   }
 
   private static boolean isDelayed(@Nullable Duration delay) {
@@ -193,6 +219,7 @@ final class ListSender implements Sender {
     } catch (BrokerException e) {
       return e;
     } catch (JedisException e) {
+      suspicious = true;
       return failed("pushing to queue " + list, e);
     }
   }
@@ -208,8 +235,12 @@ final class ListSender implements Sender {
       }
       return null;
     } catch (BrokerException e) {
+      suspicious |=
+          e.getCause() instanceof JedisDataException refusal
+              && String.valueOf(refusal.getMessage()).startsWith("ERR");
       return e;
     } catch (JedisException e) {
+      suspicious = true;
       return failed("pushing to queue " + push.list(), e);
     }
   }
@@ -225,6 +256,23 @@ final class ListSender implements Sender {
   }
 
   @Override
+  public boolean mayHaveFailedByMessage() {
+    return suspicious;
+  }
+
+  @Override
+  public @Nullable LossDetection lossDetection() {
+    return audit;
+  }
+
+  @Override
+  public void revoked(Collection<TopicPartition> partitions) {
+    if (audit != null) {
+      audit.revoked(partitions);
+    }
+  }
+
+  @Override
   public void patience(int times) {
     connections.patience(times);
   }
@@ -236,9 +284,9 @@ final class ListSender implements Sender {
       nodes.close();
       nodes = null;
     }
-    if (partitions != null) {
-      partitions.close();
-      partitions = null;
+    if (once != null) {
+      once.partitions().close();
+      once = null;
     }
   }
 }

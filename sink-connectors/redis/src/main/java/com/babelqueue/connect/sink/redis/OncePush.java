@@ -6,7 +6,10 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.PartitionIds;
 import com.babelqueue.connect.sink.Send;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Protocol.Command;
@@ -19,14 +22,21 @@ import redis.clients.jedis.Protocol.Command;
  */
 class OncePush extends ListPush {
   /**
-   * The command that pushes, then for each element its partition, its offset, and how many of the
-   * arguments that follow are for the command. An empty partition stands for an element that others
-   * have overtaken, which is pushed in any case: rather twice than never. Errors are returned as
-   * they are, since a thrown one would be told in other words by each version.
+   * The command that pushes; the offsets that the server has confirmed, without which it pushes
+   * nothing, since that would hide the gap from {@link OffsetAudit}; then for each element its
+   * partition, its offset, and how many of the arguments that follow are for the command. An empty
+   * partition stands for an element that others have overtaken, which is pushed in any case: rather
+   * twice than never. Errors are returned as they are, since a thrown one would be told in other
+   * words by each version.
    */
   private static final byte[] SCRIPT =
       """
-      local reached, i = {}, 2
+      for partition, confirmed in string.gmatch(ARGV[2], '(%S+)=(%d+)') do
+        if tonumber(redis.call('HGET', KEYS[2], partition) or -1) < tonumber(confirmed) then
+          return redis.error_reply('BEHIND the server has lost messages that it had confirmed')
+        end
+      end
+      local reached, i = {}, 3
       while i < #ARGV do
         local partition, offset, last = ARGV[i], tonumber(ARGV[i + 1]), i + 2 + ARGV[i + 2]
         if partition ~= '' and not reached[partition] then
@@ -49,17 +59,21 @@ class OncePush extends ListPush {
           .getBytes(UTF_8);
 
   private final String offsets;
-  private final @Nullable PartitionIds partitions;
+  private final @Nullable Once once;
+
+  /** By partition id. */
+  private final Map<String, Span> spans = new HashMap<>();
+
   private final List<byte[]> arguments = new ArrayList<>();
 
   /**
    * @param offsets the key of the hash with the offsets, in the list's own hash slot
-   * @param partitions null where records may arrive more than once
+   * @param once null where records may arrive more than once
    */
-  OncePush(String list, String offsets, @Nullable PartitionIds partitions) {
+  OncePush(String list, String offsets, @Nullable Once once) {
     super(list);
     this.offsets = offsets;
-    this.partitions = partitions;
+    this.once = once;
   }
 
   @Override
@@ -67,9 +81,15 @@ class OncePush extends ListPush {
     super.add(send, element);
     long offset = send.origin().offset();
     String partition =
-        partitions == null || send.isOvertaken()
+        once == null || send.isOvertaken()
             ? ""
-            : partitions.of(send.origin().partition(), offset);
+            : once.partitions().of(send.origin().partition(), offset);
+    if (once != null && !partition.isEmpty()) {
+      ConfirmedOffsets confirmed = once.audit().of(send.origin().partition());
+      if (confirmed != null) {
+        spans.computeIfAbsent(partition, id -> new Span(confirmed, offset)).last = offset;
+      }
+    }
     List<byte[]> pushed = pushed(send, element);
     arguments.add(partition.getBytes(UTF_8));
     arguments.add(Long.toString(offset).getBytes(UTF_8));
@@ -92,13 +112,49 @@ class OncePush extends ListPush {
     CommandArguments command =
         new CommandArguments(Command.EVAL)
             .add(SCRIPT)
-            .add(partitions == null ? 1 : 2)
+            .add(once == null ? 1 : 2)
             .add(list().getBytes(UTF_8));
-    if (partitions != null) {
+    if (once != null) {
       command.add(offsets.getBytes(UTF_8));
     }
-    command.add(push().name());
+    command.add(push().name()).add(expected());
     arguments.forEach(command::add);
     return command;
+  }
+
+  private String expected() {
+    StringJoiner expected = new StringJoiner(" ");
+    spans.forEach(
+        (id, span) -> {
+          long offset = span.confirmed.expected(id, list());
+          if (offset >= 0) {
+            expected.add(id + "=" + offset);
+          }
+        });
+    return expected.toString();
+  }
+
+  @Override
+  void confirm() {
+    if (once != null) {
+      long now = once.audit().now();
+      spans.forEach((id, span) -> span.confirmed.confirm(id, list(), span.first, span.last, now));
+    }
+    super.confirm();
+  }
+
+  /** What it takes to push each record once. */
+  record Once(PartitionIds partitions, OffsetAudit audit) {}
+
+  /** The records of one partition in this push. */
+  private static final class Span {
+    final ConfirmedOffsets confirmed;
+    final long first;
+    long last;
+
+    Span(ConfirmedOffsets confirmed, long first) {
+      this.confirmed = confirmed;
+      this.first = first;
+    }
   }
 }

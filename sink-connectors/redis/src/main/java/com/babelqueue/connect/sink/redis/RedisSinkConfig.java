@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink.redis;
 import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 
 import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.redis.HashSlots;
 import com.babelqueue.connect.broker.redis.LaravelQueue;
 import com.babelqueue.connect.broker.redis.RedisQueueType;
 import com.babelqueue.connect.broker.redis.RedisSettings;
@@ -115,8 +116,17 @@ public final class RedisSinkConfig extends SinkConfig {
    * records; in the list's own hash slot.
    */
   String offsetsKey(String list) {
-    boolean tagged = list.matches("[^{]*\\{[^}]+}.*");
-    return (tagged ? list : "{" + list + "}") + OFFSETS + connectorName();
+    return HashSlots.tagged(list) + OFFSETS + connectorName();
+  }
+
+  /** The consumer group that Connect gives this connector. */
+  String group() {
+    return originalsStrings()
+        .getOrDefault("consumer.override.group.id", "connect-" + connectorName());
+  }
+
+  boolean mayWriteTo(String list) {
+    return !queue.isFixed() || QUEUE.of(this).equals(list);
   }
 
   RedisSettings redis() {

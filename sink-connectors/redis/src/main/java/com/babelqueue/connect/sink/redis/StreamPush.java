@@ -2,7 +2,6 @@ package com.babelqueue.connect.sink.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.babelqueue.connect.broker.kafka.PartitionIds;
 import com.babelqueue.connect.broker.redis.StreamEntry;
 import com.babelqueue.connect.sink.Send;
 import java.util.ArrayList;
@@ -22,10 +21,10 @@ final class StreamPush extends OncePush {
   private final List<byte[]> options;
 
   /**
-   * @param partitions null where records may arrive more than once
+   * @param once null where records may arrive more than once
    */
-  StreamPush(String stream, RedisSinkConfig config, @Nullable PartitionIds partitions) {
-    super(stream, config.offsetsKey(stream), partitions);
+  StreamPush(String stream, RedisSinkConfig config, @Nullable Once once) {
+    super(stream, config.offsetsKey(stream), once);
     this.bodyField = config.bodyField();
     long length = RedisSinkConfig.STREAM_MAX_LENGTH.of(config);
     this.options =

@@ -5,6 +5,7 @@ import static com.babelqueue.connect.sink.redis.OpenSender.envelope;
 import static com.babelqueue.connect.sink.redis.OpenSender.outcome;
 import static com.babelqueue.connect.sink.redis.OpenSender.probe;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.SendProbe;
@@ -14,6 +15,7 @@ import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,6 +81,40 @@ class OncePushTest {
       for (SendProbe probe : again) {
         assertThat(outcome(probe).kind()).isEqualTo(Kind.SENT);
       }
+    }
+  }
+
+  /** As behind a proxy that keeps its clients' connections over a failover. */
+  @Test
+  void nothingIsPushedPastAGapAndTheGapIsReported() throws Exception {
+    TopicPartition partition = new TopicPartition("orders", 0);
+    try (OpenSender sender = sender("orders")) {
+      sender.losses().assigned(List.of(partition));
+      sender.send(records("orders", 0, 5));
+      String offsets = "{orders}:kafka-offsets:bridge";
+      broker.client().hkeys(offsets).forEach(field -> broker.client().hset(offsets, field, "2"));
+      broker.client().ltrim("orders", 0, 2);
+
+      assertThatThrownBy(() -> sender.send(records("orders", 5, 6)))
+          .isInstanceOfSatisfying(BrokerException.class, e -> assertThat(e.isRetriable()).isTrue());
+      sender.reopen();
+
+      assertThat(sender.losses().findLost()).isEqualTo(Map.of(partition, 3L));
+      sender.send(records("orders", 3, 6));
+      assertThat(broker.list("orders")).isEqualTo(envelopes(0, 6));
+    }
+  }
+
+  @Test
+  void aStreamWithoutIdsLeftStopsNoOtherStream() throws Exception {
+    broker.run(Command.XADD, "full", "18446744073709551615-18446744073709551615", "a", "b");
+    try (OpenSender sender = OpenSender.of(broker, ANY_LIST, "redis.queue.type", "stream")) {
+      SendProbe refused = probe("full", 1);
+      SendProbe other = probe("other", 2);
+      sender.send(refused, other);
+
+      assertThat(outcome(refused).kind()).isEqualTo(Kind.UNROUTABLE);
+      assertThat(outcome(other).kind()).isEqualTo(Kind.SENT);
     }
   }
 

@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink.redis;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.contract.SendProbe;
+import com.babelqueue.connect.sink.LossDetection;
 import com.babelqueue.connect.sink.Send;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import java.net.InetSocketAddress;
@@ -64,6 +65,10 @@ final class OpenSender implements AutoCloseable {
   void send(SendProbe... probes) throws BrokerException, InterruptedException {
     sender.send(List.<Send>of(probes));
     sender.readAnswers();
+  }
+
+  LossDetection losses() {
+    return sender.lossDetection();
   }
 
   /** Loses the connection and opens another, as the engine does. */

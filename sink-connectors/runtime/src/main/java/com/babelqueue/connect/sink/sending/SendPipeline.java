@@ -188,7 +188,9 @@ public final class SendPipeline {
     }
     int count = unconfirmed.size();
     Verdict verdict =
-        attempts.size() == 1 && count == 1
+        attempts.size() == 1
+                && count == 1
+                && (suspects.hasClientFailed() || connection.mayHaveFailedByMessage())
             ? suspects.judge(unconfirmed.get(0), queues.backlog().messages() > 0)
             : Verdict.AGAIN;
     queues.connectionLost(verdict == Verdict.AGAIN ? unconfirmed : List.of());
@@ -201,7 +203,7 @@ public final class SendPipeline {
     return count;
   }
 
-  /** Drops the messages of partitions that are another task's now. */
+  /** Drops the messages of partitions that are another task's now, or are read again. */
   public void forget(Collection<TopicPartition> closed) {
     duplicates.forget(closed);
     List<PendingMessage> forgotten =
@@ -218,7 +220,6 @@ public final class SendPipeline {
       pending.settled = true;
       giveUp(pending);
     }
-    connection.revoked(closed);
   }
 
   /** Another message of its id, if there is one, is to be sent in its place. */

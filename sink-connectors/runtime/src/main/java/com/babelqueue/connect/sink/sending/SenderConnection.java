@@ -158,7 +158,13 @@ public final class SenderConnection {
     sender.readAnswers();
   }
 
-  void revoked(Collection<TopicPartition> partitions) {
+  /** See {@link Sender#mayHaveFailedByMessage}. */
+  boolean mayHaveFailedByMessage() {
+    return sender.mayHaveFailedByMessage();
+  }
+
+  /** See {@link Sender#revoked}. */
+  public void revoked(Collection<TopicPartition> partitions) {
     sender.revoked(partitions);
   }
 

@@ -50,6 +50,10 @@ final class Suspects {
     return Verdict.ASIDE;
   }
 
+  boolean hasClientFailed() {
+    return clientFailed;
+  }
+
   boolean isEmpty() {
     return aside.isEmpty();
   }

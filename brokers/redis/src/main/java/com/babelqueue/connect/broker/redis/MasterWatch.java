@@ -1,0 +1,107 @@
+package com.babelqueue.connect.broker.redis;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.redis.Sentinels.Master;
+import com.babelqueue.connect.logging.EscapingLogger;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.Connection;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.exceptions.JedisException;
+
+/**
+ * Says whether the server that answered is still the master. After a planned failover the old
+ * master accepts writes for about ten more seconds and then discards them; only the sentinels know.
+ * Without sentinels there is nothing to check: the nodes of a cluster redirect at once.
+ * Thread-safe.
+ */
+public final class MasterWatch implements AutoCloseable {
+  private static final EscapingLogger LOG = EscapingLogger.of(MasterWatch.class);
+
+  /**
+   * How long a check holds. A sentinel promotes a replica two timer ticks, at least 100 ms, after
+   * it begins to report the failover.
+   */
+  private static final long VALID_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final Sentinels sentinels;
+  private final LongSupplier ticker;
+  private final Map<HostAndPort, Connection> open = new ConcurrentHashMap<>();
+
+  /** Null where there are no sentinels. */
+  private volatile @Nullable Master master;
+
+  private volatile boolean closed;
+
+  /** Ticker value at which the last good check began; guarded by this. */
+  private long checkedAt;
+
+  MasterWatch(Sentinels sentinels, LongSupplier ticker) {
+    this.sentinels = sentinels;
+    this.ticker = ticker;
+  }
+
+  /** Finds the master to watch. */
+  synchronized void begin() throws BrokerException {
+    checkedAt = ticker.getAsLong();
+    Master found = sentinels.find(open);
+    requireSame(found, found);
+    master = found;
+  }
+
+  /** Where connections go while this is open; null where the sentinels have to be asked. */
+  @Nullable HostAndPort address() {
+    Master watched = master;
+    return closed || watched == null ? null : watched.address();
+  }
+
+  /**
+   * Called after a response and before anything relies on it. While no sentinel answers, the master
+   * stays the same.
+   *
+   * @throws BrokerException an outage, when the response may be that of a replaced master
+   */
+  public void verify() throws BrokerException {
+    Master watched = master;
+    if (watched != null) {
+      verify(watched);
+    }
+  }
+
+  private synchronized void verify(Master watched) throws BrokerException {
+    long now = ticker.getAsLong();
+    if (now - checkedAt < VALID_NANOS) {
+      return;
+    }
+    Master named = watched;
+    try {
+      named = sentinels.poll(open);
+    } catch (JedisException | BrokerException e) {
+      LOG.debug("No sentinel names the master now", e);
+    }
+    if (closed) {
+      close();
+      throw BrokerException.outage("the connection is closed", null);
+    }
+    requireSame(watched, named);
+    checkedAt = now;
+  }
+
+  private static void requireSame(Master watched, Master named) throws BrokerException {
+    if (named.epoch() >= watched.epoch() && (named.failingOver() || !named.equals(watched))) {
+      throw BrokerException.outage(
+          "the sentinels report a failover of master " + watched.address(), null);
+    }
+  }
+
+  /** Never throws. */
+  @Override
+  public void close() {
+    closed = true;
+    open.values().forEach(Sentinels::close);
+    open.clear();
+  }
+}

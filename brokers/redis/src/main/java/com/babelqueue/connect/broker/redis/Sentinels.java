@@ -1,0 +1,190 @@
+package com.babelqueue.connect.broker.redis;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.logging.EscapingLogger;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.CommandArguments;
+import redis.clients.jedis.Connection;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Protocol.Command;
+import redis.clients.jedis.Protocol.SentinelKeyword;
+import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.exceptions.JedisException;
+
+/**
+ * Asks all sentinels for the master. Only the one that leads a failover knows of it from the start,
+ * and one that was cut off still names the old master, so the highest epoch counts. Thread-safe.
+ */
+final class Sentinels {
+  private static final EscapingLogger LOG = EscapingLogger.of(Sentinels.class);
+
+  /** A sentinel that does not answer costs at most this fraction of the time. */
+  private static final int PAUSE_FACTOR = 20;
+
+  private static final long SHORTEST_PAUSE = TimeUnit.SECONDS.toNanos(1);
+
+  private final RedisSettings settings;
+  private final LongSupplier ticker;
+
+  /** The ticker value until which a sentinel that failed is left out. */
+  private final Map<HostAndPort, Long> pausedUntil = new ConcurrentHashMap<>();
+
+  Sentinels(RedisSettings settings, LongSupplier ticker) {
+    this.settings = settings;
+    this.ticker = ticker;
+  }
+
+  /**
+   * Asks the sentinels that have not failed lately, or else all.
+   *
+   * @param open connections to use; gets the new ones and loses the broken ones
+   * @throws BrokerException when none knows the master's name
+   * @throws JedisException when none answers
+   */
+  Master find(Map<HostAndPort, Connection> open) throws BrokerException {
+    try {
+      return poll(open);
+    } catch (JedisException e) {
+      if (!(e instanceof AllPaused)) {
+        throw e;
+      }
+      pausedUntil.clear();
+      return poll(open);
+    }
+  }
+
+  /** The same without those that have failed lately. */
+  Master poll(Map<HostAndPort, Connection> open) throws BrokerException {
+    JedisException failure = null;
+    Map<HostAndPort, Connection> asked = new LinkedHashMap<>();
+    for (HostAndPort address : settings.addresses()) {
+      long begun = ticker.getAsLong();
+      if (asked.containsKey(address) || begun - pausedUntil.getOrDefault(address, begun) < 0) {
+        continue;
+      }
+      try {
+        asked.put(address, ask(address, open));
+      } catch (JedisException e) {
+        failure = pause(address, begun, open, e);
+      }
+    }
+    Master newest = null;
+    boolean answered = false;
+    for (Map.Entry<HostAndPort, Connection> sentinel : asked.entrySet()) {
+      long begun = ticker.getAsLong();
+      try {
+        Master named = read(sentinel.getValue());
+        answered = true;
+        newest = named == null || (newest != null && !named.supersedes(newest)) ? newest : named;
+      } catch (JedisException e) {
+        failure = pause(sentinel.getKey(), begun, open, e);
+      }
+    }
+    if (newest != null) {
+      return newest;
+    }
+    if (answered) {
+      throw BrokerException.misconfigured(
+          settings.keys().sentinelMaster.key(), "no sentinel knows a master of this name", null);
+    }
+    throw failure == null ? new AllPaused() : failure;
+  }
+
+  private Connection ask(HostAndPort address, Map<HostAndPort, Connection> open)
+      throws BrokerException {
+    Connection sentinel = open.get(address);
+    if (sentinel == null) {
+      sentinel = settings.connectSentinel(address);
+      open.put(address, sentinel);
+    }
+    for (SentinelKeyword question :
+        List.of(SentinelKeyword.GET_MASTER_ADDR_BY_NAME, SentinelKeyword.MASTER)) {
+      sentinel.sendCommand(
+          new CommandArguments(Command.SENTINEL).add(question).add(settings.sentinelMaster()));
+    }
+    // Flushes, so that all sentinels answer in the same round trip.
+    sentinel.getMany(0);
+    return sentinel;
+  }
+
+  private static @Nullable Master read(Connection sentinel) {
+    Object address = sentinel.getOne();
+    Map<String, String> state = new HashMap<>();
+    try {
+      List<?> fields = (List<?>) sentinel.getOne();
+      for (int i = 0; i + 1 < fields.size(); i += 2) {
+        state.put(text(fields.get(i)), text(fields.get(i + 1)));
+      }
+    } catch (JedisDataException e) {
+      LOG.debug("A sentinel does not allow SENTINEL MASTER; its address for the master must do", e);
+    }
+    if (!(address instanceof List<?> found) || found.size() != 2) {
+      return null;
+    }
+    String host = text(found.get(0));
+    String port = text(found.get(1));
+    // Once the replica is promoted the address is its own, while the state names the old master.
+    boolean failingOver =
+        state.getOrDefault("flags", "").contains("failover_in_progress")
+            && host.equals(state.get("ip"))
+            && port.equals(state.get("port"));
+    return new Master(
+        new HostAndPort(host, Integer.parseInt(port)),
+        Long.parseLong(state.getOrDefault("config-epoch", "0")),
+        failingOver);
+  }
+
+  private JedisException pause(
+      HostAndPort address, long begun, Map<HostAndPort, Connection> open, JedisException failure) {
+    long now = ticker.getAsLong();
+    pausedUntil.put(address, now + Math.max(SHORTEST_PAUSE, PAUSE_FACTOR * (now - begun)));
+    Connection broken = open.remove(address);
+    if (broken != null) {
+      close(broken);
+    }
+    return failure;
+  }
+
+  /** Never throws. */
+  static void close(Connection sentinel) {
+    try {
+      sentinel.close();
+    } catch (JedisException e) {
+      LOG.debug("A connection to a sentinel did not close cleanly", e);
+    }
+  }
+
+  private static String text(Object reply) {
+    return new String((byte[]) reply, UTF_8);
+  }
+
+  /**
+   * What a sentinel says of the master.
+   *
+   * @param epoch grows with each failover; 0 where the user may not ask
+   * @param failingOver whether a replica is about to be promoted in its place
+   */
+  record Master(HostAndPort address, long epoch, boolean failingOver) {
+    boolean supersedes(Master other) {
+      return epoch > other.epoch || (epoch == other.epoch && failingOver);
+    }
+  }
+
+  /** No sentinel was asked. */
+  private static final class AllPaused extends JedisException {
+    private static final long serialVersionUID = 1L;
+
+    AllPaused() {
+      super("no sentinel has answered lately");
+    }
+  }
+}

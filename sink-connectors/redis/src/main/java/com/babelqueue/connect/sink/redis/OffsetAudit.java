@@ -1,0 +1,234 @@
+package com.babelqueue.connect.sink.redis;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.Causes;
+import com.babelqueue.connect.broker.kafka.CommittedOffsets;
+import com.babelqueue.connect.broker.redis.NodeConnections;
+import com.babelqueue.connect.broker.redis.RedisFailures;
+import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.sink.LossDetection;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.CommandArguments;
+import redis.clients.jedis.Connection;
+import redis.clients.jedis.Protocol.Command;
+import redis.clients.jedis.exceptions.JedisAskDataException;
+import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.exceptions.JedisException;
+
+/**
+ * Compares the offsets stored in Redis with those that it has confirmed, to this task or to the
+ * partition's previous owner. A queue and its offsets are replicated together, so the difference is
+ * exactly what a failover has lost. Owned by the task's thread.
+ */
+final class OffsetAudit implements LossDetection {
+  private static final EscapingLogger LOG = EscapingLogger.of(OffsetAudit.class);
+
+  /** So many offsets are read in each {@link #INTERVAL}, on average. */
+  private static final int OFFSETS_PER_INTERVAL = 100;
+
+  private final RedisSinkConfig config;
+  private final RedisFailures failures;
+  private final LongSupplier ticker;
+  private final Map<TopicPartition, ConfirmedOffsets> partitions = new HashMap<>();
+
+  /** Assigned, and the previous owner's checkpoint not read yet. */
+  private final Set<TopicPartition> unread = new HashSet<>();
+
+  /** Null until the sender is opened. */
+  private @Nullable NodeConnections nodes;
+
+  /** Ticker value. */
+  private long dueAt;
+
+  private boolean warnedOfPermission;
+
+  OffsetAudit(RedisSinkConfig config, RedisFailures failures, LongSupplier ticker) {
+    this.config = config;
+    this.failures = failures;
+    this.ticker = ticker;
+  }
+
+  /** New connections may lead to another server. */
+  void connected(NodeConnections opened) {
+    nodes = opened;
+    dueAt = ticker.getAsLong();
+  }
+
+  @Override
+  public void assigned(Collection<TopicPartition> assigned) {
+    revoked(assigned);
+    unread.addAll(assigned);
+    try {
+      readCheckpoints();
+    } catch (BrokerException e) {
+      LOG.debug("The committed offsets are read again before anything is sent", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  void revoked(Collection<TopicPartition> revoked) {
+    partitions.keySet().removeAll(revoked);
+    unread.removeAll(revoked);
+  }
+
+  /** Comes before a send, which would move the stored offsets past a gap that is not known yet. */
+  void readCheckpoints() throws BrokerException, InterruptedException {
+    if (unread.isEmpty()) {
+      return;
+    }
+    Map<TopicPartition, OffsetAndMetadata> committed = committed();
+    unread.forEach(name -> partitions.put(name, read(name, committed.get(name))));
+    unread.clear();
+    dueAt = ticker.getAsLong();
+  }
+
+  private Map<TopicPartition, OffsetAndMetadata> committed()
+      throws BrokerException, InterruptedException {
+    try {
+      return CommittedOffsets.of(config.kafka(), config.clientName() + "-offsets", config.group());
+    } catch (BrokerException e) {
+      if (Causes.find(e, AuthorizationException.class).isEmpty()) {
+        throw e;
+      }
+      if (!warnedOfPermission) {
+        warnedOfPermission = true;
+        LOG.warn(
+            "Kafka does not let the user of kafka.client.* read the offsets of group {}, so what"
+                + " Redis loses in a failover during a restart of this task is not sent again."
+                + " Grant Describe on the group",
+            config.group());
+      }
+      return Map.of();
+    }
+  }
+
+  private ConfirmedOffsets read(TopicPartition name, @Nullable OffsetAndMetadata committed) {
+    try {
+      return committed == null
+          ? new ConfirmedOffsets()
+          : ConfirmedOffsets.read(committed.metadata(), committed.offset(), config::mayWriteTo);
+    } catch (IllegalArgumentException e) {
+      LOG.warn(
+          "The metadata of the committed offset of {} cannot be read ({}), so what Redis lost before"
+              + " this task started is not sent again",
+          name,
+          e.getMessage());
+      return new ConfirmedOffsets();
+    }
+  }
+
+  /** Null for a partition that is not this task's. */
+  @Nullable ConfirmedOffsets of(TopicPartition partition) {
+    return partitions.get(partition);
+  }
+
+  long now() {
+    return ticker.getAsLong();
+  }
+
+  @Override
+  public @Nullable String checkpoint(TopicPartition partition) {
+    ConfirmedOffsets confirmed = partitions.get(partition);
+    return unread.contains(partition) ? null : confirmed == null ? "" : confirmed.checkpoint();
+  }
+
+  @Override
+  public Map<TopicPartition, Long> findLost() throws BrokerException, InterruptedException {
+    readCheckpoints();
+    if (ticker.getAsLong() - dueAt < 0) {
+      return Map.of();
+    }
+    NodeConnections open = Objects.requireNonNull(nodes);
+    List<Question> questions = new ArrayList<>();
+    List<Gap> gaps = new ArrayList<>();
+    try {
+      for (Map.Entry<TopicPartition, ConfirmedOffsets> partition : partitions.entrySet()) {
+        for (String queue : partition.getValue().queues()) {
+          Question question =
+              new Question(partition.getKey(), partition.getValue(), queue, open.holding(queue));
+          question.node.sendCommand(command(question));
+          questions.add(question);
+        }
+      }
+      for (Question question : questions) {
+        compare(question, open, gaps);
+      }
+    } catch (JedisException e) {
+      throw failed(e);
+    }
+    open.verifyMaster();
+    dueAt = ticker.getAsLong() + INTERVAL.toNanos() * (1 + questions.size() / OFFSETS_PER_INTERVAL);
+    Map<TopicPartition, Long> lost = new HashMap<>();
+    for (Gap gap : gaps) {
+      accept(gap).ifPresent(from -> lost.merge(gap.question.partition, from, Math::min));
+    }
+    return Map.copyOf(lost);
+  }
+
+  private CommandArguments command(Question question) {
+    return new CommandArguments(Command.HGET)
+        .add(config.offsetsKey(question.queue))
+        .add(question.confirmed.id());
+  }
+
+  private void compare(Question question, NodeConnections open, List<Gap> gaps)
+      throws BrokerException {
+    Object reply;
+    try {
+      try {
+        reply = question.node.getOne();
+      } catch (JedisAskDataException moving) {
+        reply = open.asking(moving.getTargetNode()).executeCommand(command(question));
+      }
+    } catch (JedisDataException e) {
+      if (failed(e).isOfPlace()) {
+        // The next send to this queue reports it.
+        return;
+      }
+      throw e;
+    }
+    Long stored = reply == null ? null : Long.valueOf(new String((byte[]) reply, UTF_8));
+    ConfirmedOffsets confirmed = question.confirmed;
+    if (stored == null || stored < confirmed.expected(confirmed.id(), question.queue)) {
+      gaps.add(new Gap(question, stored));
+    }
+  }
+
+  private OptionalLong accept(Gap gap) {
+    Question question = gap.question;
+    OptionalLong from = question.confirmed.lost(question.queue, gap.stored);
+    if (from.isEmpty()) {
+      LOG.warn(
+          "Redis no longer has the offsets of {} for queue {}: it was emptied or replaced. Nothing"
+              + " is sent again; to replay records, reset the connector's offsets",
+          question.partition,
+          question.queue);
+    }
+    return from;
+  }
+
+  private BrokerException failed(JedisException e) {
+    return failures.inUse("reading the stored offsets", RedisSinkConfig.QUEUE.key(), e);
+  }
+
+  private record Question(
+      TopicPartition partition, ConfirmedOffsets confirmed, String queue, Connection node) {}
+
+  private record Gap(Question question, @Nullable Long stored) {}
+}

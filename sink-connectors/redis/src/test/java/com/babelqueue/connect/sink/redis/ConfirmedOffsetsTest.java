@@ -1,0 +1,76 @@
+package com.babelqueue.connect.sink.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+
+/** Where a partition is read again from, also by its next owner. */
+class ConfirmedOffsetsTest {
+  private static final String ID = "topic-0";
+  private static final long WINDOW = ConfirmedOffsets.WINDOW.toNanos();
+
+  private final ConfirmedOffsets confirmed = new ConfirmedOffsets();
+
+  private ConfirmedOffsets nextOwner(long committed) {
+    return ConfirmedOffsets.read("1.0.0 " + confirmed.checkpoint(), committed, queue -> true);
+  }
+
+  @Test
+  void checkpointKeepsItsFormat() {
+    confirmed.confirm(ID, "orders", 3, 9, 0);
+    confirmed.confirm(ID, "a b:c", 10, 12, 0);
+
+    assertThat(confirmed.checkpoint()).isEqualTo("redis/1 topic-0 3 -1 a+b%3Ac:10:12 orders:3:9");
+    assertThat(nextOwner(13).checkpoint()).isEqualTo(confirmed.checkpoint());
+  }
+
+  @Test
+  void readsReleasedMetadataAndNamesAnUnknownVersion() {
+    assertThat(ConfirmedOffsets.read("1.0.0", 5, queue -> true).queues()).isEmpty();
+    assertThatThrownBy(() -> ConfirmedOffsets.read("2.0.0 redis/2 a b c", 5, queue -> true))
+        .hasMessageContaining("redis/2");
+  }
+
+  @Test
+  void neverSkipsAheadOfTheCommittedOffset() {
+    confirmed.confirm(ID, "orders", 0, 99, 0);
+    confirmed.confirm(ID, "later", 100, 120, 0);
+
+    ConfirmedOffsets next = nextOwner(50);
+
+    assertThat(next.queues()).containsExactly("orders");
+    assertThat(next.expected(ID, "orders")).isEqualTo(49);
+  }
+
+  @Test
+  void anEmptiedServerDoesNotGetTheWholeTopicAgain() {
+    for (int i = 0; i < 3; i++) {
+      confirmed.confirm(ID, "old", 100L * i, 100L * i + 9, i * WINDOW);
+    }
+    confirmed.confirm(ID, "new", 300, 309, 2 * WINDOW);
+
+    assertThat(confirmed.lost("old", null)).isEmpty();
+    assertThat(confirmed.lost("new", null)).hasValue(300);
+  }
+
+  @Test
+  void sendsAllRecentRecordsAgainWhereSomeQueuesAreForgotten() {
+    for (int i = 0; i < 2_000; i++) {
+      confirmed.confirm(ID, "queue-" + i, 7 + i, 7 + i, 0);
+    }
+
+    assertThat(confirmed.checkpoint()).hasSizeLessThan(1_100);
+    assertThat(nextOwner(2_007).lost("queue-1999", null)).hasValue(7);
+    assertThat(confirmed.lost("queue-1999", null)).hasValue(7);
+  }
+
+  @Test
+  void aNewTopicOfTheSameNameStartsWithoutExpectations() {
+    confirmed.confirm(ID, "orders", 0, 99, 0);
+
+    assertThat(confirmed.expected("other-0", "orders")).isEqualTo(-1);
+    confirmed.confirm("other-0", "orders", 0, 4, 0);
+    assertThat(confirmed.expected("other-0", "orders")).isEqualTo(4);
+  }
+}
