@@ -1,12 +1,15 @@
 package com.babelqueue.connect.source.redis;
 
+import com.babelqueue.connect.broker.redis.BoundedConnection;
 import com.babelqueue.connect.broker.redis.LaravelQueue;
 import com.babelqueue.connect.broker.redis.RedisFailures;
+import com.babelqueue.connect.broker.redis.SkippedValue;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Connection;
@@ -24,7 +27,8 @@ import redis.clients.jedis.exceptions.JedisException;
  * whether or not its answer arrives.
  *
  * <p>Nobody can ask Redis for so many bytes. So it begins with a few elements, and asks for as many
- * as fit by the size of the latest; what comes beyond that goes back to the queue unread.
+ * as fit by the size of the latest. The script of a {@link Fence} stops when it has moved enough
+ * bytes; without one, what comes beyond that goes back to the queue unread.
  *
  * <p>A server without memory moves nothing, and would never be emptied; nor does a node of a
  * cluster while it gives away the lists' hash slot, which lasts for ever where that was
@@ -39,6 +43,21 @@ final class ListPull {
   /** How many elements are asked for before the size of any is known. */
   private static final int FIRST = 8;
 
+  /** Moves up to so many elements, until they have so many bytes. */
+  private static final byte[] SCRIPT =
+      Fence.guarded(
+          """
+          local moved, most, bytes = {}, tonumber(ARGV[2]), tonumber(ARGV[3])
+          while #moved < most and bytes > 0 do
+            local element = redis.pcall('LMOVE', KEYS[2], KEYS[3], 'LEFT', 'RIGHT')
+            if failed(element) and #moved == 0 then return element end
+            if not element or failed(element) then break end
+            moved[#moved + 1], bytes = element, bytes - #element
+          end
+          return moved
+          """);
+
+  private final Fence fence;
   private final byte[] queue;
   private final byte[] processing;
   private final long maxBytes;
@@ -63,7 +82,8 @@ final class ListPull {
    * @param maxBytes what one pull may bring; a larger element comes alone
    * @param laravel whether the queue is one of Laravel's
    */
-  ListPull(QueueLists lists, long maxBytes, UnmovedElements unmoved, boolean laravel) {
+  ListPull(QueueLists lists, Fence fence, long maxBytes, UnmovedElements unmoved, boolean laravel) {
+    this.fence = fence;
     this.queue = lists.queueKey();
     this.processing = lists.processingKey();
     this.maxBytes = maxBytes;
@@ -90,7 +110,8 @@ final class ListPull {
    * @return the elements in the queue's order; empty when none came in time
    * @throws redis.clients.jedis.exceptions.JedisException when the server refuses or is gone
    */
-  List<byte[]> pull(Connection connection, int max, boolean waits) throws InterruptedException {
+  List<byte[]> pull(BoundedConnection connection, int max, boolean waits)
+      throws InterruptedException {
     List<byte[]> pulled = new ArrayList<>();
     while (!left.isEmpty() && pulled.size() < max) {
       pulled.add(left.removeFirst());
@@ -106,7 +127,7 @@ final class ListPull {
         look(connection, waits, pulled);
       }
       int more = (int) Math.min(backlog, Math.min(fitting(), max) - pulled.size());
-      if (more > 0) {
+      if (more > 0 && bytes(pulled) < maxBytes) {
         move(connection, more, pulled);
       }
     } catch (JedisDataException e) {
@@ -136,7 +157,15 @@ final class ListPull {
         : (int) Math.max(1, Math.min(Integer.MAX_VALUE, maxBytes / expectedSize));
   }
 
-  private void look(Connection connection, boolean waits, List<byte[]> pulled) {
+  private static long bytes(List<byte[]> elements) {
+    return elements.stream().mapToLong(element -> element.length).sum();
+  }
+
+  private void look(BoundedConnection connection, boolean waits, List<byte[]> pulled) {
+    if (fence.isActive()) {
+      moveByScript(connection, 1, waits, pulled);
+      return;
+    }
     if (!waits) {
       move(connection, 1, pulled);
       return;
@@ -151,7 +180,33 @@ final class ListPull {
     receive(connection, 1, pulled);
   }
 
-  private void move(Connection connection, int count, List<byte[]> pulled) {
+  /** A script cannot wait; a move of the queue's head to where it is does, and changes nothing. */
+  private void moveByScript(
+      BoundedConnection connection, int count, boolean waits, List<byte[]> pulled) {
+    List<Supplier<@Nullable Object>> readers = new ArrayList<>();
+    if (waits) {
+      connection.sendCommand(
+          new CommandArguments(Command.BLMOVE)
+              .addObjects(queue, queue, ListDirection.LEFT, ListDirection.LEFT, BLOCK_SECONDS));
+      readers.add(connection::skimOne);
+    }
+    connection.sendCommand(
+        fence.script(SCRIPT, List.of(queue, processing)).add(count).add(maxBytes - bytes(pulled)));
+    readers.add(
+        () ->
+            pulled.addAll(
+                ((List<?>) connection.getOne()).stream().map(byte[].class::cast).toList()));
+    connection.sendCommand(new CommandArguments(Command.LLEN).add(queue));
+    readers.add(() -> backlog = (Long) connection.getOne());
+    Replies.read(readers);
+    waiting = backlog;
+  }
+
+  private void move(BoundedConnection connection, int count, List<byte[]> pulled) {
+    if (fence.isActive()) {
+      moveByScript(connection, count, false, pulled);
+      return;
+    }
     for (int i = 0; i < count; i++) {
       connection.sendCommand(
           new CommandArguments(Command.LMOVE)
@@ -170,21 +225,21 @@ final class ListPull {
    * @throws JedisDataException when the server refused one; what came before it is in {@code
    *     pulled}
    */
-  private void receive(Connection connection, int count, List<byte[]> pulled) {
+  private void receive(BoundedConnection connection, int count, List<byte[]> pulled) {
     connection.sendCommand(new CommandArguments(Command.LLEN).add(queue));
     JedisDataException refusal = null;
     long bytes = 0;
     int surplus = 0;
     for (int i = 0; i < count; i++) {
       try {
-        byte[] element = (byte[]) connection.getOne();
+        byte[] element = (byte[]) (surplus > 0 ? connection.skimOne() : connection.getOne());
         if (element == null) {
           // Another consumer was faster.
           continue;
         }
         bytes += element.length;
         if (surplus > 0 || (bytes > maxBytes && !pulled.isEmpty())) {
-          expect(element.length);
+          expect(SkippedValue.size(element));
           surplus++;
         } else {
           pulled.add(element);
@@ -204,7 +259,7 @@ final class ListPull {
   }
 
   /** The latest are at the processing list's tail. */
-  private void giveBack(Connection connection, int count) {
+  private void giveBack(BoundedConnection connection, int count) {
     for (int i = 0; i < count; i++) {
       connection.sendCommand(
           new CommandArguments(Command.LMOVE)
@@ -213,27 +268,28 @@ final class ListPull {
               .add(ListDirection.RIGHT)
               .add(ListDirection.LEFT));
     }
-    JedisDataException refusal = null;
-    for (int i = 0; i < count; i++) {
-      try {
-        connection.getOne();
-      } catch (JedisDataException e) {
-        refusal = e;
-      }
-    }
-    if (refusal != null) {
+    try {
+      Replies.read(count, connection::skimOne);
+    } catch (JedisDataException e) {
       // Only a new connection finds what is left there.
-      throw new JedisException("elements are left in the processing list", refusal);
+      throw new JedisException("elements are left in the processing list", e);
     }
     backlog += count;
   }
 
   private List<byte[]> read(Connection connection, int max, boolean waits)
       throws InterruptedException {
-    connection.sendCommand(
-        new CommandArguments(Command.LRANGE).add(queue).add(0).add(Math.min(max, FIRST) - 1));
-    @SuppressWarnings("unchecked")
-    List<byte[]> elements = (List<byte[]>) connection.getOne();
+    List<byte[]> elements = new ArrayList<>();
+    for (int at = 0; at < Math.min(max, FIRST) && bytes(elements) < maxBytes; at++) {
+      List<?> one =
+          (List<?>)
+              connection.executeCommand(
+                  new CommandArguments(Command.LRANGE).add(queue).add(at).add(at));
+      if (one.isEmpty()) {
+        break;
+      }
+      elements.add((byte[]) one.get(0));
+    }
     if (elements.isEmpty() && waits) {
       // Nothing that waits for an element is allowed either.
       Thread.sleep(BLOCK.toMillis());

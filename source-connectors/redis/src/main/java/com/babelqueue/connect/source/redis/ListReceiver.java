@@ -5,8 +5,10 @@ import static com.babelqueue.connect.source.Receiver.connected;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.redis.LaravelQueue;
 import com.babelqueue.connect.broker.redis.RedisFrame;
+import com.babelqueue.connect.broker.redis.SkippedValue;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.DeliveryBuilder;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,8 +39,7 @@ import redis.clients.jedis.Protocol.Command;
  * <p><b>Locks and counts.</b> Redis has neither: an element in a processing list is out of everyone
  * else's reach, and nobody counts how often it was delivered (RED-5).
  *
- * <p>Two tasks with one processing list would hand each other's messages back at every start. None
- * would be lost, many would come twice; connectors that share a Redis must differ in their names.
+ * <p>A task shares its processing list with the one that it has replaced; see {@link Fence}.
  */
 final class ListReceiver extends RedisReceiver {
   /** By queue. */
@@ -57,8 +58,8 @@ final class ListReceiver extends RedisReceiver {
   /** Written by the engine's thread before pull threads start; they read it. */
   private volatile @Nullable Session session;
 
-  ListReceiver(RedisSourceConfig config) {
-    super(config);
+  ListReceiver(RedisSourceConfig config, Clock clock) {
+    super(config, clock);
   }
 
   private UnacknowledgedElements unacknowledged(String queue) {
@@ -71,7 +72,7 @@ final class ListReceiver extends RedisReceiver {
 
   @Override
   void begin(OpenConnections opened) throws BrokerException {
-    Session begun = new Session(opened, config, connections.failures(), this::unmoved);
+    Session begun = new Session(opened, config, connections.failures(), this::fence, this::unmoved);
     leftBehind.clear();
     opened.forEach(
         config.lists(),
@@ -79,9 +80,14 @@ final class ListReceiver extends RedisReceiver {
           UnacknowledgedElements own = unacknowledged(lists.queue());
           UnmovedElements ofQueue = unmoved(lists.queue());
           ProcessingList processing =
-              new ProcessingList(lent, lists, ofQueue, connections.failures());
+              new ProcessingList(
+                  lent, lists, fence(lists.queue()), ofQueue, connections.failures());
           leftBehind.addAll(ListRecovery.run(lists, processing, begun, config, own, ofQueue));
         });
+    // The engine now gives up what it has of other queues; should one come back, these are strays.
+    Set<String> queues = Set.copyOf(config.queues());
+    unacknowledged.keySet().retainAll(queues);
+    unmoved.keySet().retainAll(queues);
     session = begun;
   }
 
@@ -130,8 +136,17 @@ final class ListReceiver extends RedisReceiver {
   }
 
   private void read(byte[] element, DeliveryBuilder reading) {
+    if (SkippedValue.is(element)) {
+      reading.tooLarge(SkippedValue.size(element));
+      return;
+    }
     reading.body(element);
     RedisFrame frame = config.unwrapsFrames() ? RedisFrame.of(element) : RedisFrame.bare(element);
+    String fault = frame.fault();
+    if (fault != null) {
+      reading.unreadable(fault);
+      return;
+    }
     boolean framed = frame.body() != element;
     reading
         .body(frame.body())
@@ -209,7 +224,13 @@ final class ListReceiver extends RedisReceiver {
     List<Unsettled> missing = new ArrayList<>();
     for (int i = 0; i < deliveries.size(); i++) {
       if (!found.get(i)) {
-        missing.add(new Unsettled(deliveries.get(i), "it was not in its processing list any more"));
+        Delivery delivery = deliveries.get(i);
+        missing.add(
+            new Unsettled(
+                delivery,
+                SkippedValue.is(UnacknowledgedElements.element(delivery))
+                    ? "it is too large to be moved without a script and stays in its processing list"
+                    : "it was not in its processing list any more"));
       }
     }
     return missing;

@@ -54,18 +54,27 @@ final class ListRecovery {
       }
       // Such as for lack of memory, of which they free some once they are in Kafka.
     }
-    List<byte[]> strays = strays(processing, own);
-    opened.giveOutFirst(lists.queue(), strays);
-    return strays;
+    UnacknowledgedElements.Findings findings = compare(processing, own);
+    try {
+      if (config.isExactlyOnce()) {
+        processing.moveAgain(findings.missing());
+      }
+    } catch (BrokerException e) {
+      if (!RedisFailures.cannotMove(e)) {
+        throw e;
+      }
+    }
+    opened.giveOutFirst(lists.queue(), findings.strays());
+    return findings.strays();
   }
 
   /** What the task does not know; what is done, and the server's answer lost, goes for good. */
-  private static List<byte[]> strays(ProcessingList processing, UnacknowledgedElements own)
-      throws BrokerException {
+  private static UnacknowledgedElements.Findings compare(
+      ProcessingList processing, UnacknowledgedElements own) throws BrokerException {
     UnacknowledgedElements.Findings findings = own.compare(processing.contents());
     processing.forget(findings.settled());
     own.nothingInDoubt();
-    return findings.strays();
+    return findings;
   }
 
   private static long handBackStrays(ProcessingList processing, UnacknowledgedElements own)
@@ -73,7 +82,7 @@ final class ListRecovery {
     if (own.isEmpty()) {
       return processing.sweep();
     }
-    List<byte[]> strays = new ArrayList<>(strays(processing, own));
+    List<byte[]> strays = new ArrayList<>(compare(processing, own).strays());
     Collections.reverse(strays);
     processing.putBack(strays);
     return strays.size();

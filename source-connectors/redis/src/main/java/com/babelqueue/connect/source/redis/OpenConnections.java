@@ -2,6 +2,8 @@ package com.babelqueue.connect.source.redis;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.redis.BoundedConnection;
+import com.babelqueue.connect.broker.redis.MasterWatch;
 import com.babelqueue.connect.broker.redis.RedisConnections;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.time.Duration;
@@ -40,6 +42,10 @@ final class OpenConnections {
   private static final EscapingLogger LOG = EscapingLogger.of(OpenConnections.class);
 
   private final RedisConnections connections;
+  private final MasterWatch master;
+
+  /** No larger value is loaded. */
+  private final long largest;
 
   /** Whose commands the server may still carry out; null where it certainly does not. */
   private @Nullable OpenConnections earlier;
@@ -52,7 +58,11 @@ final class OpenConnections {
   /** By queue; queues of one node share it. Does not change once open. */
   private final Map<String, Node> nodes = new HashMap<>();
 
-  private OpenConnections(RedisConnections connections, @Nullable OpenConnections earlier) {
+  private OpenConnections(
+      RedisConnections connections, long largest, @Nullable OpenConnections earlier)
+      throws BrokerException {
+    this.master = connections.watch();
+    this.largest = largest;
     this.connections = connections;
     this.earlier = earlier;
   }
@@ -63,12 +73,12 @@ final class OpenConnections {
    * @param earlier those before them; null where there were none
    */
   static OpenConnections open(
-      RedisConnections connections, List<String> queues, @Nullable OpenConnections earlier)
+      RedisConnections connections, RedisSourceConfig config, @Nullable OpenConnections earlier)
       throws BrokerException {
-    OpenConnections opened = new OpenConnections(connections, earlier);
+    OpenConnections opened = new OpenConnections(connections, config.largestMessage(), earlier);
     try {
-      for (List<String> ofNode : connections.byNode(queues)) {
-        Connection settling = opened.add(ofNode.get(0), Duration.ZERO);
+      for (List<String> ofNode : connections.byNode(config.queues())) {
+        BoundedConnection settling = opened.add(ofNode.get(0), Duration.ZERO);
         Node node = new Node(settling, new ConcurrentLinkedQueue<>());
         ofNode.forEach(queue -> opened.nodes.put(queue, node));
       }
@@ -79,10 +89,11 @@ final class OpenConnections {
     }
   }
 
-  private Connection add(String queue, Duration blocking) throws BrokerException {
-    Connection connection = connections.open(queue, blocking);
+  private BoundedConnection add(String queue, Duration blocking) throws BrokerException {
+    BoundedConnection connection = connections.open(queue, blocking);
     try {
       Member member = new Member(queue, connection, RedisClientId.of(connection));
+      connection.limit(largest);
       synchronized (members) {
         if (closed) {
           throw new JedisException("the session is over");
@@ -102,7 +113,7 @@ final class OpenConnections {
         all,
         "redis-open",
         lists -> {
-          Connection lent = lend(lists.queue());
+          BoundedConnection lent = lend(lists.queue());
           task.run(lists, lent);
           giveBack(lists.queue(), lent);
           return lists;
@@ -114,7 +125,7 @@ final class OpenConnections {
   }
 
   /** What settles messages of a queue. Used by one thread at a time. */
-  Connection settling(String queue) {
+  BoundedConnection settling(String queue) {
     return node(queue).settling();
   }
 
@@ -122,13 +133,13 @@ final class OpenConnections {
    * A connection for one thread, on which commands may wait for {@link #BLOCK}. Whoever fails on it
    * keeps it: nothing is known of the answers that are still to come.
    */
-  Connection lend(String queue) throws BrokerException {
-    Connection free = node(queue).free().poll();
+  BoundedConnection lend(String queue) throws BrokerException {
+    BoundedConnection free = node(queue).free().poll();
     return free == null ? add(queue, BLOCK) : free;
   }
 
-  void giveBack(String queue, Connection lent) {
-    Queue<Connection> free = node(queue).free();
+  void giveBack(String queue, BoundedConnection lent) {
+    Queue<BoundedConnection> free = node(queue).free();
     if (free.size() < KEPT) {
       free.add(lent);
     } else {
@@ -149,7 +160,7 @@ final class OpenConnections {
     Set<String> holding = new HashSet<>();
     for (List<String> ofNode :
         queues.stream().collect(Collectors.groupingBy(this::node)).values()) {
-      Connection lent = lend(ofNode.get(0));
+      BoundedConnection lent = lend(ofNode.get(0));
       try {
         ofNode.forEach(queue -> lent.sendCommand(question.apply(queue)));
         for (String queue : ofNode) {
@@ -162,12 +173,13 @@ final class OpenConnections {
       }
       giveBack(ofNode.get(0), lent);
     }
+    verifyMaster();
     return holding;
   }
 
-  private static boolean isSomething(Connection asked) {
+  private static boolean isSomething(BoundedConnection asked) {
     try {
-      return !NOTHING.contains(asked.getOne());
+      return !NOTHING.contains(asked.skimOne());
     } catch (JedisDataException e) {
       return true;
     }
@@ -182,9 +194,11 @@ final class OpenConnections {
     boolean certain = true;
     for (OpenConnections one = earlier; one != null; one = one.earlier) {
       for (Member member : one.members()) {
-        Connection over = lend(member.queue());
-        certain &= end(member, over);
-        giveBack(member.queue(), over);
+        for (String queue : waysTo(member)) {
+          BoundedConnection over = lend(queue);
+          certain &= end(member, over);
+          giveBack(queue, over);
+        }
       }
     }
     try {
@@ -209,13 +223,26 @@ final class OpenConnections {
     }
     try {
       for (Node node : new HashSet<>(nodes.values())) {
+        // The list of all clients is one value, and no message.
+        node.settling().limit(Long.MAX_VALUE);
         for (RedisClientId namesake : RedisClientId.namesakes(node.settling())) {
           namesake.close(node.settling());
         }
+        node.settling().limit(largest);
       }
     } catch (JedisException e) {
       throw failed("closing connections of an earlier task", e);
     }
+  }
+
+  /** A queue on the node of an earlier connection; one of each node if its own is not read now. */
+  private List<String> waysTo(Member member) {
+    if (nodes.containsKey(member.queue())) {
+      return List.of(member.queue());
+    }
+    Map<Node, String> ways = new HashMap<>();
+    nodes.forEach((queue, node) -> ways.put(node, queue));
+    return List.copyOf(ways.values());
   }
 
   private boolean end(Member member, Connection over) throws BrokerException {
@@ -232,9 +259,16 @@ final class OpenConnections {
     }
   }
 
+  /** See {@link MasterWatch#verify}. */
+  void verifyMaster() throws BrokerException {
+    master.verify();
+  }
+
   /** Judges what went wrong over one of them. */
   BrokerException failed(String doing, JedisException e) {
-    return connections.failures().inUse(doing, RedisSourceConfig.QUEUES.key(), e);
+    return Fence.hasRefused(e)
+        ? Fence.replaced(doing, e)
+        : connections.failures().inUse(doing, RedisSourceConfig.QUEUES.key(), e);
   }
 
   /** Closes the connections; a pull under way fails. Never throws. */
@@ -242,6 +276,7 @@ final class OpenConnections {
     synchronized (members) {
       closed = true;
     }
+    master.close();
     for (Member member : members()) {
       try {
         member.connection().close();
@@ -263,11 +298,11 @@ final class OpenConnections {
    *
    * @param free those that wait for a thread; used in turn, since a server may close idle ones
    */
-  private record Node(Connection settling, Queue<Connection> free) {}
+  private record Node(BoundedConnection settling, Queue<BoundedConnection> free) {}
 
   /** What is done for one of many queues. */
   @FunctionalInterface
   interface Task {
-    void run(QueueLists lists, Connection lent) throws BrokerException;
+    void run(QueueLists lists, BoundedConnection lent) throws BrokerException;
   }
 }

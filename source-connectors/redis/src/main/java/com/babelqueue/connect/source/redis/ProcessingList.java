@@ -1,13 +1,20 @@
 package com.babelqueue.connect.source.redis;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.redis.BoundedConnection;
 import com.babelqueue.connect.broker.redis.RedisFailures;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Function;
-import redis.clients.jedis.Connection;
+import java.util.function.Supplier;
+import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Pipeline;
+import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.args.ListDirection;
 import redis.clients.jedis.exceptions.JedisAskDataException;
@@ -28,7 +35,32 @@ final class ProcessingList {
   /** Bounds how long the server is busy with one transaction, and what one round trip carries. */
   private static final int CHUNK = 200;
 
-  private final Connection connection;
+  private static final byte[] SWEEP =
+      Fence.guarded(
+          """
+          for moved = 0, ARGV[2] - 1 do
+            local element = redis.pcall('LMOVE', KEYS[2], KEYS[3], 'RIGHT', 'LEFT')
+            if failed(element) then return element end
+            if not element then return moved end
+          end
+          return tonumber(ARGV[2])
+          """);
+
+  /** For each element the number of its key, the end to search from, and the element. */
+  private static final byte[] REMOVE =
+      Fence.guarded(
+          """
+          local removed = {}
+          for i = 2, #ARGV, 3 do
+            local count = redis.pcall('LREM', KEYS[tonumber(ARGV[i])], ARGV[i + 1], ARGV[i + 2])
+            if failed(count) then return count end
+            removed[#removed + 1] = count
+          end
+          return removed
+          """);
+
+  private final BoundedConnection connection;
+  private final Fence fence;
   private final QueueLists lists;
   private final UnmovedElements unmoved;
   private final RedisFailures failures;
@@ -37,7 +69,12 @@ final class ProcessingList {
   private final byte[] deadLetter;
 
   ProcessingList(
-      Connection connection, QueueLists lists, UnmovedElements unmoved, RedisFailures failures) {
+      BoundedConnection connection,
+      QueueLists lists,
+      Fence fence,
+      UnmovedElements unmoved,
+      RedisFailures failures) {
+    this.fence = fence;
     this.connection = connection;
     this.lists = lists;
     this.unmoved = unmoved;
@@ -73,7 +110,8 @@ final class ProcessingList {
   void requireRights() throws BrokerException {
     Pipeline pipeline = new Pipeline(connection);
     Response<byte[]> move = pipeline.lmove(queue, queue, ListDirection.LEFT, ListDirection.LEFT);
-    Response<Long> remove = pipeline.lrem(processing, 1, new byte[0]);
+    Response<Long> remove =
+        pipeline.lrem(processing, 1, UUID.randomUUID().toString().getBytes(UTF_8));
     sync(pipeline);
     try {
       move.get();
@@ -146,7 +184,7 @@ final class ProcessingList {
     long moved = 0;
     for (int i = 0; i < lengths.size(); i++) {
       if (holdsElements(lengths.get(i))) {
-        moved += new ProcessingList(connection, formers.get(i), unmoved, failures).sweep();
+        moved += new ProcessingList(connection, formers.get(i), fence, unmoved, failures).sweep();
       }
     }
     return moved;
@@ -160,18 +198,17 @@ final class ProcessingList {
     }
   }
 
-  private int moveLast(int count) {
-    Pipeline pipeline = new Pipeline(connection);
-    List<Response<byte[]>> elements = new ArrayList<>(count);
+  private long moveLast(int count) {
+    if (fence.isActive()) {
+      return (Long)
+          connection.executeCommand(fence.script(SWEEP, List.of(processing, queue)).add(count));
+    }
     for (int i = 0; i < count; i++) {
-      elements.add(pipeline.lmove(processing, queue, ListDirection.RIGHT, ListDirection.LEFT));
+      connection.sendCommand(
+          new CommandArguments(Command.LMOVE)
+              .addObjects(processing, queue, ListDirection.RIGHT, ListDirection.LEFT));
     }
-    pipeline.sync();
-    int moved = 0;
-    for (Response<byte[]> element : elements) {
-      moved += element.get() == null ? 0 : 1;
-    }
-    return moved;
+    return Replies.read(count, connection::skimOne).stream().filter(Objects::nonNull).count();
   }
 
   /** What is in the list now, from its head. */
@@ -198,24 +235,53 @@ final class ProcessingList {
   /**
    * Removes elements, together with whatever else is sent in the same round trip.
    *
-   * @return how many of each there were, once that is over
+   * @param removals at least one
+   * @return reads for each whether it was there
    */
-  List<Response<Long>> remove(List<UnacknowledgedElements.Removal> removals, Pipeline pipeline) {
-    List<Response<Long>> removed = new ArrayList<>(removals.size());
+  Supplier<List<Boolean>> remove(List<UnacknowledgedElements.Removal> removals) {
+    // A node that gives away a hash slot refuses a script that names a missing key.
+    List<byte[]> keys = new ArrayList<>(2);
+    List<Object> arguments = new ArrayList<>();
     for (UnacknowledgedElements.Removal removal : removals) {
-      removed.add(
-          unmoved.take(removal.element())
-              ? pipeline.lrem(queue, 1, removal.element())
-              : pipeline.lrem(processing, removal.isFromTail() ? -1 : 1, removal.element()));
+      byte[] list = unmoved.take(removal.element()) ? queue : processing;
+      int direction = list == processing && removal.isFromTail() ? -1 : 1;
+      if (fence.isActive()) {
+        if (!keys.contains(list)) {
+          keys.add(list);
+        }
+        Collections.addAll(arguments, 2 + keys.indexOf(list), direction, removal.element());
+      } else {
+        connection.sendCommand(
+            new CommandArguments(Command.LREM).addObjects(list, direction, removal.element()));
+      }
     }
-    return removed;
+    if (!fence.isActive()) {
+      return () -> found(Replies.read(removals.size(), connection::getOne));
+    }
+    connection.sendCommand(fence.script(REMOVE, keys).addObjects(arguments));
+    return () -> found((List<?>) connection.getOne());
+  }
+
+  private static List<Boolean> found(List<?> counts) {
+    return counts.stream().map(count -> (Long) Objects.requireNonNull(count) > 0).toList();
   }
 
   /** Removes elements that are done. */
   void forget(List<UnacknowledgedElements.Removal> done) throws BrokerException {
-    Pipeline pipeline = new Pipeline(connection);
-    remove(done, pipeline);
-    sync(pipeline);
+    inChunks(done, "settling messages", chunk -> remove(chunk).get());
+  }
+
+  /**
+   * Moves elements from the queue into this list again: the server has taken over from one that had
+   * moved them, and never heard of that. Only with a fence, since a replaced task misses them too.
+   */
+  void moveAgain(List<byte[]> elements) throws BrokerException {
+    if (fence.isActive()) {
+      inChunks(
+          elements.stream().filter(element -> !unmoved.has(element)).toList(),
+          "recovering messages",
+          chunk -> ListMove.headToTail(connection, queue, processing).run(chunk, fence));
+    }
   }
 
   /**
@@ -230,7 +296,7 @@ final class ProcessingList {
         inChunks(
             moved,
             "handing messages back",
-            chunk -> ListMove.tailToHead(connection, processing, queue).run(chunk));
+            chunk -> ListMove.tailToHead(connection, processing, queue).run(chunk, fence));
     return moved.size() == elements.size() ? found : Collections.nCopies(elements.size(), true);
   }
 
@@ -241,12 +307,18 @@ final class ProcessingList {
    * @return for each whether it was there
    */
   List<Boolean> bury(List<byte[]> elements) throws BrokerException {
-    // One that was not moved is copied, and comes again: there is no memory for either way now.
-    elements.forEach(unmoved::take);
+    List<byte[]> inQueue = elements.stream().filter(unmoved::has).toList();
+    List<byte[]> moved = elements.stream().filter(element -> !unmoved.take(element)).toList();
+    List<Boolean> found = bury(processing, moved);
+    bury(queue, inQueue);
+    return inQueue.isEmpty() ? found : Collections.nCopies(elements.size(), true);
+  }
+
+  private List<Boolean> bury(byte[] from, List<byte[]> elements) throws BrokerException {
     return inChunks(
         elements,
         "moving messages to list " + lists.deadLetter(),
-        chunk -> ListMove.headToTail(connection, processing, deadLetter).run(chunk));
+        chunk -> ListMove.headToTail(connection, from, deadLetter).run(chunk, fence));
   }
 
   private <T> List<Boolean> inChunks(
@@ -264,6 +336,8 @@ final class ProcessingList {
   }
 
   private BrokerException failed(String doing, JedisException e) {
-    return failures.inUse(doing, RedisSourceConfig.QUEUES.key(), e);
+    return Fence.hasRefused(e)
+        ? Fence.replaced(doing, e)
+        : failures.inUse(doing, RedisSourceConfig.QUEUES.key(), e);
   }
 }

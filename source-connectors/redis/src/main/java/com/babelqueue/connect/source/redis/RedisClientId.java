@@ -26,7 +26,8 @@ import redis.clients.jedis.exceptions.JedisDataException;
  *     connection, even after a restart of the server
  */
 record RedisClientId(String id, String address) {
-  private static final Pattern FIELD = Pattern.compile("(\\w+)=(\\S*)");
+  /** With the dash, or {@code lib-name} would be read as {@code name}. */
+  private static final Pattern FIELD = Pattern.compile("([\\w-]+)=(\\S*)");
 
   /**
    * Asks the server.

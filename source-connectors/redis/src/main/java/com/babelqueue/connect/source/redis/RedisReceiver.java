@@ -2,22 +2,30 @@ package com.babelqueue.connect.source.redis;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.redis.RedisConnections;
+import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.PullReceiver;
 import com.babelqueue.connect.source.SourceConfig;
+import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
+import redis.clients.jedis.exceptions.JedisException;
 
 /**
  * What lists and streams have in common: a few connections receive, another settles, and what was
  * received stays the task's whatever happens to a connection, so there is one epoch for ever.
  */
 abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
+  private static final EscapingLogger LOG = EscapingLogger.of(RedisReceiver.class);
+
   static final long ONLY_EPOCH = 0;
 
   /** So many queues have a thread each that waits for messages; more take turns. */
@@ -35,6 +43,15 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   final RedisConnections connections;
   final Patience patience = new Patience();
 
+  private final Clock clock;
+  private final Instant started;
+
+  /** By queue. */
+  private final Map<String, Fence> fences = new ConcurrentHashMap<>();
+
+  /** Owned by the engine's thread. */
+  private boolean warnedOfNoFence;
+
   /** Null while closed. Written by the engine's thread before there are pull threads. */
   volatile @Nullable OpenConnections open;
 
@@ -47,9 +64,16 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   /** Owned by the thread that looks at idle queues. */
   private int looks;
 
-  RedisReceiver(RedisSourceConfig config) {
+  RedisReceiver(RedisSourceConfig config, Clock clock) {
     super(config, "redis-pull-" + config.clientName());
     this.connections = new RedisConnections(config.redis(), config.clientName());
+    this.clock = clock;
+    this.started = clock.instant();
+  }
+
+  /** Of a queue that is, or was, read. */
+  final Fence fence(String queue) {
+    return Objects.requireNonNull(fences.get(queue));
   }
 
   /** Brings the queues into line with what the task has in hand, before anything is received. */
@@ -82,9 +106,10 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   protected final void connect() throws BrokerException {
     connections.patience(patience.begin());
     try {
-      OpenConnections opened = OpenConnections.open(connections, config.queues(), last);
+      OpenConnections opened = OpenConnections.open(connections, config, last);
       last = opened;
       try {
+        claim(opened);
         if (!begun) {
           opened.closeNamesakes();
         }
@@ -98,6 +123,42 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
       }
     } catch (BrokerException e) {
       throw patience.after(e);
+    }
+  }
+
+  /** Comes first: a replaced task must not even close the connections of its successor. */
+  private void claim(OpenConnections opened) throws BrokerException {
+    BrokerException failure = null;
+    try {
+      for (QueueLists lists : config.lists()) {
+        fences
+            .computeIfAbsent(lists.queue(), queue -> new Fence(config, lists, started, clock))
+            .sendClaim(opened.settling(lists.queue()));
+      }
+      // All are read, so that the silence of their owners is timed together.
+      for (String queue : config.queues()) {
+        try {
+          warnOfNoFence(fence(queue).awaitClaim(opened.settling(queue), connections.failures()));
+        } catch (BrokerException e) {
+          failure = e;
+        }
+      }
+    } catch (JedisException e) {
+      throw opened.failed("opening the queues", e);
+    }
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  private void warnOfNoFence(@Nullable String reason) {
+    if (reason != null && !warnedOfNoFence) {
+      warnedOfNoFence = true;
+      LOG.warn(
+          "Connector {} reads without fencing, so a task that freezes and is replaced can cause"
+              + " duplicates and change the order ({}). Allow its user EVAL, GET and SET on that key",
+          config.connectorName(),
+          reason);
     }
   }
 

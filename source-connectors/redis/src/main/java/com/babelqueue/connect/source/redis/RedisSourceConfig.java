@@ -4,6 +4,7 @@ import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.QueueNames;
+import com.babelqueue.connect.broker.redis.HashSlots;
 import com.babelqueue.connect.broker.redis.LaravelQueue;
 import com.babelqueue.connect.broker.redis.RedisQueueType;
 import com.babelqueue.connect.broker.redis.RedisSettings;
@@ -82,6 +83,15 @@ public final class RedisSourceConfig extends SourceConfig {
                   + " acknowledged nor claimed it anew. The connector claims what it has in hand anew"
                   + " in half of that time.");
 
+  private static final Setting<Boolean> STREAM_DELETE =
+      Setting.flag("redis.stream.delete.acknowledged", false)
+          .medium(
+              "Delete acknowledged entries",
+              "Whether an entry is deleted from its stream once it is acknowledged, so that a stream"
+                  + " used as a queue does not grow. It stays until every other consumer group has"
+                  + " acknowledged it too; readers without a group, and groups created later, miss"
+                  + " it.");
+
   static final Setting<Boolean> FRAME_ENABLED =
       Setting.flag("redis.frame.enabled", true)
           .low(
@@ -126,7 +136,8 @@ public final class RedisSourceConfig extends SourceConfig {
     section.add(QUEUES);
     RedisQueueType.define(section);
     section
-        .addWith(RedisQueueType.STREAMS, STREAM_GROUP, STREAM_OFFSET, STREAM_CLAIM_IDLE)
+        .addWith(
+            RedisQueueType.STREAMS, STREAM_GROUP, STREAM_OFFSET, STREAM_CLAIM_IDLE, STREAM_DELETE)
         .addWith(RedisQueueType.LISTS, LARAVEL, PROCESSING_LIST)
         .addWith(REJECTING, DEAD_LETTER_LIST)
         .addWith(RedisQueueType.LISTS, FRAME_ENABLED)
@@ -188,6 +199,24 @@ public final class RedisSourceConfig extends SourceConfig {
         keys,
         group.isBlank() ? connectorName() : group,
         connectorName() + "-" + readerOf(keys.queue()).number());
+  }
+
+  boolean deletesEntries() {
+    return STREAM_DELETE.of(this);
+  }
+
+  /**
+   * The key that says which task owns a processing list or consumer name, in the queue's hash slot.
+   * The digest tells connectors of one name apart that share neither.
+   */
+  String ownerKey(QueueLists keys) {
+    String owned = readsStreams() ? streamCommands(keys).group() : keys.processing();
+    return "%s:owner:%s-%s:%x"
+        .formatted(
+            HashSlots.tagged(keys.queue()),
+            connectorName(),
+            readerOf(keys.queue()).number(),
+            owned.hashCode());
   }
 
   /** What the server shows as the connections' name. */

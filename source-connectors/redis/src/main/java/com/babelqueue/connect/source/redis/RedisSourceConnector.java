@@ -3,13 +3,16 @@ package com.babelqueue.connect.source.redis;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.redis.BoundedConnection;
 import com.babelqueue.connect.broker.redis.RedisConnections;
 import com.babelqueue.connect.broker.redis.RedisFailures;
 import com.babelqueue.connect.broker.redis.RedisSettings;
 import com.babelqueue.connect.source.BridgeSourceConnector;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +83,9 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
         shares,
         "redis-validation",
         some -> {
-          try (Connection connection = connections.open(some.get(0).queue(), Duration.ZERO)) {
+          try (BoundedConnection connection =
+              connections.open(some.get(0).queue(), Duration.ZERO)) {
+            connection.limit(0);
             for (QueueLists lists : some) {
               if (config.readsStreams()) {
                 requireRights(connection, connections.failures(), config, lists);
@@ -88,7 +93,11 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
               }
               ProcessingList processing =
                   new ProcessingList(
-                      connection, lists, new UnmovedElements(), connections.failures());
+                      connection,
+                      lists,
+                      new Fence(config, lists, Instant.EPOCH, Clock.systemUTC()),
+                      new UnmovedElements(),
+                      connections.failures());
               processing.requireLists(config.rejects());
               processing.requireRights();
             }
@@ -101,7 +110,8 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
   private static void requireRights(
       Connection connection, RedisFailures failures, RedisSourceConfig config, QueueLists keys)
       throws BrokerException {
-    for (CommandArguments command : config.streamCommands(keys).harmless(config.rejects())) {
+    for (CommandArguments command :
+        config.streamCommands(keys).harmless(config.rejects(), config.deletesEntries())) {
       try {
         connection.executeCommand(command);
       } catch (JedisException e) {

@@ -23,6 +23,6 @@ public final class RedisSourceTask extends BridgeSourceTask {
   @Override
   protected Receiver receiver(SourceConfig config, Clock clock) {
     RedisSourceConfig redis = (RedisSourceConfig) config;
-    return redis.readsStreams() ? new StreamReceiver(redis) : new ListReceiver(redis);
+    return redis.readsStreams() ? new StreamReceiver(redis, clock) : new ListReceiver(redis, clock);
   }
 }

@@ -1,16 +1,16 @@
 package com.babelqueue.connect.source.redis;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.redis.BoundedConnection;
 import com.babelqueue.connect.broker.redis.RedisFailures;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Connection;
-import redis.clients.jedis.Pipeline;
-import redis.clients.jedis.Response;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** The lists of all queues over the connections that are open. Does not change once made. */
@@ -19,23 +19,26 @@ final class Session {
   private final Map<String, OpenQueue> queues = new HashMap<>();
 
   /**
+   * @param fences by queue
    * @param unmoved by queue
    */
   Session(
       OpenConnections open,
       RedisSourceConfig config,
       RedisFailures failures,
+      Function<String, Fence> fences,
       Function<String, UnmovedElements> unmoved) {
     this.open = open;
     for (QueueLists lists : config.lists()) {
       UnmovedElements ofQueue = unmoved.apply(lists.queue());
-      Connection settling = open.settling(lists.queue());
+      Fence fence = fences.apply(lists.queue());
+      BoundedConnection settling = open.settling(lists.queue());
       queues.put(
           lists.queue(),
           new OpenQueue(
               settling,
-              new ProcessingList(settling, lists, ofQueue, failures),
-              new ListPull(lists, config.maxPullBytes(), ofQueue, config.isLaravel())));
+              new ProcessingList(settling, lists, fence, ofQueue, failures),
+              new ListPull(lists, fence, config.maxPullBytes(), ofQueue, config.isLaravel())));
     }
   }
 
@@ -61,9 +64,10 @@ final class Session {
   List<byte[]> pull(String queue, int max, boolean waits)
       throws BrokerException, InterruptedException {
     try {
-      Connection connection = open.lend(queue);
+      BoundedConnection connection = open.lend(queue);
       List<byte[]> pulled = open(queue).pull().pull(connection, max, waits);
       open.giveBack(queue, connection);
+      open.verifyMaster();
       return pulled;
     } catch (JedisException e) {
       throw open.failed("receiving from queue " + queue, e);
@@ -89,26 +93,21 @@ final class Session {
    */
   List<Boolean> remove(Map<String, List<UnacknowledgedElements.Removal>> removals)
       throws BrokerException {
-    Map<Connection, Pipeline> pipelines = new LinkedHashMap<>();
-    Map<String, List<Response<Long>>> answers = new LinkedHashMap<>();
-    try {
-      for (Map.Entry<String, List<UnacknowledgedElements.Removal>> share : removals.entrySet()) {
-        OpenQueue queue = open(share.getKey());
-        Pipeline pipeline = pipelines.computeIfAbsent(queue.settling(), Pipeline::new);
-        answers.put(share.getKey(), queue.processing().remove(share.getValue(), pipeline));
-      }
-      pipelines.values().forEach(Pipeline::sync);
-    } catch (JedisException e) {
-      throw open.failed("settling messages", e);
-    }
     List<Boolean> found = new ArrayList<>();
-    for (Map.Entry<String, List<Response<Long>>> answer : answers.entrySet()) {
-      try {
-        answer.getValue().forEach(one -> found.add(one.get() > 0));
-      } catch (JedisException e) {
-        throw open.failed("settling messages of queue " + answer.getKey(), e);
-      }
+    List<Supplier<@Nullable Object>> readers = new ArrayList<>();
+    try {
+      removals.forEach(
+          (queue, share) -> {
+            Supplier<List<Boolean>> reader = open(queue).processing().remove(share);
+            readers.add(() -> found.addAll(reader.get()));
+          });
+      // Flushes, so that all nodes work at once.
+      removals.keySet().forEach(queue -> open(queue).settling().getMany(0));
+      Replies.read(readers);
+    } catch (JedisException e) {
+      throw open.failed("settling messages of queue " + String.join(", ", removals.keySet()), e);
     }
+    open.verifyMaster();
     return found;
   }
 

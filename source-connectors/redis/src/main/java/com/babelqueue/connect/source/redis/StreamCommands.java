@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.babelqueue.connect.broker.redis.HashSlots;
 import com.babelqueue.connect.broker.redis.StreamEntry;
 import java.util.List;
 import java.util.stream.Stream;
@@ -47,11 +48,110 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
       """
           .getBytes(UTF_8);
 
+  /**
+   * Collects entries until they have so many bytes. Of one above the largest size only the size is
+   * returned. The arguments are group, consumer and these two numbers.
+   */
+  private static final String COLLECT =
+      """
+      local entries, bytes, largest = {}, tonumber(ARGV[4]), tonumber(ARGV[5])
+      local function collect(entry)
+        local size = 0
+        for _, part in ipairs(entry[2]) do size = size + #part end
+        entries[#entries + 1] = size > largest and {entry[1], size} or entry
+        bytes = bytes - size
+      end
+      """;
+
+  private static final byte[] READ =
+      Fence.guarded(
+          COLLECT
+              + """
+              while #entries < tonumber(ARGV[6]) and bytes > 0 do
+                local read = redis.pcall(
+                  'XREADGROUP', 'GROUP', ARGV[2], ARGV[3], 'COUNT', 1, 'STREAMS', KEYS[2], '>')
+                if failed(read) then return read end
+                if not read or not read[1] then break end
+                collect(read[1][2][1])
+              end
+              return entries
+              """);
+
+  /** Says how many of the ids it has tried. Redis 6.2 has null for an entry that was deleted. */
+  private static final byte[] CLAIM =
+      Fence.guarded(
+          COLLECT
+              + """
+              local i = 7
+              while i <= #ARGV and bytes > 0 do
+                local claimed = redis.pcall('XCLAIM', KEYS[2], ARGV[2], ARGV[3], ARGV[6], ARGV[i])
+                if failed(claimed) then return claimed end
+                if claimed[1] then collect(claimed[1]) end
+                i = i + 1
+              end
+              return {i - 7, entries}
+              """);
+
+  private static final byte[] COPY =
+      Fence.guarded(
+          """
+          local entry = redis.call('XRANGE', KEYS[2], ARGV[2], ARGV[2])[1]
+          return entry and redis.pcall('XADD', KEYS[3], '*', unpack(entry[2]))
+          """);
+
+  /**
+   * Acknowledges entries and deletes what no group needs any more. Where the stream has other
+   * groups, the third key holds the first entry that was acknowledged here and waits for them; from
+   * there on, entries go in their order. Older ones, which Kafka may not have, are never touched.
+   */
+  private static final byte[] ACKNOWLEDGE_AND_DELETE =
+      Fence.guarded(
+          """
+          local function before(a, b)
+            local function padded(id)
+              return (id:gsub('%d+', function(n) return string.rep('0', 20 - #n) .. n end))
+            end
+            return padded(a) < padded(b)
+          end
+          local groups = redis.pcall('XINFO', 'GROUPS', KEYS[2])
+          if failed(groups) then return groups end
+          local stored = redis.pcall('GET', KEYS[3])
+          if failed(stored) then return stored end
+          local from = stored
+          for i = 3, #ARGV do
+            if redis.call('XACK', KEYS[2], ARGV[2], ARGV[i]) == 1 then
+              if #groups == 1 then
+                redis.call('XDEL', KEYS[2], ARGV[i])
+              elseif not from or before(ARGV[i], from) then
+                from = ARGV[i]
+              end
+            end
+          end
+          if not from then return 0 end
+          local delivered, pending
+          for _, reply in ipairs(groups) do
+            local group = {}
+            for i = 1, #reply, 2 do group[reply[i]] = reply[i + 1] end
+            local last = group['last-delivered-id']
+            local oldest = redis.call('XPENDING', KEYS[2], group['name'])[2]
+            if not delivered or before(last, delivered) then delivered = last end
+            if oldest and (not pending or before(oldest, pending)) then pending = oldest end
+          end
+          for _ = 1, delivered and 1000 + #ARGV or 0 do
+            local entry = redis.call('XRANGE', KEYS[2], from, delivered, 'COUNT', 1)[1]
+            if not entry or (pending and not before(entry[1], pending)) then break end
+            from = entry[1]
+            redis.call('XDEL', KEYS[2], from)
+          end
+          if from ~= stored then redis.call('SET', KEYS[3], from) end
+          return 0
+          """);
+
   /** No entry can have it, so a command with it only says whether it is allowed. */
   private static final String NO_ID = "none";
 
   /** All that is sent here, in a form that changes nothing and is refused as an error at most. */
-  List<CommandArguments> harmless(boolean rejects) {
+  List<CommandArguments> harmless(boolean rejects, boolean deletes) {
     List<String> none = List.of(NO_ID);
     Stream<CommandArguments> reading =
         Stream.of(
@@ -66,7 +166,15 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
         Stream.of(
             of(Command.XLEN, keys.deadLetterKey()),
             of(Command.XADD, keys.deadLetterKey(), NO_ID, "a", "b"));
-    return (rejects ? Stream.concat(reading, rejecting) : reading).toList();
+    Stream<CommandArguments> deleting =
+        Stream.of(
+            of(Command.XDEL, key(), NO_ID),
+            of(Command.GET, undeletedKey()),
+            of(Command.SET, undeletedKey(), NO_ID, "PX", NO_ID));
+    return Stream.concat(
+            rejects ? Stream.concat(reading, rejecting) : reading,
+            deletes ? deleting : Stream.empty())
+        .toList();
   }
 
   /** Makes the group, and the stream too where there is none. */
@@ -84,8 +192,25 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
     return of(Command.XREADGROUP, "GROUP", group, consumer, "COUNT", count).addObjects(from);
   }
 
-  /** Makes entries this consumer's that nobody has worked on for so many ms. */
-  CommandArguments claim(long idle, List<String> ids) {
+  /** Reads new entries, at most so many and until they have so many bytes. */
+  CommandArguments readNew(Fence fence, int count, long bytes, long largest) {
+    return fence.script(READ, List.of(key())).addObjects(group, consumer, bytes, largest, count);
+  }
+
+  /** Takes over entries that nobody has worked on for so many ms, until they have so many bytes. */
+  CommandArguments takeOver(Fence fence, long idle, List<String> ids, long bytes, long largest) {
+    return fence
+        .script(CLAIM, List.of(key()))
+        .addObjects(group, consumer, bytes, largest, idle)
+        .addObjects(ids);
+  }
+
+  /** Asks for the entry behind another, outside of the group. */
+  CommandArguments peek(String id, Object... options) {
+    return of(Command.XREAD, "COUNT", 1).addObjects(options).addObjects("STREAMS", key(), id);
+  }
+
+  private CommandArguments claim(long idle, List<String> ids) {
     return of(Command.XCLAIM, key(), group, consumer, idle).addObjects(ids);
   }
 
@@ -105,8 +230,25 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
   }
 
   /** Copies an entry to the dead-letter stream. */
-  CommandArguments bury(StreamEntry entry) {
-    return of(Command.XADD, keys.deadLetterKey(), "*").addObjects(entry.fields());
+  CommandArguments bury(Fence fence, StreamEntry entry) {
+    byte[] target = keys.deadLetterKey();
+    return entry.isSkipped()
+        ? fence.script(COPY, List.of(key(), target)).add(entry.id())
+        : fence.guard(of(Command.XADD, target, "*").addObjects(entry.fields()), target);
+  }
+
+  /**
+   * Says that they are done and deletes them; without ids, deletes what other groups are done with.
+   */
+  CommandArguments acknowledgeAndDelete(Fence fence, List<String> ids) {
+    return fence
+        .script(ACKNOWLEDGE_AND_DELETE, List.of(key(), undeletedKey()))
+        .add(group)
+        .addObjects(ids);
+  }
+
+  private byte[] undeletedKey() {
+    return (HashSlots.tagged(keys.queue()) + ":undeleted:" + group).getBytes(UTF_8);
   }
 
   /** Asks for one entry. */

@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.redis;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.redis.BoundedConnection;
 import com.babelqueue.connect.broker.redis.RedisFailures;
 import com.babelqueue.connect.broker.redis.StreamEntry;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -15,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
-import redis.clients.jedis.Connection;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
@@ -29,9 +30,6 @@ import redis.clients.jedis.exceptions.JedisDataException;
 final class StreamPull {
   private static final EscapingLogger LOG = EscapingLogger.of(StreamPull.class);
 
-  /** What one command may bring, since nobody can ask for so many bytes. */
-  private static final int CHUNK = 50;
-
   /** How many of those that were delivered before are looked at in one go. */
   private static final int PAGE = 1_000;
 
@@ -40,6 +38,7 @@ final class StreamPull {
 
   private final RedisSourceConfig config;
   private final StreamCommands commands;
+  private final Fence fence;
   private final LongAdder deleted;
   private final ReceivedEntries received = new ReceivedEntries();
 
@@ -48,21 +47,55 @@ final class StreamPull {
 
   private int pulls;
 
-  /** The last entry that the group got before the latest pull. */
+  /** Whether the user may wait with XREAD, which unlike XREADGROUP changes nothing. */
+  private boolean peeks;
+
+  /** The last entry that the group had got by the latest pull. */
   private volatile String delivered = "0-0";
 
   /**
    * @param deleted counts entries that were deleted before anybody received them
    */
-  StreamPull(RedisSourceConfig config, QueueLists keys, LongAdder deleted) {
+  StreamPull(RedisSourceConfig config, QueueLists keys, Fence fence, LongAdder deleted) {
+    this.fence = fence;
     this.config = config;
     this.commands = config.streamCommands(keys);
     this.deleted = deleted;
   }
 
-  /** For any thread. */
-  StreamCommands commands() {
-    return commands;
+  /** The commands that acknowledge entries. Any thread, like the three that follow. */
+  List<CommandArguments> acknowledge(List<String> ids) {
+    return inPages(
+        ids,
+        page ->
+            config.deletesEntries()
+                ? commands.acknowledgeAndDelete(fence, page)
+                : guard(commands.acknowledge(page)));
+  }
+
+  List<CommandArguments> handBack(List<String> ids) {
+    return inPages(ids, page -> guard(commands.handBack(page)));
+  }
+
+  List<CommandArguments> renew(List<String> ids) {
+    return inPages(ids, page -> guard(commands.renew(page)));
+  }
+
+  CommandArguments bury(StreamEntry entry) {
+    return commands.bury(fence, entry);
+  }
+
+  private CommandArguments guard(CommandArguments command) {
+    return fence.guard(command, commands.key());
+  }
+
+  private static List<CommandArguments> inPages(
+      List<String> ids, Function<List<String>, CommandArguments> command) {
+    List<CommandArguments> pages = new ArrayList<>();
+    for (int from = 0; from < ids.size(); from += PAGE) {
+      pages.add(command.apply(ids.subList(from, Math.min(ids.size(), from + PAGE))));
+    }
+    return pages;
   }
 
   /** What the task has in hand. */
@@ -75,7 +108,7 @@ final class StreamPull {
    *
    * @throws redis.clients.jedis.exceptions.JedisException when the server refuses or is gone
    */
-  void join(Connection connection) {
+  void join(BoundedConnection connection) {
     delivered = "0-0";
     String reached = received.resumeAfter();
     try {
@@ -93,15 +126,19 @@ final class StreamPull {
     }
     received.forget(Stage.RECEIVED);
     List<String> done = received.doubtful();
-    if (!done.isEmpty()) {
-      connection.executeCommand(commands.acknowledge(done));
-      received.settled(done);
-    }
+    acknowledge(done).forEach(connection::executeCommand);
+    received.settled(done);
     handBackStrays(connection);
+    try {
+      connection.executeCommand(commands.peek("$"));
+      peeks = true;
+    } catch (JedisDataException e) {
+      peeks = false;
+    }
   }
 
   /** What this consumer has and the task has not is taken over like what others left. */
-  private void handBackStrays(Connection connection) {
+  private void handBackStrays(BoundedConnection connection) {
     Set<String> strays = new LinkedHashSet<>();
     List<?> page;
     String from = "-";
@@ -116,11 +153,11 @@ final class StreamPull {
         }
       }
     } while (page.size() == PAGE);
-    if (!strays.isEmpty()) {
-      Object there = connection.executeCommand(commands.handBack(List.copyOf(strays)));
-      ((List<?>) there).forEach(id -> strays.remove(new String((byte[]) id, UTF_8)));
-      countDeleted(connection, strays);
+    for (CommandArguments command : handBack(List.copyOf(strays))) {
+      ((List<?>) connection.executeCommand(command))
+          .forEach(id -> strays.remove(new String((byte[]) id, UTF_8)));
     }
+    countDeleted(connection, strays);
     position = "-";
   }
 
@@ -135,15 +172,18 @@ final class StreamPull {
    * @param waits whether to wait for the first one, for {@link OpenConnections#BLOCK} at the most
    * @throws redis.clients.jedis.exceptions.JedisException when the server refuses or is gone
    */
-  List<Delivery> pull(Connection connection, int max, boolean waits) {
+  List<Delivery> pull(BoundedConnection connection, int max, boolean waits) {
     List<Delivery> pulled = new ArrayList<>();
     for (String from = position; from != null && pulled.isEmpty(); from = position) {
-      takeOver(connection, from, Math.min(max, CHUNK), pulled);
+      takeOver(connection, from, max, pulled);
     }
     if (pulled.isEmpty()) {
       read(connection, max, waits, pulled);
       if (position == null && (pulled.isEmpty() || ++pulls % PULLS_BETWEEN_LOOKS == 0)) {
         position = "-";
+        if (config.deletesEntries()) {
+          connection.executeCommand(commands.acknowledgeAndDelete(fence, List.of()));
+        }
       }
     }
     return pulled;
@@ -156,7 +196,7 @@ final class StreamPull {
         : commands.next(delivered);
   }
 
-  private void takeOver(Connection connection, String from, int max, List<Delivery> pulled) {
+  private void takeOver(BoundedConnection connection, String from, int max, List<Delivery> pulled) {
     List<?> page =
         (List<?>)
             connection.executeCommand(
@@ -182,16 +222,26 @@ final class StreamPull {
   }
 
   private void claim(
-      Connection connection, Map<String, Integer> deliveries, List<Delivery> pulled) {
+      BoundedConnection connection, Map<String, Integer> deliveries, List<Delivery> pulled) {
     List<String> ids = List.copyOf(deliveries.keySet());
-    Object claimed = connection.executeCommand(commands.claim(config.claimIdle(), ids));
-    for (Object reply : (List<?>) claimed) {
-      // Redis 6.2 has null for one that was deleted.
-      if (reply != null) {
-        StreamEntry entry = StreamEntry.of(reply);
-        received.add(entry.id());
-        pulled.add(delivery(entry, deliveries.remove(entry.id())));
-      }
+    List<?> claimed =
+        (List<?>)
+            connection.executeCommand(
+                commands.takeOver(
+                    fence,
+                    config.claimIdle(),
+                    ids,
+                    config.maxPullBytes(),
+                    config.largestMessage()));
+    int tried = ((Long) claimed.get(0)).intValue();
+    if (tried < ids.size()) {
+      position = ids.get(tried);
+      ids.subList(tried, ids.size()).forEach(deliveries::remove);
+    }
+    for (Object reply : (List<?>) claimed.get(1)) {
+      StreamEntry entry = StreamEntry.of(reply);
+      received.add(entry.id());
+      pulled.add(delivery(entry, deliveries.remove(entry.id())));
     }
     countDeleted(connection, deliveries.keySet());
   }
@@ -201,45 +251,50 @@ final class StreamPull {
    *
    * @param missing those that could not be claimed; another consumer may have been faster
    */
-  private void countDeleted(Connection connection, Set<String> missing) {
+  private void countDeleted(BoundedConnection connection, Set<String> missing) {
     missing.forEach(id -> connection.sendCommand(commands.entry(id)));
-    missing.removeIf(id -> !((List<?>) connection.getOne()).isEmpty());
+    missing.removeIf(id -> !List.of().equals(connection.skimOne()));
     if (!missing.isEmpty()) {
       deleted.add(missing.size());
-      connection.executeCommand(commands.acknowledge(List.copyOf(missing)));
+      acknowledge(List.copyOf(missing)).forEach(connection::executeCommand);
     }
   }
 
-  private void read(Connection connection, int max, boolean waits, List<Delivery> pulled) {
+  private void read(BoundedConnection connection, int max, boolean waits, List<Delivery> pulled) {
+    long block = OpenConnections.BLOCK.toMillis();
+    boolean waitsInGroup = waits && !peeks;
+    if (waits && peeks) {
+      connection.sendCommand(commands.peek(delivered, "BLOCK", block));
+    }
     connection.sendCommand(commands.countDeleted());
-    for (int left = max; left > 0; left -= CHUNK) {
-      CommandArguments read = commands.read(Math.min(left, CHUNK));
-      if (waits && left == max) {
-        read.addObjects("BLOCK", OpenConnections.BLOCK.toMillis());
-      }
-      connection.sendCommand(read.addObjects("STREAMS", commands.key(), ">"));
+    if (waitsInGroup) {
+      connection.sendCommand(commands.read(1, "BLOCK", block, "STREAMS", commands.key(), ">"));
+    }
+    connection.sendCommand(
+        commands.readNew(
+            fence, waitsInGroup ? max - 1 : max, config.maxPullBytes(), config.largestMessage()));
+    if (waits && peeks) {
+      connection.skimOne();
     }
     List<?> state = (List<?>) connection.getOne();
     deleted.add((Long) state.get(0));
     delivered = new String((byte[]) state.get(1), UTF_8);
-    long bytes = 0;
-    for (int left = max; left > 0; left -= CHUNK) {
-      List<?> streams = (List<?>) connection.getOne();
-      if (streams != null && bytes > config.maxPullBytes()) {
-        // There is no room for these now.
-        bytes = Long.MAX_VALUE;
-      } else if (streams != null) {
-        for (Object reply : (List<?>) ((List<?>) streams.get(0)).get(1)) {
-          StreamEntry entry = StreamEntry.of(reply);
-          bytes += entry.size();
-          if (received.add(entry.id())) {
-            pulled.add(delivery(entry, 1));
-          }
-        }
-      }
+    if (waitsInGroup && connection.getOne() instanceof List<?> streams) {
+      take((List<?>) ((List<?>) streams.get(0)).get(1), pulled);
     }
-    if (bytes == Long.MAX_VALUE) {
-      handBackStrays(connection);
+    take((List<?>) connection.getOne(), pulled);
+  }
+
+  private void take(List<?> replies, List<Delivery> pulled) {
+    for (Object reply : replies) {
+      StreamEntry entry = StreamEntry.of(reply);
+      long size = entry.storedSize();
+      delivered = entry.id();
+      if (received.add(entry.id())) {
+        pulled.add(
+            delivery(
+                size > config.largestMessage() ? StreamEntry.skipped(entry.id(), size) : entry, 1));
+      }
     }
   }
 
@@ -252,6 +307,10 @@ final class StreamPull {
         entry,
         RedisReceiver.ONLY_EPOCH,
         reading -> {
+          if (entry.isSkipped()) {
+            reading.messageId(entry.id()).identity(entry.id()).tooLarge(entry.storedSize());
+            return;
+          }
           byte[] body = entry.body(config.bodyField());
           reading
               .body(body)

@@ -3,20 +3,23 @@ package com.babelqueue.connect.source.redis;
 import static com.babelqueue.connect.source.Receiver.connected;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.redis.BoundedConnection;
 import com.babelqueue.connect.broker.redis.StreamEntry;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.redis.ReceivedEntries.Stage;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
-import redis.clients.jedis.Connection;
-import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
@@ -38,8 +41,8 @@ final class StreamReceiver extends RedisReceiver {
   /** One thread at a time settles, and the engine's renews. */
   private final Object settling = new Object();
 
-  StreamReceiver(RedisSourceConfig config) {
-    super(config);
+  StreamReceiver(RedisSourceConfig config, Clock clock) {
+    super(config, clock);
   }
 
   private StreamPull stream(String queue) {
@@ -53,12 +56,15 @@ final class StreamReceiver extends RedisReceiver {
         (lists, lent) -> {
           try {
             streams
-                .computeIfAbsent(lists.queue(), of -> new StreamPull(config, lists, deleted))
+                .computeIfAbsent(
+                    lists.queue(), of -> new StreamPull(config, lists, fence(of), deleted))
                 .join(lent);
           } catch (JedisException e) {
             throw opened.failed("joining the group of stream " + lists.queue(), e);
           }
         });
+    // The engine now gives up what it has of other queues; should one come back, these are strays.
+    streams.keySet().retainAll(Set.copyOf(config.queues()));
   }
 
   @Override
@@ -73,9 +79,10 @@ final class StreamReceiver extends RedisReceiver {
       return List.of();
     }
     try {
-      Connection lent = current.lend(queue);
+      BoundedConnection lent = current.lend(queue);
       List<Delivery> pulled = stream(queue).pull(lent, max, !wait.isZero());
       current.giveBack(queue, lent);
+      current.verifyMaster();
       return pulled;
     } catch (JedisException e) {
       throw patience.after(current.failed("receiving from stream " + queue, e));
@@ -97,7 +104,7 @@ final class StreamReceiver extends RedisReceiver {
   public List<Unsettled> accept(List<Delivery> deliveries) throws BrokerException {
     Map<String, List<Delivery>> shares = byQueue(deliveries);
     shares.forEach((queue, share) -> stream(queue).received().set(ids(share), Stage.DONE));
-    tell(shares, (commands, share) -> List.of(commands.acknowledge(ids(share))));
+    tell(shares, (stream, share) -> stream.acknowledge(ids(share)));
     shares.forEach((queue, share) -> stream(queue).received().settled(ids(share)));
     return List.of();
   }
@@ -107,7 +114,7 @@ final class StreamReceiver extends RedisReceiver {
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {
     tell(
         byQueue(deliveries),
-        (commands, share) -> share.stream().map(one -> commands.bury(entry(one))).toList());
+        (stream, share) -> share.stream().map(one -> stream.bury(entry(one))).toList());
     return accept(deliveries);
   }
 
@@ -115,7 +122,7 @@ final class StreamReceiver extends RedisReceiver {
   public List<Unsettled> release(List<Delivery> deliveries) throws BrokerException {
     Map<String, List<Delivery>> shares = byQueue(deliveries);
     shares.forEach((queue, share) -> stream(queue).received().set(ids(share), Stage.RETURNED));
-    tell(shares, (commands, share) -> List.of(commands.handBack(ids(share))));
+    tell(shares, (stream, share) -> stream.handBack(ids(share)));
     return List.of();
   }
 
@@ -127,37 +134,28 @@ final class StreamReceiver extends RedisReceiver {
   /** What is not pending any more is settled or deleted, so nobody else will get it either. */
   @Override
   public List<Unsettled> renew(List<Delivery> deliveries) throws BrokerException {
-    tell(byQueue(deliveries), (commands, share) -> List.of(commands.renew(ids(share))));
+    tell(byQueue(deliveries), (stream, share) -> stream.renew(ids(share)));
     return List.of();
   }
 
   /** Sends the commands for all queues before it reads the first answer. */
   private void tell(
       Map<String, List<Delivery>> shares,
-      BiFunction<StreamCommands, List<Delivery>, List<CommandArguments>> telling)
+      BiFunction<StreamPull, List<Delivery>, List<CommandArguments>> telling)
       throws BrokerException {
     OpenConnections current = connected(open);
     synchronized (settling) {
       try {
-        List<Connection> asked = new ArrayList<>();
+        List<Supplier<@Nullable Object>> asked = new ArrayList<>();
         shares.forEach(
             (queue, share) -> {
-              for (CommandArguments command : telling.apply(stream(queue).commands(), share)) {
+              for (CommandArguments command : telling.apply(stream(queue), share)) {
                 current.settling(queue).sendCommand(command);
-                asked.add(current.settling(queue));
+                asked.add(current.settling(queue)::getOne);
               }
             });
-        JedisDataException refusal = null;
-        for (Connection connection : asked) {
-          try {
-            connection.getOne();
-          } catch (JedisDataException e) {
-            refusal = e;
-          }
-        }
-        if (refusal != null) {
-          throw refusal;
-        }
+        Replies.read(asked);
+        current.verifyMaster();
       } catch (JedisException e) {
         throw patience.after(current.failed("settling messages", e));
       }

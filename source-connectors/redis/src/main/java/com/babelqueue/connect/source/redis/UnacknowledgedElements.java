@@ -114,7 +114,13 @@ final class UnacknowledgedElements {
         strays.add(element);
       }
     }
-    return new Findings(settled, strays);
+    List<byte[]> missing = new ArrayList<>();
+    for (Delivery delivery : held.keySet()) {
+      if (takeOne(ours, ByteBuffer.wrap(element(delivery)))) {
+        missing.add(element(delivery));
+      }
+    }
+    return new Findings(settled, strays, missing);
   }
 
   private static Map<ByteBuffer, Integer> count(Set<Delivery> deliveries) {
@@ -161,6 +167,7 @@ final class UnacknowledgedElements {
    *
    * @param settled elements that are done and only have to be removed
    * @param strays elements that nobody here knows of, in the order of their receipt
+   * @param missing elements that are not settled and not in the list
    */
-  record Findings(List<Removal> settled, List<byte[]> strays) {}
+  record Findings(List<Removal> settled, List<byte[]> strays, List<byte[]> missing) {}
 }

@@ -22,6 +22,10 @@ final class UnmovedElements {
     elements.addAll(read);
   }
 
+  synchronized boolean has(byte[] element) {
+    return elements.contains(element);
+  }
+
   /** Takes one out that is about to be settled; false when it was moved like any other. */
   synchronized boolean take(byte[] element) {
     boolean taken = elements.remove(element);

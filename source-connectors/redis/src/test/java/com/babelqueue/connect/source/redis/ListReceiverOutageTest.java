@@ -13,6 +13,7 @@ import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,6 +74,42 @@ class ListReceiverOutageTest {
       assertThat(broker.list("strays")).isEqualTo(numbered(4, 10));
       assertThat(broker.list(processing("strays"))).isEqualTo(numbered(0, 4));
       assertThat(receiver.get().accept(received)).isEmpty();
+    }
+  }
+
+  @Test
+  void withExactlyOnceAMoveThatAFailoverLostIsMadeAgain() throws Exception {
+    send("undone", 10);
+    try (OpenReceiver receiver =
+        OpenReceiver.of(broker, "undone", "exactly.once.support", "required")) {
+      List<Delivery> received = receiver.receive(4);
+      receiver.get().close();
+      for (int i = 0; i < 3; i++) {
+        broker
+            .client()
+            .lmove(processing("undone"), "undone", ListDirection.RIGHT, ListDirection.LEFT);
+      }
+      receiver.get().open();
+
+      assertThat(receiver.get().accept(received)).isEmpty();
+      assertThat(bodies(receiver.receive(6))).isEqualTo(numbered(4, 10));
+    }
+  }
+
+  @Test
+  void whatWasInFlightOfAQueueThatWasLeftOutComesWhenItIsReadAgain() throws Exception {
+    send("paused", 3);
+    try (OpenReceiver receiver = OpenReceiver.of(broker, "paused")) {
+      receiver.receive(3);
+      for (String queue : List.of("another", "paused")) {
+        receiver.get().close();
+        Map<String, String> settings = broker.connection(broker.address());
+        settings.put("redis.queues", queue);
+        receiver.get().read(OpenReceiver.config("paused", settings));
+        receiver.get().open();
+      }
+
+      assertThat(bodies(receiver.receive(3))).isEqualTo(numbered(0, 3));
     }
   }
 

@@ -10,6 +10,7 @@ import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -127,7 +128,8 @@ class OddServersTest {
               "redis.host.and.ports", "127.0.0.1:" + proxy.port(),
               "redis.queues", "slow",
               "redis.socket.timeout.ms", "100");
-      Receiver receiver = new ListReceiver(OpenReceiver.config("slow", settings));
+      Receiver receiver =
+          new ListReceiver(OpenReceiver.config("slow", settings), Clock.systemUTC());
       List<String> received = new ArrayList<>();
       Await.until(
           "all have come",

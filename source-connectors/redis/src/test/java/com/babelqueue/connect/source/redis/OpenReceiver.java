@@ -4,28 +4,35 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver;
+import com.babelqueue.connect.testbroker.redis.RedisStreamBroker;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import java.net.InetSocketAddress;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.provider.Arguments;
 
 /** A receiver on the test's server, driven as the engine would. One test thread. */
 final class OpenReceiver implements AutoCloseable {
-  static final Duration LIMIT = Duration.ofMinutes(3);
+  static final Duration LIMIT = Duration.ofSeconds(Long.getLong("limit.seconds", 180));
 
   /** How long to wait for what should not come. */
   static final Duration SHORT = Duration.ofSeconds(1);
 
   private final Receiver receiver;
 
-  private OpenReceiver(RedisSourceConfig config) {
-    receiver = config.readsStreams() ? new StreamReceiver(config) : new ListReceiver(config);
+  private OpenReceiver(RedisSourceConfig config, Clock clock) {
+    receiver =
+        config.readsStreams() ? new StreamReceiver(config, clock) : new ListReceiver(config, clock);
   }
 
   /** Connects directly to the server. */
@@ -37,13 +44,19 @@ final class OpenReceiver implements AutoCloseable {
   /** Connects to an address, such as a proxy's. */
   static OpenReceiver at(InetSocketAddress address, String queue, String... pairs)
       throws BrokerException {
+    return at(Clock.systemUTC(), address, queue, pairs);
+  }
+
+  /** The same with a clock of the test's. */
+  static OpenReceiver at(Clock clock, InetSocketAddress address, String queue, String... pairs)
+      throws BrokerException {
     Map<String, String> props = new HashMap<>();
     props.put("redis.host.and.ports", address.getHostString() + ":" + address.getPort());
     props.put("redis.queues", queue);
     for (int i = 0; i < pairs.length; i += 2) {
       props.put(pairs[i], pairs[i + 1]);
     }
-    OpenReceiver opened = new OpenReceiver(config(queue, props));
+    OpenReceiver opened = new OpenReceiver(config(queue, props), clock);
     opened.receiver.open();
     return opened;
   }
@@ -83,6 +96,29 @@ final class OpenReceiver implements AutoCloseable {
 
   static List<String> bodies(List<Delivery> deliveries) {
     return deliveries.stream().map(delivery -> new String(delivery.body(), UTF_8)).toList();
+  }
+
+  static List<String> numbered(int from, int to) {
+    return IntStream.range(from, to).mapToObj(i -> "body-" + i).toList();
+  }
+
+  /** The lists or the streams of a server, by {@code redis.queue.type}. */
+  static TestBroker queues(RedisTestBroker server, String type) {
+    return type.equals("stream") ? RedisStreamBroker.on(server) : server;
+  }
+
+  /** More settings behind those for lists or streams. */
+  static String[] pairs(String type, String... more) {
+    return Stream.concat(
+            Stream.of("redis.queue.type", type, "redis.stream.group", RedisStreamBroker.GROUP),
+            Stream.of(more))
+        .toArray(String[]::new);
+  }
+
+  /** Every server of this machine with lists and with streams. */
+  static Stream<Arguments> serversAndTypes() {
+    return RedisTestBroker.programs().stream()
+        .flatMap(program -> Stream.of("list", "stream").map(type -> Arguments.of(program, type)));
   }
 
   static List<Delivery> newestFirst(List<Delivery> deliveries) {

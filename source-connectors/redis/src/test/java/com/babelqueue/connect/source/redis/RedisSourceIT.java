@@ -4,12 +4,15 @@ import static com.babelqueue.connect.contract.ConnectFixture.LIMIT;
 import static com.babelqueue.connect.harness.RecordText.headers;
 import static com.babelqueue.connect.harness.RecordText.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.TcpProxy;
+import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.harness.TopicReader;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import java.util.List;
@@ -21,6 +24,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.Protocol.Command;
 
 /** What only Redis has, with the plugin jar in a worker; the rest is RedisSourceContractIT's. */
 class RedisSourceIT {
@@ -87,6 +92,18 @@ class RedisSourceIT {
   }
 
   @Test
+  void aFrameOfAnUnknownVersionIsADeadLetterAsItIs() {
+    String element = "{\"__bq_frame\":2,\"body\":\"x\"}";
+    fixture.broker().send("newer", List.of(element));
+
+    fixture.connectSource("newer");
+
+    ConsumerRecord<byte[], byte[]> dead = fixture.records("newer.dlq", 1).get(0);
+    assertThat(text(dead.value())).isEqualTo(element);
+    assertThat(headers(dead)).anyMatch(header -> header.startsWith("bq-error-reason=unreadable"));
+  }
+
+  @Test
   void rejectedPoisonMovesToTheDeadLetterListAsItIs() {
     String framed = RedisTestBroker.element(NativeMessage.of("nothing", Map.of("a", "b")));
     fixture.broker().send("rejected", List.of("poison", framed, Envelopes.of(1)));
@@ -130,6 +147,53 @@ class RedisSourceIT {
           .isEqualTo(IntStream.range(0, count).boxed().toList());
       assertThat(proxy.connections()).as("connections were really broken").isGreaterThan(drops);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"list", "stream"})
+  void readsValkey(String type) throws Exception {
+    assumeTrue(RedisTestBroker.isValkeyInstalled(), "no valkey-server here");
+    String name = "valkey-" + type;
+    try (TestBroker valkey = OpenReceiver.queues(RedisTestBroker.startValkey(), type)) {
+      valkey.createQueue(name);
+      valkey.send(name, Envelopes.range(0, 500));
+      fixture.rest().put(name, ConnectFixture.sourceSettings(valkey, name, name));
+
+      assertThat(fixture.records(name, 500))
+          .extracting(record -> text(record.value()))
+          .isEqualTo(Envelopes.range(0, 500));
+      Await.until("all are settled", LIMIT, () -> valkey.unsettled(name) == 0);
+      fixture.rest().delete(name);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"list", "stream"})
+  void aMatchedQueueThatBecomesUnreadableStopsNoOther(String type) throws Exception {
+    String name = "matched-" + type;
+    RedisTestBroker server = fixture.broker();
+    TestBroker broker = OpenReceiver.queues(server, type);
+    server.run(Command.ACL, "SETUSER", name, "on", ">secret", "+@all", "~*");
+    for (String queue : List.of("-good", "-retyped", "-forbidden")) {
+      broker.send(name + queue, Envelopes.range(0, 1));
+    }
+    Map<String, String> settings =
+        ConnectFixture.sourceSettings(
+            broker, name + "-*", name, "redis.username", name, "redis.password", "secret");
+    settings.put("queues.refresh.ms", "1000");
+    settings.put("reconnect.backoff.max.ms", "1000");
+    fixture.rest().put(name, settings);
+    fixture.records(name, 3);
+
+    server.client().set(name + "-retyped", "text");
+    server.run(Command.ACL, "SETUSER", name, "resetkeys", "~*-good*", "~*-retyped*", "~*-later*");
+    broker.send(name + "-later", Envelopes.range(1, 2));
+    fixture.records(name, 4);
+    broker.send(name + "-good", Envelopes.range(2, 3));
+
+    assertThat(fixture.records(name, 5)).extracting(Envelopes::number).contains(1, 2);
+    fixture.rest().awaitRunning(name, 1, LIMIT);
+    fixture.rest().delete(name);
   }
 
   @Test
