@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -157,10 +158,14 @@ public final class EncryptionKeys implements CryptoKeyReader {
   /**
    * Has a consumer decrypt, where there are keys. Only a message that is still encrypted has an
    * encryption context then.
+   *
+   * @param usable whether a decrypted payload is what its metadata says; if not, it stays
+   *     encrypted, since the client would discard it
    */
-  public void decrypt(ConsumerBuilder<byte[]> consumer) {
+  public void decrypt(
+      ConsumerBuilder<byte[]> consumer, BiPredicate<MessageMetadata, ByteBuffer> usable) {
     if (!isEmpty()) {
-      consumer.cryptoKeyReader(this).messageCrypto(new Decryption());
+      consumer.cryptoKeyReader(this).messageCrypto(new Decryption(usable));
     }
   }
 
@@ -176,8 +181,11 @@ public final class EncryptionKeys implements CryptoKeyReader {
 
   /** The client's own, which does not tell by itself whether a message was decrypted. */
   private static final class Decryption extends MessageCryptoBc {
-    Decryption() {
+    private final BiPredicate<MessageMetadata, ByteBuffer> usable;
+
+    Decryption(BiPredicate<MessageMetadata, ByteBuffer> usable) {
       super("source", false);
+      this.usable = usable;
     }
 
     @Override
@@ -186,7 +194,9 @@ public final class EncryptionKeys implements CryptoKeyReader {
         ByteBuffer payload,
         ByteBuffer decrypted,
         CryptoKeyReader keys) {
-      boolean done = super.decrypt(metadata, payload, decrypted, keys);
+      boolean done =
+          super.decrypt(metadata, payload, decrypted, keys)
+              && usable.test(metadata.get(), decrypted);
       if (done) {
         metadata.get().clearEncryptionKeys();
       }

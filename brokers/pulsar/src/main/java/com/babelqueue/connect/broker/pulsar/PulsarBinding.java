@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.pulsar.client.api.Message;
+import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.common.api.EncryptionContext;
 import org.jspecify.annotations.Nullable;
 
@@ -59,10 +60,12 @@ public final class PulsarBinding {
    * Pulsar's own metadata of a message under names that begin with {@code pulsar.}: times in ms and
    * sequence numbers as {@code Long}, the redelivery count as {@code Integer}, ordering key and
    * schema version as bytes, everything else as text. What a message lacks is left out.
+   *
+   * @param id the message's own, or that of all its chunks
    */
-  public static List<NativeHeader> metadata(Message<?> message) {
+  public static List<NativeHeader> metadata(Message<?> message, MessageId id) {
     List<NativeHeader> metadata = new ArrayList<>();
-    add(metadata, "pulsar.message.id", message.getMessageId().toString());
+    add(metadata, "pulsar.message.id", id.toString());
     add(metadata, "pulsar.topic", message.getTopicName());
     add(metadata, "pulsar.publish.time", message.getPublishTime());
     // Zero is how the client says that there is none (PUL-1 sets none).
@@ -132,6 +135,15 @@ public final class PulsarBinding {
   /** The message key, in Base64 where it was set as bytes; null where there is none. */
   public static @Nullable String group(Message<?> message) {
     return message.hasKey() ? message.getKey() : null;
+  }
+
+  /** The bytes of a key that was set as bytes; null for any other, and for malformed Base64. */
+  public static byte @Nullable [] binaryKey(Message<?> message) {
+    try {
+      return message.hasKey() && message.hasBase64EncodedKey() ? message.getKeyBytes() : null;
+    } catch (IllegalArgumentException e) {
+      return null;
+    }
   }
 
   private static void add(List<NativeHeader> metadata, String name, @Nullable Object value) {

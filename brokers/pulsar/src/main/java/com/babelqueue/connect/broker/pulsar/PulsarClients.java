@@ -64,7 +64,12 @@ public final class PulsarClients {
     return open(ExistingTopicsClient::of);
   }
 
-  private PulsarClient open(Building building) throws BrokerException {
+  /**
+   * The same, for a subclass of the client.
+   *
+   * @throws BrokerException as {@link #open()}
+   */
+  public PulsarClient open(Building building) throws BrokerException {
     settings.tryAddresses();
     settings.tryTls();
     try {
@@ -163,7 +168,8 @@ public final class PulsarClients {
 
   /** Makes a client of its settings. */
   @FunctionalInterface
-  private interface Building {
+  public interface Building {
+    /** Builds it. */
     PulsarClient build(ClientBuilder builder) throws PulsarClientException;
   }
 }

@@ -7,6 +7,7 @@ import com.babelqueue.connect.envelope.HeaderText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.TypedMessageBuilder;
@@ -18,6 +19,25 @@ import org.jspecify.annotations.Nullable;
  * event time (PUL-1). Stateless.
  */
 public final class PulsarProjection {
+  /**
+   * What Pulsar's clients and functions note about another message's way. A consumer would take a
+   * copied retry count for this message's own.
+   */
+  private static final Set<String> BOOKKEEPING =
+      Set.of(
+          "RECONSUMETIMES",
+          "DELAY_TIME",
+          "REAL_TOPIC",
+          "REAL_SUBSCRIPTION",
+          "RETRY_TOPIC",
+          "ORIGIN_MESSAGE_ID",
+          "ORIGIN_MESSAGE_IDY_TIME",
+          "__pfn_input_topic__",
+          "__pfn_input_msg_id__");
+
+  /** Begins the properties by which brokers deduplicate replicated messages. */
+  private static final String REPLICATION = "__MSG_PROP_";
+
   private PulsarProjection() {}
 
   /**
@@ -26,7 +46,8 @@ public final class PulsarProjection {
    * @param envelope null for a body that travels without projection (PRJ-3)
    * @param attempts the reconciled counter, the same as in the body
    * @param headers what travels beside the contract; those with a name of the contract's are left
-   *     out (HDR-3), and so are {@code byte[]} values, since a property is text
+   *     out (HDR-3), and so are Pulsar's own bookkeeping and {@code byte[]} values, since a
+   *     property is text
    * @param delay how long the message waits; null for no delay
    */
   public static Map<String, String> properties(
@@ -37,6 +58,8 @@ public final class PulsarProjection {
     Map<String, String> properties = new TreeMap<>();
     for (NativeHeader header : headers) {
       if (header.value() instanceof String text
+          && !BOOKKEEPING.contains(header.name())
+          && !header.name().startsWith(REPLICATION)
           && !PulsarBinding.BINDING.contractNames().contains(header.name())) {
         properties.put(header.name(), text);
       }

@@ -62,6 +62,7 @@ public enum SendRefusal {
     return cause instanceof PulsarClientException.ProducerBlockedQuotaExceededException
             || cause instanceof PulsarClientException.ProducerBlockedQuotaExceededError
             || cause instanceof PulsarClientException.ProducerBusyException
+            || cause instanceof PulsarClientException.ProducerFencedException
         ? QUOTA
         : null;
   }

@@ -9,6 +9,7 @@ import com.babelqueue.connect.envelope.EnvelopeScanner;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** How messages look on a real broker is the sender's test; here what is left out. */
@@ -42,5 +43,24 @@ class PulsarProjectionTest {
     assertThat(PulsarProjection.properties(null, 0, List.of(), Duration.ofMillis(1)))
         .isEqualTo(Map.of("bq-delay", "1"));
     assertThat(PulsarProjection.properties(null, 0, List.of(), Duration.ZERO)).isEmpty();
+  }
+
+  @Test
+  void theBookkeepingOfAnotherMessageIsLeftOut() {
+    List<NativeHeader> headers =
+        Stream.of(
+                "RECONSUMETIMES",
+                "DELAY_TIME",
+                "REAL_TOPIC",
+                "REAL_SUBSCRIPTION",
+                "ORIGIN_MESSAGE_ID",
+                "ORIGIN_MESSAGE_IDY_TIME",
+                "__pfn_input_topic__",
+                "__MSG_PROP_REPL_SOURCE_POSITION",
+                "tenant")
+            .map(name -> new NativeHeader(name, "16"))
+            .toList();
+
+    assertThat(PulsarProjection.properties(null, 0, headers, null)).containsOnlyKeys("tenant");
   }
 }

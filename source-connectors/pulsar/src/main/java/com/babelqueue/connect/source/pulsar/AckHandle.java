@@ -1,10 +1,14 @@
 package com.babelqueue.connect.source.pulsar;
 
+import com.babelqueue.connect.broker.pulsar.PulsarBinding;
 import com.babelqueue.connect.source.Delivery;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.MessageIdAdv;
+import org.apache.pulsar.client.impl.ChunkMessageIdImpl;
+import org.apache.pulsar.client.impl.MessageIdImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,11 +18,44 @@ import org.jspecify.annotations.Nullable;
  * @param id the client's name of the message
  * @param position the cluster's
  * @param origin what a copy needs beside body and properties
+ * @param chunks the ids of all its entries where it came in chunks; else empty
+ * @param hasBody false where the body was too large to load
  */
-record AckHandle(String source, MessageId id, Position position, Origin origin) {
+record AckHandle(
+    String source,
+    MessageId id,
+    Position position,
+    Origin origin,
+    List<MessageId> chunks,
+    boolean hasBody) {
   static AckHandle of(String source, Message<byte[]> message) {
     return new AckHandle(
-        source, message.getMessageId(), Position.of(message.getMessageId()), Origin.of(message));
+        source,
+        message.getMessageId(),
+        Position.of(message.getMessageId()),
+        Origin.of(message),
+        List.of(),
+        true);
+  }
+
+  /** Of a message in chunks, which has the id that Pulsar's clients give it. */
+  static AckHandle ofChunks(Taken any, MessageId first, MessageId last, List<MessageId> all) {
+    MessageId id =
+        new ChunkMessageIdImpl(Position.of(first).entryId(), Position.of(last).entryId());
+    return new AckHandle(any.source(), id, Position.of(last), Origin.of(any.message()), all, true);
+  }
+
+  AckHandle withChunks(List<MessageId> all) {
+    return new AckHandle(source, id, position, origin, List.copyOf(all), hasBody);
+  }
+
+  AckHandle withoutBody() {
+    return new AckHandle(source, id, position, origin, chunks, false);
+  }
+
+  /** What to acknowledge, or to have redelivered. */
+  List<MessageId> entries() {
+    return chunks.isEmpty() ? List.of(id) : chunks;
   }
 
   static AckHandle of(Delivery delivery) {
@@ -29,12 +66,15 @@ record AckHandle(String source, MessageId id, Position position, Origin origin) 
    * Where a message is stored; a redelivery has the same place.
    *
    * @param batchIndex the message's place in its producer's batch; -1 without one
-   * @param chunked whether it came in several parts; only the consumer that got them can settle all
    */
-  record Position(long ledger, long entry, int partition, int batchIndex, boolean chunked) {
+  record Position(long ledger, long entry, int partition, int batchIndex) {
     /** Where the batch is that the message is in. */
     Position batch() {
-      return new Position(ledger, entry, partition, -1, false);
+      return new Position(ledger, entry, partition, -1);
+    }
+
+    MessageIdImpl entryId() {
+      return new MessageIdImpl(ledger, entry, partition);
     }
 
     /** Names the place of a batch, or of a message without one. */
@@ -48,8 +88,7 @@ record AckHandle(String source, MessageId id, Position position, Origin origin) 
           place.getLedgerId(),
           place.getEntryId(),
           place.getPartitionIndex(),
-          place.getBatchIndex(),
-          place.getFirstChunkMessageId() != null);
+          place.getBatchIndex());
     }
   }
 
@@ -61,20 +100,23 @@ record AckHandle(String source, MessageId id, Position position, Origin origin) 
    * @param binaryKey whether {@code key} is the Base64 of a key set as bytes
    * @param orderingKey null without one
    * @param eventTime in ms; 0 without one
+   * @param nullValue whether it has no value, as opposed to an empty one
    */
   record Origin(
       String topic,
       @Nullable String key,
       boolean binaryKey,
       @Nullable ByteBuffer orderingKey,
-      long eventTime) {
+      long eventTime,
+      boolean nullValue) {
     static Origin of(Message<byte[]> message) {
       return new Origin(
           message.getTopicName(),
           message.hasKey() ? message.getKey() : null,
-          message.hasBase64EncodedKey(),
+          PulsarBinding.binaryKey(message) != null,
           message.hasOrderingKey() ? ByteBuffer.wrap(message.getOrderingKey()) : null,
-          message.getEventTime());
+          message.getEventTime(),
+          message.size() == 0 && message.getData() == null);
     }
   }
 }

@@ -87,7 +87,7 @@ final class Acknowledger {
 
   private CompletableFuture<Void> begin(String topic, List<Delivery> deliveries) {
     List<MessageId> ids =
-        deliveries.stream().map(one -> batches.settling(AckHandle.of(one))).toList();
+        deliveries.stream().flatMap(one -> batches.settling(AckHandle.of(one)).stream()).toList();
     return subscription(deliveries.get(0))
         .map(subscription -> subscription.acknowledge(topic, ids))
         .orElseGet(
@@ -142,7 +142,10 @@ final class Acknowledger {
           delivery ->
               subscription(delivery)
                   .ifPresent(
-                      open -> open.consumer().negativeAcknowledge(AckHandle.of(delivery).id())));
+                      open ->
+                          AckHandle.of(delivery)
+                              .entries()
+                              .forEach(open.consumer()::negativeAcknowledge)));
     } else if (!deliveries.isEmpty()) {
       session.renewSubscriptions();
     }

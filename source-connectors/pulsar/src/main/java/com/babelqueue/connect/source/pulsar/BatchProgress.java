@@ -3,11 +3,11 @@ package com.babelqueue.connect.source.pulsar;
 import com.babelqueue.connect.source.pulsar.AckHandle.Position;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.MessageIdAdv;
 import org.apache.pulsar.client.api.TopicMessageId;
-import org.apache.pulsar.client.impl.MessageIdImpl;
 
 /**
  * Remembers which messages of a producer's batch are settled while others of it are not. By default
@@ -33,20 +33,19 @@ final class BatchProgress {
   /**
    * Notes that a message is being acknowledged.
    *
-   * @return what to acknowledge: the message, or with the last one its whole batch
+   * @return what to acknowledge: the message or its chunks, or with the last one its whole batch
    */
-  MessageId settling(AckHandle handle) {
+  List<MessageId> settling(AckHandle handle) {
     if (!isBatched(handle)) {
-      return handle.id();
+      return handle.entries();
     }
     Batch batch = of(handle);
     batch.settled.set(handle.position().batchIndex());
-    return batch.isSettled() ? whole(handle) : handle.id();
+    return List.of(batch.isSettled() ? whole(handle) : handle.id());
   }
 
   private static MessageId whole(AckHandle handle) {
-    Position at = handle.position();
-    MessageId whole = new MessageIdImpl(at.ledger(), at.entry(), at.partition());
+    MessageId whole = handle.position().entryId();
     return handle.id() instanceof TopicMessageId of
         ? TopicMessageId.create(of.getOwnerTopic(), whole)
         : whole;

@@ -2,8 +2,10 @@ package com.babelqueue.connect.source.pulsar;
 
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.impl.ConsumerBase;
+import org.apache.pulsar.client.impl.ConsumerImpl;
 import org.apache.pulsar.client.impl.MultiTopicsConsumerImpl;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +67,13 @@ final class ClientQueue {
     return consumer instanceof MultiTopicsConsumerImpl<byte[]> several
         ? several.getConsumers()
         : List.of();
+  }
+
+  /** One for each topic or partition; none until it is subscribed. */
+  Stream<ConsumerImpl<?>> consumers() {
+    return consumer instanceof ConsumerImpl<?> single
+        ? Stream.of(single)
+        : parts().stream().map(part -> (ConsumerImpl<?>) part);
   }
 
   boolean hasCommon() {

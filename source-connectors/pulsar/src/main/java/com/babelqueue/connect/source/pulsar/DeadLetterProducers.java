@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.PulsarClient;
+import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.TypedMessageBuilder;
 
 /**
@@ -39,6 +40,11 @@ final class DeadLetterProducers {
 
   /** Sends a copy; the answer comes when the cluster has stored it. */
   CompletableFuture<MessageId> send(Delivery delivery, String reason) {
+    if (!AckHandle.of(delivery).hasBody()) {
+      // An empty copy would take the place of the message.
+      return CompletableFuture.failedFuture(
+          new PulsarClientException.InvalidMessageException("the body is too large to load"));
+    }
     String topic = names.topicFor(PulsarTopic.of(AckHandle.of(delivery).origin().topic()));
     CompletableFuture<Producer<byte[]>> producer = producers.get(topic);
     if (producer == null || producer.isCompletedExceptionally()) {
@@ -58,7 +64,10 @@ final class DeadLetterProducers {
 
   private static TypedMessageBuilder<byte[]> copy(
       Producer<byte[]> producer, Delivery delivery, String reason) {
-    TypedMessageBuilder<byte[]> copy = producer.newMessage().value(delivery.body());
+    TypedMessageBuilder<byte[]> copy =
+        producer
+            .newMessage()
+            .value(AckHandle.of(delivery).origin().nullValue() ? null : delivery.body());
     for (NativeHeader header : delivery.headers()) {
       copy.property(header.name(), (String) header.value());
     }

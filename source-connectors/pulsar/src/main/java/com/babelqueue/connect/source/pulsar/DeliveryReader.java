@@ -9,43 +9,174 @@ import com.babelqueue.connect.broker.pulsar.PulsarTopic;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.DeliveryBuilder;
 import com.babelqueue.connect.source.pulsar.AckHandle.Position;
+import com.babelqueue.connect.source.pulsar.EntryNote.Kind;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.apache.pulsar.client.api.Message;
+import org.apache.pulsar.client.api.MessageId;
+import org.apache.pulsar.common.api.proto.CompressionType;
+import org.apache.pulsar.common.api.proto.MessageMetadata;
+import org.apache.pulsar.shade.io.netty.buffer.ByteBuf;
+import org.apache.pulsar.shade.io.netty.buffer.ByteBufUtil;
+import org.apache.pulsar.shade.io.netty.buffer.Unpooled;
+import org.jspecify.annotations.Nullable;
 
-/** Makes deliveries of the client's messages. Stateless. */
-final class DeliveryReader {
-  private DeliveryReader() {}
+/**
+ * Makes deliveries of the client's messages. Immutable.
+ *
+ * @param largestMessage the most bytes that a body may have
+ * @param forwards whether an unreadable message would be written to the topic of ordinary ones
+ */
+record DeliveryReader(long largestMessage, boolean forwards) {
 
-  static Delivery delivery(Taken taken) {
-    Message<byte[]> message = taken.message();
-    return Delivery.read(
-        PulsarTopic.of(message.getTopicName()).queue(),
-        AckHandle.of(taken.source(), message),
-        PulsarReceiver.ONLY_EPOCH,
-        reading -> read(message, reading));
+  /** Header that says how the bytes of a dead letter were stored. */
+  private static final String LAYOUT = "pulsar.entry";
+
+  private static final String UNDECODABLE = "it cannot be decompressed or split into messages";
+
+  boolean isTooLarge(long size) {
+    return size > largestMessage;
   }
 
-  private static void read(Message<byte[]> message, DeliveryBuilder reading) {
-    Position place = Position.of(message.getMessageId());
-    // A message of a compacted topic may have no body.
-    reading
-        .body(message.getData())
-        .messageId(message.getMessageId().toString())
-        .batch(place.entryName())
-        .identity(place.entryName() + ":" + place.batchIndex() + "@" + message.getPublishTime());
-    if (message.getEncryptionCtx().isPresent()) {
-      reading.unreadable("no key of " + EncryptionKeys.PRIVATE + " decrypts it");
+  /** A message that is complete in one entry, or an entry that cannot be part of one. */
+  Delivery delivery(Taken taken) {
+    Message<byte[]> message = taken.message();
+    AckHandle handle = AckHandle.of(taken.source(), message);
+    EntryNote note = EntryNote.of(message);
+    if (note != null && note.kind() == Kind.TOO_LARGE) {
+      return tooLarge(taken, handle, Integer.toUnsignedLong(note.stored().getUncompressedSize()));
     }
-    List<NativeHeader> headers = PulsarBinding.headers(message);
+    if (isTooLarge(message.size())) {
+      return tooLarge(taken, handle, message.size());
+    }
+    return read(
+        message,
+        handle,
+        note,
+        reading -> {
+          byte[] body = message.getData();
+          if (body == null) {
+            reading.nullBody();
+          } else {
+            reading.body(body);
+          }
+          if (note != null && note.kind() == Kind.CORRUPT) {
+            reading.incomplete("its checksum or metadata is damaged; skip it with pulsar-admin");
+          } else if (message.getEncryptionCtx().isPresent()) {
+            reading.unreadable("no key of " + EncryptionKeys.PRIVATE + " decrypts it");
+          } else if (note != null) {
+            refuse(reading, UNDECODABLE);
+          }
+        });
+  }
+
+  Delivery tooLarge(Taken taken, AckHandle handle, long size) {
+    return read(taken.message(), handle.withoutBody(), null, reading -> reading.tooLarge(size));
+  }
+
+  /**
+   * A chunk whose message will not be completed.
+   *
+   * @param ids of all entries that hold it
+   */
+  Delivery loneChunk(Taken chunk, List<MessageId> ids) {
+    return read(
+        chunk.message(),
+        AckHandle.of(chunk.source(), chunk.message()).withChunks(ids),
+        EntryNote.of(chunk.message()),
+        reading ->
+            refuse(reading.body(chunk.payload()), "the other chunks of its message are missing"));
+  }
+
+  /** A message of all its chunks, in their order. */
+  Delivery joined(List<Taken> chunks, AckHandle handle) {
+    Message<byte[]> last = chunks.get(chunks.size() - 1).message();
+    MessageMetadata stored = Objects.requireNonNull(EntryNote.of(last)).stored();
+    ByteBuf joined =
+        Unpooled.copiedBuffer(chunks.stream().map(Taken::payload).toArray(byte[][]::new));
+    byte[] body =
+        joined.readableBytes() == stored.getTotalChunkMsgSize() ? decompress(stored, joined) : null;
+    return body != null
+        ? read(last, handle, null, reading -> reading.body(body))
+        : read(
+            last,
+            handle,
+            new EntryNote(Kind.UNDECODABLE, stored),
+            reading -> refuse(reading.body(joined.array()), UNDECODABLE));
+  }
+
+  private static byte @Nullable [] decompress(MessageMetadata stored, ByteBuf joined) {
+    if (stored.getCompression() == CompressionType.NONE) {
+      return joined.array();
+    }
+    ByteBuf plain = EntryCheck.decompress(stored, joined);
+    if (plain == null) {
+      return null;
+    }
+    try {
+      return ByteBufUtil.getBytes(plain);
+    } finally {
+      plain.release();
+    }
+  }
+
+  /** These bytes may become a dead letter, but never a record that passes for the message. */
+  private void refuse(DeliveryBuilder reading, String reason) {
+    if (forwards) {
+      reading.incomplete(reason);
+    } else {
+      reading.unreadable(reason);
+    }
+  }
+
+  /**
+   * @param undecoded how the body is stored, where it is delivered so; else null
+   */
+  private static Delivery read(
+      Message<byte[]> message,
+      AckHandle handle,
+      @Nullable EntryNote undecoded,
+      Consumer<DeliveryBuilder> body) {
+    return Delivery.read(
+        PulsarTopic.of(message.getTopicName()).queue(),
+        handle,
+        PulsarReceiver.ONLY_EPOCH,
+        reading -> {
+          body.accept(reading);
+          List<NativeHeader> headers = new ArrayList<>(PulsarBinding.headers(message));
+          headers.removeIf(header -> header.name().equals(EntryNote.PROPERTY));
+          if (undecoded != null) {
+            headers.add(new NativeHeader(LAYOUT, undecoded.layout()));
+          }
+          describe(message, handle, headers, reading);
+        });
+  }
+
+  private static void describe(
+      Message<byte[]> message,
+      AckHandle handle,
+      List<NativeHeader> headers,
+      DeliveryBuilder reading) {
+    Position place = handle.position();
     int redeliveries = PulsarBinding.redeliveries(message);
     reading
+        .messageId(handle.id().toString())
+        .batch(place.entryName())
+        .identity(place.entryName() + ":" + place.batchIndex() + "@" + message.getPublishTime())
         .headers(headers)
-        .metadata(PulsarBinding.metadata(message))
+        .metadata(PulsarBinding.metadata(message, handle.id()))
         .group(PulsarBinding.group(message))
         .versionField(PulsarBinding.versionField(message))
         .attemptsField(redeliveries)
         .deliveryCount(redeliveries + 1)
+        .redelivered(redeliveries > 0)
         .overhead(size(headers));
+    byte[] binaryKey = PulsarBinding.binaryKey(message);
+    if (binaryKey != null) {
+      reading.groupBytes(binaryKey);
+    }
   }
 
   private static int size(List<NativeHeader> headers) {

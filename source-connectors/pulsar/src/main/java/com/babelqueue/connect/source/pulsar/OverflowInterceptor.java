@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.pulsar;
 import com.babelqueue.connect.source.PrefetchedBytes;
 import com.babelqueue.connect.source.pulsar.AckHandle.Position;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.ConsumerInterceptor;
 import org.apache.pulsar.client.api.Message;
@@ -13,7 +14,27 @@ import org.apache.pulsar.client.impl.MessageImpl;
  * Frees the bodies that {@link PrefetchedBytes} has no room for, before the client queues their
  * messages. Thread-safe.
  */
-record OverflowInterceptor(PrefetchedBytes prefetched) implements ConsumerInterceptor<byte[]> {
+final class OverflowInterceptor implements ConsumerInterceptor<byte[]> {
+
+  private final PrefetchedBytes prefetched;
+  private final ChunkPins pins;
+
+  /** Messages that have arrived and were not taken with their bodies. */
+  private final AtomicInteger waiting = new AtomicInteger();
+
+  OverflowInterceptor(PrefetchedBytes prefetched, ChunkPins pins) {
+    this.pins = pins;
+    this.prefetched = prefetched;
+  }
+
+  int waiting() {
+    return Math.max(0, waiting.get());
+  }
+
+  /** Returns how many messages went back to the broker with the consumers. */
+  int consumersEnded() {
+    return Math.max(0, waiting.getAndSet(0));
+  }
 
   /** The cluster delivers a producer's batch whole; cut short, its end would never get through. */
   private static boolean isApart(Message<?> message) {
@@ -22,6 +43,8 @@ record OverflowInterceptor(PrefetchedBytes prefetched) implements ConsumerInterc
 
   @Override
   public Message<byte[]> onArrival(Consumer<byte[]> consumer, Message<byte[]> message) {
+    waiting.incrementAndGet();
+    pins.arrived(message);
     if (!prefetched.keeps(message.size(), isApart(message)) && message.size() > 0) {
       ((MessageImpl<?>) message).getDataBuffer().clear().capacity(0);
     }
@@ -30,8 +53,12 @@ record OverflowInterceptor(PrefetchedBytes prefetched) implements ConsumerInterc
 
   /** Counts a message that was taken from the client; returns whether it surely has its body. */
   boolean taken(Message<?> message) {
-    prefetched.taken(message.size(), isApart(message));
-    return !prefetched.hasOverflowed();
+    prefetched.taken(message.size(), isApart(message), message.getRedeliveryCount() > 0);
+    if (prefetched.hasOverflowed()) {
+      return false;
+    }
+    waiting.decrementAndGet();
+    return true;
   }
 
   @Override

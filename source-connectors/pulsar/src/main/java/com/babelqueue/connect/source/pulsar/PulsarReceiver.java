@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +35,7 @@ import org.jspecify.annotations.Nullable;
  * so a consumer that stays would still get messages. While something is unsettled, a consumer
  * without permits takes the place of the one that leaves, to settle it. The cluster then offers
  * what is unsettled to other consumers too; so it stays with us where the in-flight bound has ended
- * the permits already, as it does when Kafka stands still, and while it has messages that came in
- * chunks, of which another one would settle the last chunk only.
+ * the permits already, as it does when Kafka stands still.
  *
  * <p><b>Stop.</b> Closing the consumers hands everything back at once and in its old place, which
  * negative acknowledgements, sent after a delay, do not. With no other consumer there, the cluster
@@ -62,6 +62,11 @@ final class PulsarReceiver implements Receiver {
   /** What was returned and is not settled. */
   private final Set<Position> unsettled = new HashSet<>();
 
+  /** The entries of those among them that came in chunks. */
+  private final Set<Position> unsettledChunks = new HashSet<>();
+
+  private final DeliveryReader reader;
+  private final ChunkPins pins;
   private final BatchProgress batches = new BatchProgress();
 
   /** Unsettled, too, though the engine has done with them. */
@@ -81,6 +86,8 @@ final class PulsarReceiver implements Receiver {
     this.ticker = ticker;
     this.returns = new DelayedReturns(ticker);
     this.clients = config.clients();
+    this.reader = config.reader();
+    this.pins = new ChunkPins(config);
     this.shares = new ReceiverShares(config, ticker.getAsLong());
     this.settlementBatch =
         Math.min(SETTLEMENT_BATCH, Math.max(1, SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config) / 4));
@@ -89,8 +96,9 @@ final class PulsarReceiver implements Receiver {
   @Override
   public synchronized void open() throws BrokerException {
     config.keys().load();
-    PulsarClient client = clients.open();
-    PulsarSession opened = new PulsarSession(config, clients, client, wakeup, shares);
+    PulsarClient client =
+        clients.open(builder -> SourceClient.of(builder, config.largestMessage()));
+    PulsarSession opened = new PulsarSession(config, clients, client, wakeup, shares, pins);
     boolean done = false;
     try {
       opened.open();
@@ -113,7 +121,8 @@ final class PulsarReceiver implements Receiver {
       throws BrokerException, InterruptedException {
     List<Delivery> taken = look(maxMessages, maxBytes, !wait.isZero());
     if (taken.isEmpty() && !wait.isZero()) {
-      boolean signalled = wakeup.await(wait.compareTo(MAX_WAIT) < 0 ? wait : MAX_WAIT);
+      Duration longest = longestWait();
+      boolean signalled = wakeup.await(wait.compareTo(longest) < 0 ? wait : longest);
       taken = look(maxMessages, maxBytes, false);
       if (!signalled && taken.isEmpty()) {
         repeatPermits();
@@ -144,6 +153,10 @@ final class PulsarReceiver implements Receiver {
     return taken;
   }
 
+  private synchronized Duration longestWait() throws BrokerException {
+    return connected(session).isRotating() ? PermitRotation.RESPONSE_TIME : MAX_WAIT;
+  }
+
   private synchronized void repeatPermits() throws BrokerException {
     if (unsettled.size() == returns.size()) {
       connected(session).repeatPermits();
@@ -152,22 +165,52 @@ final class PulsarReceiver implements Receiver {
 
   private List<Delivery> take(int maxMessages, long maxBytes) throws BrokerException {
     List<Delivery> deliveries = new ArrayList<>();
+    ChunkAssembler chunks = connected(session).chunks();
     long left = maxBytes;
     while (deliveries.size() < maxMessages && left > 0) {
-      Taken next = next(deliveries.isEmpty());
-      if (next == null) {
-        break;
+      Delivery delivery = chunks.poll();
+      if (delivery == null) {
+        Taken next = chunks.isBlocked() ? null : next(deliveries.isEmpty());
+        if (next == null) {
+          break;
+        }
+        if (assemble(next, chunks)) {
+          shares.seen(next.message().size());
+          // Chunks that complete nothing must not keep this call going for long.
+          left -= chunks.hasReady() ? 0 : next.message().size();
+          continue;
+        }
+        delivery = reader.delivery(next);
       }
-      Delivery delivery = DeliveryReader.delivery(next);
       shares.seen(delivery.size());
-      Position position = AckHandle.of(delivery).position();
-      if (!batches.isSettled(position) && unsettled.add(position)) {
+      AckHandle handle = AckHandle.of(delivery);
+      if (!batches.isSettled(handle.position()) && unsettled.add(handle.position())) {
+        handle.chunks().forEach(id -> unsettledChunks.add(Position.of(id)));
         deliveries.add(delivery);
         left -= delivery.body().length;
       }
     }
-    connected(session).allow(unsettled.size());
+    connected(session).allow(unsettled.size(), ticker.getAsLong());
     return deliveries;
+  }
+
+  /**
+   * Gives a chunk to the assembler, unless its message is in flight.
+   *
+   * @return false for anything else, and for a chunk that is still encrypted
+   */
+  private boolean assemble(Taken taken, ChunkAssembler chunks) {
+    Message<byte[]> message = taken.message();
+    EntryNote note = EntryNote.of(message);
+    if (note == null
+        || note.kind() != EntryNote.Kind.CHUNK
+        || message.getEncryptionCtx().isPresent()) {
+      return false;
+    }
+    if (!unsettledChunks.contains(Position.of(message.getMessageId()))) {
+      chunks.add(taken, note.stored());
+    }
+    return true;
   }
 
   /** A failure must wait until what was taken before it has been handed over. */
@@ -192,9 +235,8 @@ final class PulsarReceiver implements Receiver {
     suspended = true;
     connected(session).pause();
     handBack(returns.all());
-    if (!unsettled.isEmpty()
-        && unsettled.stream().noneMatch(Position::chunked)
-        && connected(session).mayGetMore(unsettled.size())) {
+    if (!unsettled.isEmpty() && connected(session).mayGetMore(unsettled.size())) {
+
       connected(session).renewSubscriptions();
     }
     leaveIfIdle();
@@ -212,6 +254,16 @@ final class PulsarReceiver implements Receiver {
     drained = true;
     connected(session).pause();
     return List.of();
+  }
+
+  @Override
+  public synchronized void isolate(boolean on) {
+    shares.isolate(on);
+  }
+
+  @Override
+  public synchronized long takeRequeued() {
+    return shares.takeRequeued();
   }
 
   @Override
@@ -278,7 +330,11 @@ final class PulsarReceiver implements Receiver {
   }
 
   private synchronized void forget(List<Delivery> deliveries) {
-    deliveries.forEach(delivery -> unsettled.remove(AckHandle.of(delivery).position()));
+    for (Delivery delivery : deliveries) {
+      AckHandle handle = AckHandle.of(delivery);
+      unsettled.remove(handle.position());
+      handle.chunks().forEach(id -> unsettledChunks.remove(Position.of(id)));
+    }
   }
 
   private synchronized void keep(List<Unsettled> uncopied) {

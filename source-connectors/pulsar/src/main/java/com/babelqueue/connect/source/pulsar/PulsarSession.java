@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pulsar.client.api.Message;
+import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.common.api.EncryptionContext;
@@ -42,6 +43,9 @@ final class PulsarSession {
   private final ReceiverShares shares;
   private final OverflowInterceptor overflow;
   private final ListedTopics listed;
+  private final ChunkAssembler chunks;
+  private final ChunkPins pins;
+  private final PermitRotation rotation = new PermitRotation();
 
   /** What is read, in the order of {@link #subscriptions}, with the number of its partitions. */
   private final Map<String, Integer> topics = new LinkedHashMap<>();
@@ -61,6 +65,12 @@ final class PulsarSession {
    */
   private boolean permitsLost;
 
+  /** How many messages the smallest queues of all topics hold. */
+  private int least;
+
+  /** Whether topics wait for their turn of {@link #rotation}, of which no signal tells. */
+  private boolean rotating;
+
   private boolean lost;
 
   /** Ticker value; meaningless unless lost. */
@@ -71,15 +81,18 @@ final class PulsarSession {
       PulsarClients clients,
       PulsarClient client,
       WakeupSignal wakeup,
-      ReceiverShares shares) {
+      ReceiverShares shares,
+      ChunkPins pins) {
+    this.pins = pins;
     this.config = config;
     this.wakeup = wakeup;
     this.clients = clients;
     this.client = client;
     this.deadLetters = new DeadLetterProducers(client, config.deadLetters());
     this.shares = shares;
-    this.overflow = new OverflowInterceptor(shares.prefetched());
+    this.overflow = new OverflowInterceptor(shares.prefetched(), pins);
     this.listed = new ListedTopics(config, clients, client);
+    this.chunks = new ChunkAssembler(config, this::redeliver);
   }
 
   /** Looks for the topics and subscribes to them. */
@@ -88,6 +101,7 @@ final class PulsarSession {
         config.pattern() == null
             ? listed.find(OPEN_LIMIT, true)
             : Map.of(config.queues().get(0), 0));
+    pins.free(clients, client);
     subscribe();
     for (TopicSubscription subscription : subscriptions) {
       subscription.await(clients, OPEN_LIMIT);
@@ -126,7 +140,10 @@ final class PulsarSession {
    * @return whether they can be read now; if not, the signal says when to ask again
    */
   boolean resubscribe(int unsettled, long now) throws BrokerException {
-    if ((permitsLost && unsettled == 0) || shares.prefetched().needsNewConsumers(unsettled, now)) {
+    chunks.tick(now);
+    if ((permitsLost && unsettled == 0)
+        || chunks.needsNewConsumers(unsettled)
+        || shares.prefetched().needsNewConsumers(unsettled, now)) {
       leave();
     }
     topics.putAll(listed.appeared(now));
@@ -137,9 +154,10 @@ final class PulsarSession {
     if (idle != null) {
       idle.leave();
       idle.awaitLeft(clients);
+      pins.free(clients, client);
       subscriptions.set(subscriptions.indexOf(idle), begin(idle.name()));
     }
-    int least = 0;
+    least = 0;
     for (TopicSubscription subscription : subscriptions) {
       if (!subscription.isReady()) {
         return false;
@@ -147,7 +165,7 @@ final class PulsarSession {
       subscription.await(clients, Duration.ZERO);
       least += subscription.queue().least() + 1;
     }
-    shares.prefetched().keepsAtLeast(least);
+
     return !shares.prefetched().hasOverflowed();
   }
 
@@ -155,8 +173,22 @@ final class PulsarSession {
    * Lets the clients ask the cluster for more, as far as the bound allows.
    *
    * @param unsettled how many messages are with the engine
+   * @param now the ticker's value
    */
-  void allow(int unsettled) {
+  void allow(int unsettled, long now) {
+    rotating = false;
+    int most = shares.prefetched().mostMessages();
+    if (most < least) {
+      pause();
+      if (unsettled == 0 || mayGetMore(unsettled)) {
+        rotating =
+            rotation.grant(
+                subscriptions.stream().flatMap(one -> one.queue().consumers()).toList(),
+                most - overflow.waiting(),
+                now);
+      }
+      return;
+    }
     if (unsettled + reserved() <= shares.slots()) {
       subscriptions.forEach(subscription -> subscription.pause(false));
       return;
@@ -170,6 +202,10 @@ final class PulsarSession {
       }
     }
     pause();
+  }
+
+  boolean isRotating() {
+    return rotating;
   }
 
   /** Looks after permits that should have brought something and did not. */
@@ -281,6 +317,20 @@ final class PulsarSession {
         .findFirst();
   }
 
+  /** Has some entries delivered again; returns false where that takes new consumers. */
+  private boolean redeliver(String source, List<MessageId> ids) {
+    if (isOnlyReader()) {
+      return false;
+    }
+    subscription(source).ifPresent(open -> ids.forEach(open.consumer()::negativeAcknowledge));
+    shares.requeued(1);
+    return true;
+  }
+
+  ChunkAssembler chunks() {
+    return chunks;
+  }
+
   DeadLetterProducers deadLetters() {
     return deadLetters;
   }
@@ -290,6 +340,8 @@ final class PulsarSession {
     subscriptions.forEach(TopicSubscription::leave);
     subscriptions.forEach(subscription -> subscription.awaitLeft(clients));
     subscriptions.clear();
+    pins.free(clients, client);
+    shares.requeued(overflow.consumersEnded() + chunks.consumersEnded());
     permitsLost = false;
   }
 
@@ -310,6 +362,9 @@ final class PulsarSession {
 
   /** Never throws. */
   void close() {
+    if (pins.mayExist()) {
+      leave();
+    }
     PulsarClients.close(client);
   }
 }

@@ -9,9 +9,11 @@ import com.babelqueue.connect.broker.pulsar.PulsarTopic;
 import com.babelqueue.connect.config.EnumSetting;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.source.SourceConfig;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -95,6 +97,15 @@ public final class PulsarSourceConfig extends SourceConfig {
 
   /** A few of a producer's batches, which come whole, would take all of the usual slots. */
   private static final int IN_FLIGHT = 10_000;
+
+  /** Settings of the client's consumer that hold for {@link ChunkAssembler} in its place. */
+  private static final String MAX_PENDING_CHUNKED =
+      PassThrough.CONSUMER.prefix() + "maxPendingChunkedMessage";
+
+  static final String CHUNK_EXPIRY =
+      PassThrough.CONSUMER.prefix() + "expireTimeOfIncompleteChunkedMessageMillis";
+
+  private static final Duration DEFAULT_CHUNK_EXPIRY = Duration.ofMinutes(10);
 
   /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
@@ -239,6 +250,29 @@ public final class PulsarSourceConfig extends SourceConfig {
 
   EncryptionKeys keys() {
     return keys;
+  }
+
+  /** How many incomplete chunked messages may be in memory. */
+  long maxPendingChunkedMessages() {
+    return limit(MAX_PENDING_CHUNKED, Long.MAX_VALUE);
+  }
+
+  /** How long a chunked message may stay incomplete. */
+  Duration chunkExpiry() {
+    return Duration.ofMillis(limit(CHUNK_EXPIRY, DEFAULT_CHUNK_EXPIRY.toMillis()));
+  }
+
+  /** To the client, zero and less mean no limit. */
+  private long limit(String key, long byDefault) {
+    String given = Objects.toString(originals().get(key), "").strip();
+    long limit = given.isEmpty() ? byDefault : Long.parseLong(given);
+    return limit > 0 ? limit : Long.MAX_VALUE;
+  }
+
+  DeliveryReader reader() {
+    return new DeliveryReader(
+        largestMessage(),
+        String.valueOf(get(POISON_POLICY.key())).strip().equalsIgnoreCase("forward"));
   }
 
   /** What passes to the client's consumer. */

@@ -40,6 +40,11 @@ final class ReceiverShares {
   /** Ticker value of the last look at many topics. */
   private long lookedAt;
 
+  private boolean isolating;
+
+  /** How many messages went back with replaced consumers since {@link #takeRequeued}. */
+  private long requeued;
+
   ReceiverShares(PulsarSourceConfig config, long now) {
     this.maxMessages = SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
     this.maxBytes = SourceConfig.MAX_IN_FLIGHT_BYTES.of(config);
@@ -52,6 +57,21 @@ final class ReceiverShares {
   /** What the client holds of all topics. */
   PrefetchedBytes prefetched() {
     return prefetched;
+  }
+
+  /** See {@link com.babelqueue.connect.source.Receiver#isolate}. */
+  void isolate(boolean on) {
+    isolating = on;
+  }
+
+  void requeued(int messages) {
+    requeued += messages;
+  }
+
+  long takeRequeued() {
+    long count = requeued;
+    requeued = 0;
+    return count;
   }
 
   /** Learns the size of a message. */
@@ -74,7 +94,7 @@ final class ReceiverShares {
   }
 
   private int among(int busy) {
-    int most = prefetched.mostMessages() / Math.max(1, busy);
+    int most = isolating ? 1 : prefetched.mostMessages() / Math.max(1, busy);
     return Math.min(most, slots() / Math.max(FOR_ONE, FOR_ALL * busy));
   }
 

@@ -7,4 +7,10 @@ import org.apache.pulsar.client.api.Message;
  *
  * @param source see {@link AckHandle#source}
  */
-record Taken(String source, Message<byte[]> message) {}
+record Taken(String source, Message<byte[]> message) {
+
+  /** The bytes of a chunk, without a copy. */
+  byte[] payload() {
+    return message.getData();
+  }
+}

@@ -103,7 +103,7 @@ final class TopicSubscription {
             .acknowledgmentGroupTime(0, TimeUnit.MILLISECONDS)
             .isAckReceiptEnabled(true)
             .negativeAckRedeliveryDelay(REDELIVERY_DELAY_MS, TimeUnit.MILLISECONDS);
-    config.keys().decrypt(builder);
+    config.keys().decrypt(builder, EntryCheck::decodes);
     if (config.pattern() == null) {
       builder.topic(topic);
     } else {

@@ -18,12 +18,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.pulsar.client.api.CompressionType;
+import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.Producer;
+import org.apache.pulsar.client.api.SubscriptionType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How much is received, from where, and what a suspension leaves. */
 class PulsarReceiverFlowTest extends ReceiverFixture {
+  /** So many times 900 KiB are well above the 32 MiB that the client may keep. */
+  private static final int FAN_OUT = 50;
+
   private static final int LEAST_FOR_FOUR_PARTITIONS = 11;
 
   @ParameterizedTest
@@ -272,5 +280,72 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
       assertThat(next.get(0).deliveryCount()).isEqualTo(1);
       receiver.accept(next);
     }
+  }
+
+  /** One large message on each of many idle topics is more than the client may keep. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFanOutToIdleTopicsIsRequeuedOnceAndReadInTurns(boolean partitions) throws Exception {
+    String partitioned = topic + "-p";
+    broker.admin().createPartitioned(partitioned, FAN_OUT);
+    List<String> all =
+        IntStream.range(0, FAN_OUT).mapToObj(i -> partitioned + "-partition-" + i).toList();
+    open(Map.of("pulsar.topics", partitions ? partitioned : String.join(",", all)));
+    assertThat(receiver.receive(1, PLENTY, WAIT)).isEmpty();
+    // Compressed, so that the test broker takes it.
+    try (Producer<byte[]> producer =
+        broker
+            .client()
+            .newProducer()
+            .topic(partitioned)
+            .enableBatching(false)
+            .compressionType(CompressionType.LZ4)
+            .create()) {
+      for (int i = 0; i < FAN_OUT; i++) {
+        producer.send(new byte[900 << 10]);
+      }
+    }
+    for (String one : all) {
+      Await.until("it is pushed", LIMIT, () -> delivered(one) == 1);
+    }
+
+    Set<String> seen = new HashSet<>();
+    Await.until(
+        "all have arrived",
+        LIMIT,
+        () -> {
+          ticker.addAndGet(PermitRotation.RESPONSE_TIME.toNanos() / 100);
+          List<Delivery> next = receiver.receive(FAN_OUT, PLENTY, WAIT);
+          next.forEach(one -> assertThat(one.body().length).isEqualTo(900 << 10));
+          next.forEach(one -> seen.add(one.messageId()));
+          receiver.accept(next);
+          return seen.size() == FAN_OUT;
+        });
+
+    assertThat(receiver.takeRequeued()).isBetween(1L, (long) FAN_OUT);
+  }
+
+  @Test
+  void aPatternSkipsATopicThatCannotBeReadUntilItCan() throws Exception {
+    String taken = topic + "-taken";
+    broker.createQueue(taken);
+    broker.send(topic, List.of("readable"));
+    broker.send(taken, List.of("later"));
+
+    try (Consumer<byte[]> other =
+        broker.consumer(taken).subscriptionType(SubscriptionType.Exclusive).subscribe()) {
+      open(
+          Map.of(
+              "pulsar.topics",
+              "",
+              "pulsar.topics.pattern",
+              topic + ".*",
+              "pulsar.consumer.patternAutoDiscoveryPeriod",
+              "1"));
+      assertThat(bodies(receive(1))).containsExactly("readable");
+      assertThat(other.isConnected()).isTrue();
+    }
+
+    assertThat(bodies(receive(1))).containsExactly("later");
   }
 }

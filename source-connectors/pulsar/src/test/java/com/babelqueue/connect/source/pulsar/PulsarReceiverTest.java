@@ -73,6 +73,7 @@ class PulsarReceiverTest extends ReceiverFixture {
 
     assertThat(received).map(PulsarReceiverTest::body).containsExactly("", "next");
     assertThat(received.get(0).group()).isEqualTo("k1");
+    assertThat(received).map(Delivery::hasNullBody).containsExactly(true, false);
     assertThat(receiver.accept(received)).isEmpty();
     assertThat(broker.unsettled(topic)).isZero();
   }

@@ -58,7 +58,7 @@ class TopicSubscriptionTest {
         wakeup,
         "orders",
         new ClientQueue(10, 0),
-        new OverflowInterceptor(new PrefetchedBytes(1)));
+        new OverflowInterceptor(new PrefetchedBytes(1), new ChunkPins(config())));
   }
 
   private static Consumer<byte[]> consumer(CompletableFuture<Message<byte[]>> receiving) {

@@ -1,0 +1,231 @@
+package com.babelqueue.connect.source.pulsar;
+
+import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.SourceConfig;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import org.apache.pulsar.client.api.MessageId;
+import org.apache.pulsar.common.api.proto.MessageMetadata;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Joins chunks to messages, in the order of their last chunks, and acknowledges nothing.
+ *
+ * <p>Incomplete messages take half of {@code max.in.flight.bytes}, or the size of one message.
+ * Beyond that the payloads of some are evicted. When the last chunk of such a message arrives,
+ * reading stops, the consumers are replaced, and the broker delivers its chunks again; this time
+ * they stay in memory.
+ *
+ * <p>A message that stalls is read again once, since another consumer may have had or acknowledged
+ * the rest. If it stays incomplete, its chunks are delivered one by one as unreadable.
+ *
+ * <p>Guarded by the receiver's lock.
+ */
+final class ChunkAssembler {
+
+  private static final EscapingLogger LOG = EscapingLogger.of(ChunkAssembler.class);
+
+  /** Twice a producer's default send timeout. */
+  private static final Duration STALL = Duration.ofMinutes(1);
+
+  /** How long replacing the consumers waits for acknowledgements; a held message gets none. */
+  private static final Duration SETTLING = Duration.ofSeconds(2);
+
+  /** The most that the time between two polls counts: nothing can arrive while nobody reads. */
+  private static final Duration LONGEST_STEP = Duration.ofSeconds(2);
+
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+  /** More are forgotten, and stay on the broker unacknowledged. */
+  private static final int MOST_INCOMPLETE = 10_000;
+
+  private final DeliveryReader reader;
+  private final BiPredicate<String, List<MessageId>> redeliver;
+  private final long maxBytes;
+  private final long maxInMemory;
+  private final Duration expiry;
+
+  /** In the order of their first chunks. */
+  private final Map<Key, ChunkedMessage> incomplete = new LinkedHashMap<>();
+
+  /** When each was found to be stalled, by {@link #clock}. */
+  private final Map<Key, Long> stalled = new HashMap<>();
+
+  private final Deque<Delivery> ready = new ArrayDeque<>();
+
+  /** The message for which the consumers were replaced, which is never evicted. */
+  private @Nullable Key awaited;
+
+  /** When it began to need new consumers, by {@link #clock}; null while it does not. */
+  private @Nullable Long blockedAt;
+
+  /** Nanoseconds spent reading. */
+  private long clock;
+
+  private long checkedAt;
+
+  /** Ticker value; null before the first poll. */
+  private @Nullable Long polledAt;
+
+  /**
+   * @param redeliver has entries of a topic delivered again, if that is possible without new
+   *     consumers
+   */
+  ChunkAssembler(PulsarSourceConfig config, BiPredicate<String, List<MessageId>> redeliver) {
+    this.redeliver = redeliver;
+    this.reader = config.reader();
+    this.maxBytes = SourceConfig.MAX_IN_FLIGHT_BYTES.of(config) / 2;
+    this.maxInMemory = config.maxPendingChunkedMessages();
+    this.expiry = config.chunkExpiry();
+  }
+
+  void add(Taken chunk, MessageMetadata stored) {
+    Key key =
+        new Key(
+            chunk.message().getTopicName(),
+            stored.getUuid(),
+            stored.getNumChunksFromMsg(),
+            stored.getTotalChunkMsgSize());
+    ChunkedMessage message =
+        incomplete.computeIfAbsent(key, any -> new ChunkedMessage(chunk.source(), stored, reader));
+    message.progressAt = clock;
+    ready.addAll(message.add(stored.getChunkId(), chunk));
+    if (!message.isComplete()) {
+      evict();
+    } else if (message.isInMemory() || message.isTooLarge()) {
+      ready.add(message.whole(chunk));
+      forget(key);
+    } else {
+      readAgain(key);
+    }
+  }
+
+  /** Stalled messages go first, then the newest, which are likely to be completed last. */
+  private void evict() {
+    if (incomplete.size() > MOST_INCOMPLETE) {
+      incomplete.remove(incomplete.keySet().iterator().next());
+    }
+    List<Map.Entry<Key, ChunkedMessage>> inMemory = new ArrayList<>(incomplete.entrySet());
+    inMemory.removeIf(one -> !one.getValue().isInMemory());
+    inMemory.sort(
+        Comparator.comparingInt(
+            one -> one.getKey().equals(awaited) ? 0 : stalled.containsKey(one.getKey()) ? 2 : 1));
+    long bytes = inMemory.stream().mapToLong(one -> one.getValue().bytesInMemory()).sum();
+    while (inMemory.size() > 1 && (bytes > maxBytes || inMemory.size() > maxInMemory)) {
+      ChunkedMessage last = inMemory.remove(inMemory.size() - 1).getValue();
+      bytes -= last.bytesInMemory();
+      last.evict();
+    }
+  }
+
+  private void forget(Key key) {
+    incomplete.remove(key);
+    stalled.remove(key);
+    if (key.equals(awaited)) {
+      awaited = null;
+    }
+  }
+
+  private void readAgain(Key key) {
+    if (blockedAt == null) {
+      awaited = key;
+      blockedAt = clock;
+    }
+  }
+
+  /**
+   * Lets time pass, and deals with messages that have stalled.
+   *
+   * @param now the ticker's value
+   */
+  void tick(long now) {
+    clock += polledAt == null ? 0 : Math.min(now - polledAt, LONGEST_STEP.toNanos());
+    polledAt = now;
+    if (isBlocked() || clock - checkedAt < CHECK_INTERVAL.toNanos()) {
+      return;
+    }
+    checkedAt = clock;
+    Duration stall = expiry.compareTo(STALL) < 0 ? expiry : STALL;
+    for (Map.Entry<Key, ChunkedMessage> one : new LinkedHashMap<>(incomplete).entrySet()) {
+      if (clock - one.getValue().progressAt >= stall.toNanos()) {
+        hasStalled(one.getKey(), one.getValue());
+      }
+    }
+  }
+
+  private void hasStalled(Key key, ChunkedMessage message) {
+    Long since = stalled.get(key);
+    if (since == null) {
+      LOG.warn(
+          "Chunked message {} of topic {} is incomplete, and its chunks are read again. If it"
+              + " stays so, they are handled according to poison.policy after {}",
+          key.uuid(),
+          key.topic(),
+          PulsarSourceConfig.CHUNK_EXPIRY);
+      if (stalled.size() >= MOST_INCOMPLETE) {
+        stalled.keySet().retainAll(incomplete.keySet());
+      }
+      stalled.put(key, clock);
+      if (redeliver.test(message.source, message.ids())) {
+        incomplete.remove(key);
+      } else {
+        readAgain(key);
+      }
+    } else if (Duration.ofNanos(clock - since).compareTo(expiry) >= 0) {
+      if (message.isInMemory()) {
+        ready.addAll(message.parts());
+        forget(key);
+      } else if (!message.isTooLarge()) {
+        readAgain(key);
+      }
+    }
+  }
+
+  /** The next delivery; null when there is none. */
+  @Nullable Delivery poll() {
+    return ready.poll();
+  }
+
+  boolean hasReady() {
+    return !ready.isEmpty();
+  }
+
+  /** Whether nothing may be taken until the consumers are replaced, since it would overtake. */
+  boolean isBlocked() {
+    return blockedAt != null;
+  }
+
+  /**
+   * @param unsettled how many messages are with the engine
+   */
+  boolean needsNewConsumers(int unsettled) {
+    return blockedAt != null
+        && ready.isEmpty()
+        && (unsettled == 0 || clock - blockedAt >= SETTLING.toNanos());
+  }
+
+  /**
+   * All consumers have ended, so the broker delivers every chunk again.
+   *
+   * @return how many messages that concerns
+   */
+  int consumersEnded() {
+    int messages = incomplete.size() + ready.size();
+    incomplete.clear();
+    ready.clear();
+    blockedAt = null;
+    return messages;
+  }
+
+  /** What all chunks of a message have in common. */
+  private record Key(String topic, String uuid, int chunks, int bytes) {}
+}

@@ -1,0 +1,75 @@
+package com.babelqueue.connect.source.pulsar;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.pulsar.PulsarClients;
+import com.babelqueue.connect.logging.EscapingLogger;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.Message;
+import org.apache.pulsar.client.api.PulsarClient;
+import org.apache.pulsar.client.api.SubscriptionType;
+
+/**
+ * Frees chunked messages that a Shared subscription has pinned to a closed consumer. The broker
+ * sends all chunks of a message to one consumer, and if that closes halfway, never sends them to
+ * another (apache/pulsar#26395). It forgets this when the subscription changes its type, which it
+ * allows while no consumer is connected. Thread-safe.
+ */
+final class ChunkPins {
+
+  private static final EscapingLogger LOG = EscapingLogger.of(ChunkPins.class);
+
+  private static final Duration LIMIT = Duration.ofSeconds(2);
+
+  private final PulsarSourceConfig config;
+  private final boolean shared;
+
+  /** Topics and partitions that have delivered a chunk since they were last freed. */
+  private final Set<String> topics = ConcurrentHashMap.newKeySet();
+
+  ChunkPins(PulsarSourceConfig config) {
+    this.config = config;
+    this.shared = config.subscriptionType() == SubscriptionType.Shared;
+  }
+
+  void arrived(Message<?> message) {
+    if (shared && EntryNote.isChunk(message)) {
+      topics.add(message.getTopicName());
+    }
+  }
+
+  boolean mayExist() {
+    return !topics.isEmpty();
+  }
+
+  /** To be called once consumers are closed. Never throws. */
+  void free(PulsarClients clients, PulsarClient client) {
+    CompletableFuture<?>[] freed =
+        List.copyOf(topics).stream()
+            .map(topic -> free(client, topic))
+            .toArray(CompletableFuture<?>[]::new);
+    try {
+      clients.await(CompletableFuture.allOf(freed), LIMIT, "resetting the subscription type");
+    } catch (BrokerException e) {
+      LOG.debug("Chunks of {} may stay pinned to a closed consumer", topics, e);
+    }
+  }
+
+  private CompletableFuture<Void> free(PulsarClient client, String topic) {
+    return client
+        .newConsumer()
+        .loadConf(config.consumerSettings())
+        .topic(topic)
+        .subscriptionName(config.subscriptionName())
+        .subscriptionInitialPosition(config.initialPosition())
+        .subscriptionType(SubscriptionType.Exclusive)
+        .startPaused(true)
+        .subscribeAsync()
+        .thenCompose(Consumer::closeAsync)
+        .thenRun(() -> topics.remove(topic));
+  }
+}

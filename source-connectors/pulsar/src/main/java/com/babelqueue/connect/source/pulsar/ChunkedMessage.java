@@ -1,0 +1,162 @@
+package com.babelqueue.connect.source.pulsar;
+
+import com.babelqueue.connect.source.Delivery;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.apache.pulsar.client.api.MessageId;
+import org.apache.pulsar.common.api.proto.MessageMetadata;
+import org.jspecify.annotations.Nullable;
+
+/** The chunks of one message that have arrived so far. Guarded by the receiver's lock. */
+final class ChunkedMessage {
+
+  /** See {@link AckHandle#source}. */
+  final String source;
+
+  private final int count;
+  private final long declaredSize;
+  private final DeliveryReader reader;
+  private final NavigableMap<Integer, Chunk> chunks = new TreeMap<>();
+
+  /** Of all chunks, whether they are in memory or not. */
+  private long bytes;
+
+  private boolean inMemory = true;
+
+  /** When a chunk arrived last, by the assembler's clock. */
+  long progressAt;
+
+  /**
+   * @param stored the metadata of any chunk
+   */
+  ChunkedMessage(String source, MessageMetadata stored, DeliveryReader reader) {
+    this.source = source;
+    this.count = stored.getNumChunksFromMsg();
+    this.declaredSize =
+        Math.max(
+            stored.getTotalChunkMsgSize(), Integer.toUnsignedLong(stored.getUncompressedSize()));
+    this.reader = reader;
+  }
+
+  /**
+   * Adds a chunk, in any order and any number of times.
+   *
+   * @return chunks that turn out to be of an abandoned message: a producer that restarts under its
+   *     old name uses the same identifiers again
+   */
+  List<Delivery> add(int index, Taken taken) {
+    MessageId id = taken.message().getMessageId();
+    Chunk known = chunks.get(index);
+    if (known != null && (known.ids.contains(id) || known.mayEqual(taken))) {
+      if (!known.ids.contains(id)) {
+        known.ids.add(id);
+      }
+      return List.of();
+    }
+    if (known != null && known.isStoredAfter(id)) {
+      return List.of(reader.loneChunk(taken, List.of(id)));
+    }
+    List<Delivery> abandoned = new ArrayList<>();
+    for (int later : List.copyOf(chunks.tailMap(index, true).keySet())) {
+      Chunk other = Objects.requireNonNull(chunks.get(later));
+      if (!other.isStoredAfter(id)) {
+        chunks.remove(later);
+        bytes -= other.size;
+        if (other.taken != null) {
+          abandoned.add(reader.loneChunk(other.taken, other.ids));
+        }
+      }
+    }
+    Chunk chunk = new Chunk(taken);
+    chunks.put(index, chunk);
+    bytes += chunk.size;
+    if (!inMemory) {
+      chunk.taken = null;
+    } else if (isTooLarge()) {
+      evict();
+    }
+    return abandoned;
+  }
+
+  List<MessageId> ids() {
+    return chunks.values().stream().flatMap(chunk -> chunk.ids.stream()).toList();
+  }
+
+  boolean isComplete() {
+    return chunks.size() == count;
+  }
+
+  boolean isTooLarge() {
+    return reader.isTooLarge(size());
+  }
+
+  private long size() {
+    return Math.max(declaredSize, bytes);
+  }
+
+  boolean isInMemory() {
+    return inMemory;
+  }
+
+  long bytesInMemory() {
+    return inMemory ? bytes : 0;
+  }
+
+  /** Frees the payloads, and those of further chunks; the broker still has them. */
+  void evict() {
+    inMemory = false;
+    chunks.values().forEach(chunk -> chunk.taken = null);
+  }
+
+  /**
+   * The message, once it is complete, and in memory or too large.
+   *
+   * @param arrived the chunk that completed it
+   */
+  Delivery whole(Taken arrived) {
+    List<MessageId> ids = ids();
+    MessageId first = chunks.firstEntry().getValue().ids.get(0);
+    MessageId last = chunks.lastEntry().getValue().ids.get(0);
+    if (!inMemory) {
+      return reader.tooLarge(arrived, AckHandle.ofChunks(arrived, first, last, ids), size());
+    }
+    List<Taken> parts =
+        chunks.values().stream().map(chunk -> Objects.requireNonNull(chunk.taken)).toList();
+    return reader.joined(parts, AckHandle.ofChunks(arrived, first, last, ids));
+  }
+
+  /** Each chunk by itself, of a message in memory that will not be completed. */
+  List<Delivery> parts() {
+    return chunks.values().stream()
+        .map(chunk -> reader.loneChunk(Objects.requireNonNull(chunk.taken), chunk.ids))
+        .toList();
+  }
+
+  /** One chunk, which a producer may have sent more than once. */
+  private static final class Chunk {
+    final List<MessageId> ids = new ArrayList<>(1);
+    final int size;
+
+    /** Null once it is evicted. */
+    @Nullable Taken taken;
+
+    Chunk(Taken taken) {
+      this.taken = taken;
+      this.size = taken.message().size();
+      ids.add(taken.message().getMessageId());
+    }
+
+    boolean mayEqual(Taken other) {
+      return taken == null || Arrays.equals(taken.payload(), other.payload());
+    }
+
+    boolean isStoredAfter(MessageId id) {
+      return Collections.max(ids).compareTo(id) > 0;
+    }
+  }
+}
