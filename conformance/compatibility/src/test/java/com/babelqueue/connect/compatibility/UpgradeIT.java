@@ -47,7 +47,7 @@ class UpgradeIT {
           "sink-connectors/rabbitmq",
           "sink-connectors/redis");
 
-  private static final Duration LIMIT = Duration.ofMinutes(Long.getLong("upgrade.minutes", 10));
+  private static final Duration LIMIT = Stage.LIMIT;
   private static final String HEAP = "384m";
 
   /** The topic that the sinks read, and the queues that they write. */
