@@ -4,8 +4,8 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- A broker and a Connect worker of the version that is given with -Dkafka.version, and nothing of this project:
-       no parent, or the versions that it manages would take the place of Kafka's own. -->
+  <!-- A broker, a Connect worker and the tools of the version that is given with -Dkafka.version, and nothing of
+       this project: no parent, or the versions that it manages would take the place of Kafka's own. -->
   <groupId>com.babelqueue</groupId>
   <artifactId>stock-kafka</artifactId>
   <version>1</version>
@@ -20,6 +20,11 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
+      <version>${kafka.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-tools</artifactId>
       <version>${kafka.version}</version>
     </dependency>
     <dependency>

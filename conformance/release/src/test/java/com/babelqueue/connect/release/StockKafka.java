@@ -12,9 +12,11 @@ import java.net.Socket;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -25,14 +27,27 @@ final class StockKafka implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofMinutes(3);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
 
+  private static final List<String> FRUGAL =
+      List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+  private static final Map<String, String> TOOLS =
+      Map.of(
+          "kafka-transactions.sh", "TransactionsCommand",
+          "kafka-console-consumer.sh", "consumer.ConsoleConsumer",
+          "kafka-console-producer.sh", "ConsoleProducer");
+
   private final Path java;
   private final Path jars;
   private final Path folder;
   private final int brokerPort = FreePorts.next();
+  private final Uuid cluster = Uuid.randomUuid();
+  private final int controllerPort = FreePorts.next();
   private final int restPort = FreePorts.next();
   private final List<ChildProcess> processes = new ArrayList<>();
+  private int brokers;
+  private ChildProcess worker;
 
-  private StockKafka(Path java, Path jars, Path folder) {
+  /** Starts nothing yet; the parameters are those of {@link #start}. */
+  StockKafka(Path java, Path jars, Path folder) {
     this.java = java;
     this.jars = jars;
     this.folder = folder;
@@ -69,8 +84,8 @@ final class StockKafka implements AutoCloseable {
       throws IOException {
     StockKafka kafka = new StockKafka(java, jars, folder);
     try {
-      kafka.startBroker();
-      kafka.startWorker(plugins, options);
+      kafka.addBroker();
+      kafka.startWorker(plugins, "", options);
       return kafka;
     } catch (IOException | RuntimeException e) {
       kafka.close();
@@ -78,16 +93,18 @@ final class StockKafka implements AutoCloseable {
     }
   }
 
-  private void startBroker() throws IOException {
-    int controllerPort = FreePorts.next();
+  /** Starts another broker; the first one is also the controller. */
+  Broker addBroker() throws IOException {
+    int id = ++brokers;
+    int port = id == 1 ? brokerPort : FreePorts.next();
     Path settings =
         Files.writeString(
-            folder.resolve("server.properties"),
+            folder.resolve("server-" + id + ".properties"),
             """
-            process.roles=broker,controller
-            node.id=1
+            process.roles=broker%5$s
+            node.id=%4$d
             controller.quorum.voters=1@127.0.0.1:%2$d
-            listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
+            listeners=PLAINTEXT://127.0.0.1:%1$d%6$s
             controller.listener.names=CONTROLLER
             log.dirs=%3$s
             offsets.topic.replication.factor=1
@@ -96,18 +113,58 @@ final class StockKafka implements AutoCloseable {
             group.initial.rebalance.delay.ms=0
             auto.create.topics.enable=false
             """
-                .formatted(brokerPort, controllerPort, folder.resolve("data")));
+                .formatted(
+                    port,
+                    controllerPort,
+                    folder.resolve("data-" + id),
+                    id,
+                    id == 1 ? ",controller" : "",
+                    id == 1 ? ",CONTROLLER://127.0.0.1:" + controllerPort : ""));
     ChildProcess format =
         java(
             "storage",
             "kafka.tools.StorageTool",
-            List.of("format", "-t", Uuid.randomUuid().toString(), "-c", settings.toString()));
+            List.of("format", "-t", cluster.toString(), "-c", settings.toString()));
     Await.until("the storage is formatted", START_LIMIT, () -> !format.isAlive());
-    ChildProcess broker = java("broker", "kafka.Kafka", List.of(settings.toString()));
-    await("Kafka", broker, () -> new Socket(InetAddress.getLoopbackAddress(), brokerPort).close());
+    Broker broker = new Broker("broker-" + id, settings, port);
+    broker.start();
+    return broker;
   }
 
-  private void startWorker(Path plugins, String... options) throws IOException {
+  /** One node, which keeps its data and its port over a restart. */
+  final class Broker {
+    private final String name;
+    private final Path settings;
+    private final int port;
+    private ChildProcess process;
+
+    private Broker(String name, Path settings, int port) {
+      this.name = name;
+      this.settings = settings;
+      this.port = port;
+    }
+
+    void start() throws IOException {
+      process = java(name, "kafka.Kafka", List.of(settings.toString()));
+      await("Kafka", process, () -> new Socket(InetAddress.getLoopbackAddress(), port).close());
+    }
+
+    /** Stops it by SIGTERM. */
+    void stop() {
+      process.stop(START_LIMIT);
+    }
+
+    void kill() {
+      process.kill();
+    }
+  }
+
+  /**
+   * Starts the worker.
+   *
+   * @param more lines for its settings
+   */
+  ChildProcess startWorker(Path plugins, String more, String... options) throws IOException {
     Path settings =
         Files.writeString(
             folder.resolve("connect-distributed.properties"),
@@ -125,15 +182,38 @@ final class StockKafka implements AutoCloseable {
             config.storage.replication.factor=1
             status.storage.topic=connect-status
             status.storage.replication.factor=1
-            """
-                .formatted(brokerPort, restPort, plugins));
-    ChildProcess worker =
+            %s"""
+                .formatted(brokerPort, restPort, plugins, more));
+    worker =
         java(
             "worker",
             "org.apache.kafka.connect.cli.ConnectDistributed",
             List.of(settings.toString()),
             options);
     await("the worker", worker, () -> rest().connectors());
+    return worker;
+  }
+
+  /** Writes a script for each of Kafka's tools that tests use, as its folder bin has them. */
+  Path bin() throws IOException {
+    Path bin = Files.createDirectories(folder.resolve("bin"));
+    for (Map.Entry<String, String> tool : TOOLS.entrySet()) {
+      Path script =
+          Files.writeString(
+              bin.resolve(tool.getKey()),
+              "#!/bin/sh\nexec '%s' %s -cp '%s' org.apache.kafka.tools.%s \"$@\"\n"
+                  .formatted(
+                      java.resolve("bin").resolve("java"),
+                      String.join(" ", FRUGAL),
+                      jars.resolve("*"),
+                      tool.getValue()));
+      Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
+    }
+    return bin;
+  }
+
+  String bootstrapServers() {
+    return "127.0.0.1:" + brokerPort;
   }
 
   /** As in Kafka's own sample, but to the console only. */
@@ -152,7 +232,7 @@ final class StockKafka implements AutoCloseable {
       throws IOException {
     List<String> command = new ArrayList<>();
     command.add(java.resolve("bin").resolve("java").toString());
-    command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    command.addAll(FRUGAL);
     command.add("-Dlog4j.configuration=" + logging().toUri());
     command.addAll(List.of(options));
     command.addAll(List.of("-cp", jars.resolve("*").toString(), main));
@@ -188,11 +268,16 @@ final class StockKafka implements AutoCloseable {
 
   /** The end of what the worker has printed. */
   String output() {
-    return processes.get(processes.size() - 1).outputTail();
+    return worker.outputTail();
   }
 
   @Override
   public void close() {
+    if (worker != null) {
+      // It needs the brokers to stop in good order.
+      worker.thaw();
+      worker.stop(STOP_LIMIT);
+    }
     for (int i = processes.size() - 1; i >= 0; i--) {
       processes.get(i).stop(STOP_LIMIT);
     }

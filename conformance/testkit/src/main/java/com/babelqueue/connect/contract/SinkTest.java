@@ -111,7 +111,8 @@ abstract class SinkTest {
             proxy.delayAnswers(Duration.ofMillis(500));
             takeover.feed(5 * IN_FLIGHT);
             takeover.awaitMore();
-            return new Takeover.Holding(takeover.reporting(workers), () -> proxy.delayAnswers(Duration.ZERO), false);
+            return new Takeover.Holding(
+                takeover.reporting(workers), () -> proxy.delayAnswers(Duration.ZERO), false);
           });
     }
   }

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.contract;
 
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.ConnectWorkerProcess;
 import com.babelqueue.connect.harness.ProducerGate;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TopicReader;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import com.babelqueue.connect.harness.ConnectWorkerProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,7 +73,11 @@ abstract class SourceTakeover extends SourceExactlyOnce {
    * worker has the task; Connect's status may lag behind a rebalance.
    */
   private static Takeover.Holding hold(
-      Takeover takeover, List<ConnectWorkerProcess> workers, Path gates, int more, boolean reconnects)
+      Takeover takeover,
+      List<ConnectWorkerProcess> workers,
+      Path gates,
+      int more,
+      boolean reconnects)
       throws Exception {
     Function<ConnectWorkerProcess, Path> gate = worker -> ProducerGate.of(gates, worker.pid());
     for (ConnectWorkerProcess worker : workers) {
@@ -86,7 +90,9 @@ abstract class SourceTakeover extends SourceExactlyOnce {
             Takeover.LIMIT,
             () -> {
               takeover.restartIfFenced();
-              return workers.stream().filter(one -> gate.apply(one).toFile().length() > 0).findAny();
+              return workers.stream()
+                  .filter(one -> gate.apply(one).toFile().length() > 0)
+                  .findAny();
             });
     Files.delete(gate.apply(workers.get(1 - workers.indexOf(held))));
     takeover.feed(more);
