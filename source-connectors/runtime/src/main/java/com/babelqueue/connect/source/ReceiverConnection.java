@@ -61,7 +61,7 @@ final class ReceiverConnection {
     this.search = search;
     this.receiver = receiver;
     this.backoff = backoff;
-    this.isolation = new Isolation(task, receiver, metrics);
+    this.isolation = new Isolation(task, receiver, metrics, ticker);
     this.warnings = warnings;
     this.metrics = metrics;
     this.ticker = ticker;
@@ -105,6 +105,7 @@ final class ReceiverConnection {
     receiver.open();
     open = true;
     openedAt = ticker.getAsLong();
+    isolation.opened();
     if (backoff.failures() == 0) {
       if (metrics.getConnected() == 0) {
         LOG.info("Task {} is connected", task);
@@ -125,17 +126,17 @@ final class ReceiverConnection {
           task,
           deleted);
     }
-    if ((backoff.failures() > 0 || isolation.isOn())
-        && open
-        && ticker.getAsLong() - openedAt >= LASTING.toNanos()) {
+    if (backoff.failures() > 0 && open && ticker.getAsLong() - openedAt >= LASTING.toNanos()) {
       works();
-      isolation.end();
+    }
+    if (open) {
+      isolation.check();
     }
   }
 
   /** A message went through. */
   void works() {
-    isolation.progress();
+
     if (backoff.failures() == 0) {
       return;
     }
@@ -180,7 +181,7 @@ final class ReceiverConnection {
     } else {
       LOG.debug("Task {} still cannot reach its broker: {}", task, cause.getMessage());
     }
-    if (wasOpen && ticker.getAsLong() - openedAt < LASTING.toNanos()) {
+    if (wasOpen) {
       isolation.lost(cause);
     }
     retryAt = ticker.getAsLong() + backoff.next().toNanos();

@@ -42,6 +42,9 @@ final class SourceMetrics extends TaskState implements SourceMetricsMXBean {
   /** Written by the engine's thread. */
   private final AtomicLong highestDeliveryCount = new AtomicLong();
 
+  /** Owned by the engine's thread. */
+  private long firstDeliveries;
+
   /** Set before JMX shows it. */
   private volatile LongSupplier inDoubt = () -> 0;
 
@@ -167,9 +170,15 @@ final class SourceMetrics extends TaskState implements SourceMetricsMXBean {
   /** Takes note of how often a message was delivered. Engine's thread. */
   void delivered(Delivery delivery) {
     int count = Math.max(delivery.deliveryCount(), delivery.isRedelivered() ? 2 : 1);
+    firstDeliveries += count == 1 ? 1 : 0;
     if (count > highestDeliveryCount.get()) {
       highestDeliveryCount.set(count);
     }
+  }
+
+  /** How many messages came for the first time. Engine's thread. */
+  long firstDeliveries() {
+    return firstDeliveries;
   }
 
   @Override

@@ -2,7 +2,6 @@ package com.babelqueue.connect.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -112,28 +111,51 @@ class DeliveryCountTest {
     assertThat(walk.metrics.getHighestDeliveryCount()).isOne();
   }
 
+  /** The same messages come with each connection, and their acknowledgements are swallowed. */
   @Test
   void aConnectionThatKeepsDyingNarrowsToOneMessageAndWidensAgain() throws Exception {
     EngineWalk walk = EngineWalk.over();
-    walk.broker.sendMany(Isolation.MESSAGES + 20);
-    walk.broker.whileReceiving(
-        () -> {
-          if (!walk.broker.isolated && walk.broker.settled.isEmpty()) {
-            throw BrokerException.outage("the frame is too large", null);
-          }
-        });
-    for (int i = 0; i < 5 && !walk.broker.isolated; i++) {
-      assertThat(walk.poll()).isEmpty();
-      walk.ticker.advance(Duration.ofSeconds(1));
+    walk.broker.sendMany(30);
+    walk.broker.swallowsAcknowledgements = true;
+    for (int i = 0; i < 4; i++) {
+      List<SourceRecord> records = walk.poll();
+      assertThat(records).hasSize(30);
+      walk.acknowledge(records);
+      walk.walk();
+      reconnect(walk);
     }
+    walk.broker.swallowsAcknowledgements = false;
 
-    for (int i = 0; i < Isolation.MESSAGES; i++) {
+    assertThat(walk.broker.isolated).isTrue();
+    for (int i = 0; i < 10; i++) {
       List<SourceRecord> records = walk.poll();
       assertThat(records).hasSize(1);
       walk.acknowledge(records);
     }
-
+    walk.ticker.advance(ReceiverConnection.LASTING);
     assertThat(walk.poll()).hasSize(20);
     assertThat(walk.broker.isolated).isFalse();
+
+    reconnect(walk);
+    assertThat(walk.poll()).as("the culprit was still ahead").hasSize(1);
+  }
+
+  @Test
+  void newMessagesOfOtherQueuesDoNotHideAConnectionThatKeepsDying() throws Exception {
+    EngineWalk walk = EngineWalk.over();
+    for (int i = 0; i < 5; i++) {
+      assertThat(walk.broker.isolated).isFalse();
+      walk.broker.send(GOOD);
+      walk.acknowledge(walk.poll());
+      walk.walk();
+      reconnect(walk);
+    }
+    assertThat(walk.broker.isolated).isTrue();
+  }
+
+  private static void reconnect(EngineWalk walk) throws InterruptedException {
+    walk.broker.loseSession();
+    walk.poll();
+    walk.ticker.advance(Duration.ofSeconds(1));
   }
 }

@@ -46,6 +46,9 @@ final class ScriptedBroker implements Receiver {
   int closes;
   boolean isolated;
 
+  /** As a channel does that the broker has lost. */
+  boolean swallowsAcknowledgements;
+
   /** Whether the prefetch has overflowed, until the next connection. */
   boolean overflowed;
 
@@ -238,7 +241,7 @@ final class ScriptedBroker implements Receiver {
   public synchronized List<Unsettled> accept(List<Delivery> deliveries) throws BrokerException {
     acceptCalls++;
     whileSettling.run();
-    return settle(deliveries, settled, null);
+    return swallowsAcknowledgements ? List.of() : settle(deliveries, settled, null);
   }
 
   @Override
