@@ -22,8 +22,11 @@ public final class PrefetchedBytes {
   /** Unsettled messages may come twice if consumers end sooner; a held one may last for ever. */
   private static final Duration SETTLING = Duration.ofSeconds(2);
 
-  /** An overflow is remembered until so many messages in a row were first deliveries. */
-  private static final int CAUTIOUS_MESSAGES = 2_000;
+  /**
+   * An overflow is remembered for as many messages as were requeued, and until so many in a row
+   * were first deliveries.
+   */
+  private static final int CAUTIOUS_MESSAGES = 200;
 
   private static final EscapingLogger LOG = EscapingLogger.of(PrefetchedBytes.class);
 
@@ -91,7 +94,7 @@ public final class PrefetchedBytes {
     messages = Math.max(0, messages - (apart ? 1 : 0));
     bytes = Math.max(0, bytes - size);
     if (cautiousFor > 0) {
-      cautiousFor = redelivered ? Math.max(cautiousFor, CAUTIOUS_MESSAGES) : cautiousFor - 1;
+      cautiousFor = Math.max(cautiousFor - 1, redelivered ? CAUTIOUS_MESSAGES : 0);
     }
   }
 
@@ -119,7 +122,7 @@ public final class PrefetchedBytes {
     if (overflowed) {
       cautiousMost =
           (int) Math.max(1, Math.min(mostMessages(), maxBytes / 2 / Math.max(1, largest)));
-      cautiousFor = Math.max(CAUTIOUS_MESSAGES, messages);
+      cautiousFor = messages + CAUTIOUS_MESSAGES;
       LOG.info(
           "The broker has pushed more than the {} bytes that may wait for the task. {} messages went back to their queues, and for a while it prefetches {} at a time",
           maxBytes,
