@@ -32,6 +32,8 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
   /** The SDK closes a link in the background, and does not say when the broker has heard of it. */
   static final Duration CLOSING = Duration.ofSeconds(1);
 
+  private static final Duration LONGEST_OVERFLOW = Duration.ofSeconds(15);
+
   private final EntitySource source;
   private final ServiceBusReceiverAsyncClient client;
   private final MessageBuffer messages;
@@ -62,6 +64,9 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
 
   /** Whether it brings nothing but {@link Overflow} any more; set by an SDK thread. */
   private volatile boolean overflowed;
+
+  /** Ticker value at which that began; written before {@link #overflowed}. */
+  private volatile long overflowedAt;
 
   /** Ticker value of the last request, of which there was one; owned by the engine's thread. */
   private long lastRequest;
@@ -147,7 +152,15 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
 
   /** This message has no room, and none behind it may overtake it. An SDK thread. */
   void overflow() {
+    if (!overflowed) {
+      overflowedAt = messages.now();
+    }
     overflowed = true;
+  }
+
+  /** Whether messages keep coming while the locks of its overflow, which nobody renews, run out. */
+  boolean isOverdue(long now) {
+    return overflowed && now - overflowedAt >= LONGEST_OVERFLOW.toNanos();
   }
 
   boolean hasOverflowed() {

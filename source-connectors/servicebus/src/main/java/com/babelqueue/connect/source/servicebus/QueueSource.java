@@ -80,9 +80,10 @@ final class QueueSource implements EntitySource {
   /** What is in transit to a closed link stays locked, and its expiry counts as a delivery. */
   @Override
   public void closeWhenQuiet() {
+    long now = ticker.getAsLong();
     if (stream != null
         && (stream.hasOverflowed() || (suspended && stream.outstanding() > 0))
-        && stream.isQuiet(ticker.getAsLong())) {
+        && (stream.isQuiet(now) || stream.isOverdue(now))) {
       close();
     }
   }
