@@ -124,6 +124,11 @@ public final class RabbitMqFailures {
         }
       }
     }
+    return closed(signal);
+  }
+
+  /** The outage that the end of a consuming channel is, with what is known of its cause. */
+  public BrokerException closed(ShutdownSignalException signal) {
     BrokerException closed = inUse("the channel was closed", signal);
     if (Refusal.in(signal).orElse(Refusal.NONE).code() != AMQP.INTERNAL_ERROR) {
       return closed;

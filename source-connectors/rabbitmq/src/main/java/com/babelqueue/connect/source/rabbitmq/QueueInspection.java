@@ -61,11 +61,6 @@ final class QueueInspection {
     this.connection = connection;
   }
 
-  /** Inspects all queues of the settings. */
-  void run() throws BrokerException {
-    run(config.queues());
-  }
-
   /**
    * Inspects queues, and warns of those that can lose messages.
    *

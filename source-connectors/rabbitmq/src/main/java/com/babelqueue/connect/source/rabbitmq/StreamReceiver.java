@@ -150,8 +150,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
         throw failures.inUse("the broker allows no further channel", null);
       }
       channel = fresh;
-      fresh.addShutdownListener(
-          signal -> pushed.fail(failures.inUse("the channel was closed", signal)));
+      fresh.addShutdownListener(signal -> pushed.fail(failures.closed(signal)));
       credit = prefetch.slots();
       for (int i = 0; i < queues.size(); i++) {
         queue = queues.get(i);
@@ -214,6 +213,12 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     } catch (IOException | ShutdownSignalException e) {
       throw connections.failures().inUse("cannot ask for more", e);
     }
+  }
+
+  /** So that all messages before one that ends the connection are read. */
+  @Override
+  public void isolate(boolean oneAtATime) {
+    prefetch.isolate(oneAtATime);
   }
 
   @Override

@@ -31,6 +31,19 @@ class StreamReceiverTest extends ReceiverFixture {
     assertThat(received.get(0).position()).isEqualTo(first - 1);
   }
 
+  @Test
+  void inIsolationAllBeforeAMessageThatEndsTheConnectionIsRead() throws Exception {
+    declare("stream");
+    publishNumbers(3);
+    broker.publishAmqp10(queue, "005374 c11502 a10175 98" + "07".repeat(16) + "005375 a000");
+    receiver = readUpTo(0);
+    receiver.isolate(true);
+    receiver.open();
+
+    assertThat(bodies(receive(3))).isEqualTo(numbers(1, 3));
+    assertThat(outage()).hasMessageContaining("uuid or char");
+  }
+
   /** One that goes on at a stored offset. */
   private StreamReceiver readUpTo(long next) {
     return new StreamReceiver(
