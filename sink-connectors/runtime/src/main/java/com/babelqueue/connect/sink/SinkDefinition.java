@@ -136,7 +136,8 @@ abstract class SinkDefinition extends AbstractConfig {
           .low(
               "Headers carried",
               "Record headers to carry, as names in which * stands for any text. The bq- headers of the contract are "
-                  + "never copied, since the broker's own projection replaces them.");
+                  + "never copied, since the broker's own projection replaces them. Headers that a source added with "
+                  + "headers.metadata, and RabbitMQ's x-death and the like, are carried only where this list names them in full.");
 
   public static final Setting<List<String>> HEADERS_EXCLUDE =
       Setting.list("headers.exclude", List.of())
