@@ -16,6 +16,7 @@ import com.babelqueue.connect.sink.SinkConfig.Delivery;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -137,6 +138,7 @@ final class SendingConnection {
   void send(List<Send> sends) throws BrokerException, InterruptedException {
     // What follows a message that got no credit must not overtake it.
     Set<String> withoutCredit = new HashSet<>();
+    Map<String, String> refusals = new HashMap<>();
     for (Send send : sends) {
       if (Thread.interrupted()) {
         throw new InterruptedException("while sending to Artemis");
@@ -145,8 +147,10 @@ final class SendingConnection {
       OutboundMessage message = send.message();
       if (withoutCredit.contains(message.destination())) {
         send.retry(DestinationProducer.NO_CREDIT);
+      } else if (refusals.containsKey(message.destination())) {
+        send.refused("refused", refusals.get(message.destination()));
       } else if (isTakable(send)) {
-        DestinationProducer producer = producer(send);
+        DestinationProducer producer = producer(send, refusals);
         if (producer != null && !transmit(producer, send)) {
           withoutCredit.add(message.destination());
         }
@@ -177,8 +181,12 @@ final class SendingConnection {
     return true;
   }
 
-  /** Null when there is none, which has been reported then. */
-  private @Nullable DestinationProducer producer(Send send)
+  /**
+   * Null when there is none, which has been reported then.
+   *
+   * @param refusals receives the broker's reason where it refuses the destination for now
+   */
+  private @Nullable DestinationProducer producer(Send send, Map<String, String> refusals)
       throws BrokerException, InterruptedException {
     String name = send.message().destination();
     DestinationProducer known = producers.get(name);
@@ -201,6 +209,7 @@ final class SendingConnection {
       }
       BrokerException failure = failures.queue(name, ArtemisSinkConfig.QUEUE.key(), e);
       if (failure.isOfPlace() && !config.destination().isFixed()) {
+        refusals.put(name, failure.getMessage());
         send.refused("refused", failure.getMessage());
         return null;
       }
