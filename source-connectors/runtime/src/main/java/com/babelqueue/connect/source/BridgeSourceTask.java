@@ -249,9 +249,9 @@ public abstract class BridgeSourceTask extends SourceTask {
     if (!warnedOfCopies) {
       warnedOfCopies = true;
       LOG.warn(
-          "The broker does not number messages, and the last offset goes on naming settled ones: a copy of one, byte"
-              + " for byte, would be lost if the worker died while it crosses. With {}=connector the offset"
-              + " is corrected when the queue is quiet",
+          "The broker does not number messages, so an identical copy of a settled one would be lost if"
+              + " the worker died while delivering it. Set {}=connector, which corrects the offset when"
+              + " the queue is quiet, or identical.messages=may-duplicate",
           ExactlyOnce.BOUNDARY);
     }
   }
