@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.LogWarnings;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.TaskCounters;
 import com.babelqueue.connect.harness.TcpProxy;
@@ -22,6 +23,7 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -268,6 +270,73 @@ class RabbitMqSourceIT {
     broker.createQueue("again");
 
     awaitConsumer("again");
+  }
+
+  /** RabbitMQ adds x-death to headers that already fill a frame, and sends them all the same. */
+  @Test
+  void headersLargerThanAFrameArriveWithAllBehindThem() throws Exception {
+    broker.createQueue("grown");
+    broker.createQueue(
+        "growing",
+        Map.of(
+            "x-message-ttl",
+            0,
+            "x-dead-letter-exchange",
+            "",
+            "x-dead-letter-routing-key",
+            "grown"));
+    String large = "v".repeat(130_900);
+    broker.send("growing", NativeMessage.of(Envelopes.of(0), Map.of("large", large)));
+    Await.until("it has expired", LIMIT, () -> broker.ready("grown") == 1);
+    broker.send("grown", Envelopes.range(1, 200));
+
+    fixture.connectSource("grown");
+
+    List<ConsumerRecord<byte[], byte[]>> records = fixture.records("grown", 200);
+    assertThat(records)
+        .extracting(Envelopes::number)
+        .isEqualTo(IntStream.range(0, 200).boxed().toList());
+    assertThat(header(records.get(0), "large")).isEqualTo(large);
+    assertThat(TaskCounters.of("grown").get("ConnectionsLost")).isEqualTo(0L);
+  }
+
+  @Test
+  void anEnvelopeThatWasPublishedAsAnAmqp10StringArrivesWithoutFraming() throws Exception {
+    broker.createQueue("framed");
+    broker.publishAmqp10("framed", amqp10String(Envelopes.of(1)));
+    broker.send("framed", List.of(Envelopes.of(2)));
+
+    fixture.connectSource("framed");
+
+    assertThat(text(fixture.records("framed", 1).get(0).value())).isEqualTo(Envelopes.of(1));
+  }
+
+  /** RabbitMQ cannot convert it, and closes the connection of whoever it is delivered to. */
+  @Test
+  void anAmqp10MessageWithAUuidPropertyIsTheOnlyOneToUseUpItsDeliveries() throws Exception {
+    broker.createQueue("uuid");
+    broker.send("uuid", Envelopes.range(0, 20));
+    String uuidProperty = "005374 c11502 a10175 98" + "07".repeat(16);
+    broker.publishAmqp10("uuid", uuidProperty + amqp10String(Envelopes.of(999)));
+    broker.send("uuid", Envelopes.range(20, 200));
+
+    fixture.kafka().createTopic("uuid", 1, Map.of());
+    try (LogWarnings warnings = LogWarnings.collect();
+        TopicReader reader = fixture.kafka().reader("uuid")) {
+      fixture.connectSource("uuid", "reconnect.backoff.max.ms", "250");
+      fixture.awaitEmpty("uuid");
+
+      assertThat(reader.readToEnd(LIMIT))
+          .extracting(Envelopes::number)
+          .containsAll(IntStream.range(0, 200).boxed().toList());
+      assertThat(warnings.lines())
+          .anyMatch(line -> line.contains("INTERNAL_ERROR") && line.contains("uuid or char"));
+    }
+  }
+
+  private static String amqp10String(String text) {
+    byte[] bytes = text.getBytes(UTF_8);
+    return "005377 b1" + HexFormat.of().toHexDigits(bytes.length) + HexFormat.of().formatHex(bytes);
   }
 
   private void awaitConsumer(String queue) {
