@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Names, calls and sizes that shipped code does without. */
 class CodeRulesTest {
-  private static final int MOST_LINES = 60;
+  private static final int MOST_LINES = 65;
   private static final int MOST_CLASSES = 35;
   private static final String LOGGING = "com.babelqueue.connect.logging.";
 

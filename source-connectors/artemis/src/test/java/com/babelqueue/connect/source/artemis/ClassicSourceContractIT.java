@@ -32,4 +32,10 @@ class ClassicSourceContractIT extends SourceContract {
     at.createQueue(name);
     return new UnfitQueue("artemis.subscription", Map.of("artemis.subscription", "readers"));
   }
+
+  /** Classic puts what a closing consumer returns behind what already waits for redelivery. */
+  @Override
+  protected boolean keepsOrderWhenRequeuedTwice() {
+    return false;
+  }
 }
