@@ -24,7 +24,10 @@ public enum SendRefusal {
   /** The login may not send to the topic. */
   FORBIDDEN,
 
-  /** The topic's backlog is full, or it has all the producers it may have; this passes. */
+  /**
+   * The topic's backlog is full, it has all the producers it may have, or an exclusive one; this
+   * passes.
+   */
   QUOTA,
 
   /** The topic's policies forbid it for another reason. */

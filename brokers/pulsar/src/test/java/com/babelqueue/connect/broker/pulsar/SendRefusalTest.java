@@ -26,6 +26,7 @@ class SendRefusalTest {
     assertRefusal(
         new PulsarClientException.ProducerBlockedQuotaExceededError("x"), SendRefusal.QUOTA);
     assertRefusal(new PulsarClientException.ProducerBusyException("x"), SendRefusal.QUOTA);
+    assertRefusal(new PulsarClientException.ProducerFencedException("x"), SendRefusal.QUOTA);
     assertRefusal(new PulsarClientException.AuthorizationException("x"), SendRefusal.FORBIDDEN);
   }
 
@@ -33,7 +34,7 @@ class SendRefusalTest {
   void whatConcernsTheConnectionIsNot() {
     assertThat(SendRefusal.of(new PulsarClientException.TimeoutException("x"))).isEmpty();
     assertThat(SendRefusal.of(new PulsarClientException.AlreadyClosedException("x"))).isEmpty();
-    assertThat(SendRefusal.of(new PulsarClientException.ProducerFencedException("x"))).isEmpty();
+
     assertThat(SendRefusal.of(null)).isEmpty();
   }
 
