@@ -44,7 +44,7 @@ class DeliveryLimitTest extends ReceiverFixture {
   }
 
   @Test
-  void theLimitIsFoundAmongOtherArguments() throws Exception {
+  void theLimitIsReadAmongOtherArguments() throws Exception {
     broker.createQueue(
         queue,
         Map.of(
