@@ -32,14 +32,16 @@ public final class Backoff {
   private long refusedFrom = -1;
 
   /**
-   * The backoff that a connector's settings ask for.
+   * The backoff that a connector's settings ask for. The maximum also limits the first delay.
    *
    * @param random yields values in [0, 1)
    */
   public static Backoff of(AbstractConfig config, DoubleSupplier random) {
+    Duration initial = ConnectionKeys.RECONNECT_BACKOFF.of(config);
+    Duration max = ConnectionKeys.RECONNECT_BACKOFF_MAX.of(config);
     return new Backoff(
-        ConnectionKeys.RECONNECT_BACKOFF.of(config),
-        ConnectionKeys.RECONNECT_BACKOFF_MAX.of(config),
+        initial.compareTo(max) < 0 ? initial : max,
+        max,
         ConnectionKeys.FATAL_AFTER.of(config),
         random);
   }

@@ -99,4 +99,17 @@ class BackoffTest {
   private static List<Long> delays(Backoff backoff, int count) {
     return Stream.generate(backoff::next).limit(count).map(Duration::toMillis).toList();
   }
+
+  @Test
+  void aMaximumBelowTheFirstDelayLimitsThatToo() {
+    ConfigDef definition = new ConfigDef();
+    ConnectionKeys.addTo(new ConfigSection(definition, "Connection"));
+    AbstractConfig config =
+        new AbstractConfig(
+            definition,
+            Map.of("reconnect.backoff.ms", "500", "reconnect.backoff.max.ms", "200"),
+            false);
+
+    assertThat(Backoff.of(config, () -> 0).next()).isEqualTo(Duration.ofMillis(200));
+  }
 }
