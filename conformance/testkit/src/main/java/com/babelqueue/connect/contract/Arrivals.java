@@ -3,6 +3,7 @@ package com.babelqueue.connect.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +15,10 @@ final class Arrivals {
   private final Set<Integer> firsts = new LinkedHashSet<>();
 
   private final List<Integer> duplicates = new ArrayList<>();
+
+  /** Those that their broker is known to have put behind later ones. */
+  private final Set<Integer> displaced = new HashSet<>();
+
   private int sent;
 
   /** The number of the next message, which is expected from now on. */
@@ -25,6 +30,11 @@ final class Arrivals {
     if (!firsts.add(number)) {
       duplicates.add(number);
     }
+  }
+
+  /** The broker has put this message behind later ones, which no client can prevent. */
+  void displaced(int number) {
+    displaced.add(number);
   }
 
   int sent() {
@@ -67,7 +77,7 @@ final class Arrivals {
     List<Integer> overtaken = new ArrayList<>();
     int last = -1;
     for (int number : firsts) {
-      if (number < last) {
+      if (number < last && !displaced.contains(number)) {
         overtaken.add(number);
       }
       last = Math.max(last, number);

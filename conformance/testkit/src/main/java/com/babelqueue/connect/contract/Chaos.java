@@ -79,6 +79,11 @@ final class Chaos implements AutoCloseable {
 
     /** Checks what else is limited; called whenever no message is missing. */
     default void allArrived() throws Exception {}
+
+    /** The numbers of messages that the broker itself has put behind later ones. */
+    default List<Integer> displaced() {
+      return List.of();
+    }
   }
 
   private final Stage stage;
@@ -126,6 +131,7 @@ final class Chaos implements AutoCloseable {
       checkDeadLetters();
       collect(flow.finish());
       limits.allArrived();
+      limits.displaced().forEach(arrivals::displaced);
       check();
     } finally {
       System.out.println("[chaos] " + this);

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.harness.DeliveryCountHeader;
 import com.babelqueue.connect.harness.TopicReader;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 
 /** Every source under {@link Chaos}; a part of {@link SourceContract}. */
@@ -23,6 +25,11 @@ abstract class SourceChaos extends SourceTakeover {
 
   /** A fault may end a task's connection and then, by a rebalance, the task. */
   private static final int DELIVERIES_PER_FAULT = 2;
+
+  /** Whether a record shows that its broker may have put the message behind later ones. */
+  protected boolean mayBeDisplaced(ConsumerRecord<byte[], byte[]> record) {
+    return false;
+  }
 
   @Test
   void nothingIsLostInChaos() throws Exception {
@@ -58,6 +65,14 @@ abstract class SourceChaos extends SourceTakeover {
     public long mayRepeat(Chaos.Fault fault) {
       mostFaults = Math.max(mostFaults, ++faults);
       return WITHOUT_DUPLICATES.contains(fault) ? 0 : repeatedByALoss();
+    }
+
+    @Override
+    public List<Integer> displaced() {
+      return reader.readUntil(all -> true, Duration.ZERO).stream()
+          .filter(SourceChaos.this::mayBeDisplaced)
+          .map(Envelopes::number)
+          .toList();
     }
 
     @Override

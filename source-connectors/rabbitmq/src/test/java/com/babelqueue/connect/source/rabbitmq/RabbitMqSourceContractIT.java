@@ -1,5 +1,7 @@
 package com.babelqueue.connect.source.rabbitmq;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.babelqueue.connect.contract.SourceContract;
 import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.harness.TestBroker;
@@ -8,6 +10,8 @@ import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import com.rabbitmq.client.Channel;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Header;
 
 /** The promises of every source, with a real RabbitMQ. */
 class RabbitMqSourceContractIT extends SourceContract {
@@ -27,6 +31,13 @@ class RabbitMqSourceContractIT extends SourceContract {
     Map<String, String> settings = super.source(queues, at);
     settings.put("rabbitmq.version.gate", "true");
     return settings;
+  }
+
+  /** A quorum queue puts what is requeued a second time behind what still waits from the first. */
+  @Override
+  protected boolean mayBeDisplaced(ConsumerRecord<byte[], byte[]> record) {
+    Header requeues = record.headers().lastHeader("x-delivery-count");
+    return requeues != null && Integer.parseInt(new String(requeues.value(), UTF_8)) >= 2;
   }
 
   @Override
