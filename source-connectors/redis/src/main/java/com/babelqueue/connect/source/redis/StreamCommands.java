@@ -19,7 +19,8 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
   /**
    * Says how many entries were deleted before the group got them, and has the group take them for
    * read, so that they are counted once. Redis knows since version 7. Says also which entry the
-   * group got last.
+   * group got last. XINFO STREAM copies the first and the last entry, however large, so validation
+   * names no group and does without.
    */
   private static final byte[] COUNT_DELETED =
       """
@@ -28,11 +29,11 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
         for i = 1, #reply, 2 do all[reply[i]] = reply[i + 1] end
         return all
       end
-      local stream = fields(redis.call('XINFO', 'STREAM', KEYS[1]))
-      local added = stream['entries-added']
       for _, reply in ipairs(redis.call('XINFO', 'GROUPS', KEYS[1])) do
         local group = fields(reply)
         if group['name'] == ARGV[1] then
+          local stream = fields(redis.call('XINFO', 'STREAM', KEYS[1]))
+          local added = stream['entries-added']
           local last, lost = group['last-delivered-id'], 0
           local deleted = added and added - stream['length']
           local known = group['entries-read']
