@@ -102,7 +102,7 @@ final class ReceiveRoom {
       return true;
     }
     silentSince = now;
-    if (!suspended && !isOpen()) {
+    if (!suspended && (receiver.suspendsAtByteLimit() ? !isOpen() : !wantsMessages())) {
       receiver.suspend();
       suspended = true;
     }
@@ -146,12 +146,15 @@ final class ReceiveRoom {
 
   /** Whether the broker is to go on delivering, be there room at this moment or not. */
   private boolean isOpen() {
+    return wantsMessages() && inFlight.freeBytes() > 0;
+  }
+
+  private boolean wantsMessages() {
     return !recordQueue.hasFailed()
         && !connection.isOutdated()
         && !receiver.needsReconnect()
         && !awaitsKafka()
         && pollActivity.isRecent()
-        && inFlight.freeBytes() > 0
         && !deduplication.isUndecided();
   }
 

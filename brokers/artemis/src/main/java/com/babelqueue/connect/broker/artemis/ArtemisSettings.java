@@ -68,8 +68,11 @@ public final class ArtemisSettings {
   /** The client's own default is for ever. */
   private static final long REQUEST_TIMEOUT_MS = 10_000;
 
-  /** The client gives up a consumer whose broker takes longer to stop pushing. */
-  private static final long DRAIN_TIMEOUT_MS = 5_000;
+  /**
+   * The client gives up a consumer whose broker takes longer to stop pushing. A whole prefetch of
+   * large messages may come first.
+   */
+  private static final long DRAIN_TIMEOUT_MS = 20_000;
 
   /** A close is part of a stop, which has its own bound. */
   private static final long CLOSE_TIMEOUT_MS = 1_500;

@@ -36,6 +36,9 @@ final class QueueConsumers {
    */
   static final Duration PUTTING_BACK = Duration.ofMillis(200);
 
+  /** A message may be held for minutes, which must not stall the others. */
+  private static final Duration LONGEST_DETACH = Duration.ofSeconds(30);
+
   /** One look at all queues takes no longer. */
   private static final long LONGEST_LOOK = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -98,15 +101,16 @@ final class QueueConsumers {
   /**
    * Sees to it that there are consumers, with the prefetch that is right now.
    *
+   * @param unsettled whether messages that were taken are not settled yet
    * @return false while there are none
    */
-  boolean fit() throws BrokerException {
+  boolean fit(boolean unsettled) throws BrokerException {
     share = prefetch.raise(share);
     if (!links.isEmpty() && prefetch.misfits(share)) {
       close();
     }
     long now = ticker.getAsLong();
-    if (links.isEmpty() && openFrom - now <= 0) {
+    if (links.isEmpty() && openFrom - now <= 0 && !(unsettled && awaitsDetach(now))) {
       prefetch.consumersEnded();
       open(prefetch.wanted());
     }
@@ -118,6 +122,14 @@ final class QueueConsumers {
       }
     }
     return !links.isEmpty();
+  }
+
+  /**
+   * The link of a closed consumer stays until its messages are settled, and the broker ends the
+   * next link to the same subscription along with it.
+   */
+  private boolean awaitsDetach(long now) {
+    return attachment.toTopics() && now - openFrom < LONGEST_DETACH.toNanos();
   }
 
   long takeRequeued() {
@@ -176,7 +188,7 @@ final class QueueConsumers {
           });
     }
     requeued += prefetch.takeBuffered();
-    boolean buffered = share > 0 && !links.isEmpty();
+    boolean buffered = (share > 0 || attachment.toTopics()) && !links.isEmpty();
     links.clear();
     byConsumer.clear();
     if (buffered) {

@@ -177,7 +177,7 @@ final class QueueSession {
         && prefetch.prefetched().needsNewConsumers(unsettled, ticker.getAsLong())) {
       consumers.close();
     }
-    if (!consumers.fit()) {
+    if (!consumers.fit(unsettled > 0)) {
       signals.await(QueueConsumers.PUTTING_BACK, false);
       return List.of();
     }
