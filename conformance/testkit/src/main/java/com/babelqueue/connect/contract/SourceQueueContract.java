@@ -28,11 +28,6 @@ abstract class SourceQueueContract extends SourceChaos {
     return Optional.empty();
   }
 
-  /** Whether the order holds when consumers close while others' messages wait for redelivery. */
-  protected boolean keepsOrderWhenRequeuedTwice() {
-    return keepsOrder();
-  }
-
   /**
    * Creates a queue from which this source would lose messages, repeat them for ever, or get none.
    */
@@ -66,7 +61,7 @@ abstract class SourceQueueContract extends SourceChaos {
     awaitEmpty("mixed");
 
     List<Integer> numbers = readToEnd("mixed").stream().map(Envelopes::number).toList();
-    assertThat(keepsOrderWhenRequeuedTwice() ? numbers : numbers.stream().sorted().toList())
+    assertThat(keepsOrder() ? numbers : numbers.stream().sorted().toList())
         .isEqualTo(IntStream.range(0, count).boxed().toList());
     assertThat((Long) TaskCounters.of("mixed").get("HighestDeliveryCount")).isBetween(1L, 2L);
     rest().delete("mixed");

@@ -33,9 +33,9 @@ class ClassicSourceContractIT extends SourceContract {
     return new UnfitQueue("artemis.subscription", Map.of("artemis.subscription", "readers"));
   }
 
-  /** Classic puts what a closing consumer returns behind what already waits for redelivery. */
+  /** By default, what a closing consumer returns goes behind what already waits for redelivery. */
   @Override
-  protected boolean keepsOrderWhenRequeuedTwice() {
-    return false;
+  protected void createOrderedQueue(TestBroker at, String name) throws Exception {
+    ((ClassicTestBroker) at).createOrderedQueue(name);
   }
 }

@@ -102,6 +102,12 @@ public final class ClassicTestBroker extends AmqpTestBroker {
     queue(name).purge();
   }
 
+  /** The same with the destination policy {@code strictOrderDispatch}. */
+  public void createOrderedQueue(String name) throws Exception {
+    createQueue(name);
+    queue(name).setStrictOrderDispatch(true);
+  }
+
   @Override
   public long ready(String queue) throws Exception {
     DestinationStatistics counts = queue(queue).getDestinationStatistics();
