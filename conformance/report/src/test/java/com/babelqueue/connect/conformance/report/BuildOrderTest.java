@@ -24,8 +24,10 @@ class BuildOrderTest {
   private static final Path ROOT = Path.of(System.getProperty(SuiteDirectories.ROOT_PROPERTY));
   private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
   private static final Pattern ARTIFACT = Pattern.compile("<artifactId>([^<]+)</artifactId>");
+
+  /** A use of these types, not their name in a string. */
   private static final Pattern RUNS_CASES =
-      Pattern.compile("\\b(SuiteTests|SourceConformance|SinkConformance)\\b");
+      Pattern.compile("\\b(SuiteTests|SourceConformance|SinkConformance)\\b(?!\")");
 
   @Test
   void waitsForEveryModuleThatRunsCases() throws IOException {
