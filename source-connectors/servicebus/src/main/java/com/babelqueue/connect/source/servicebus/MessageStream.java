@@ -23,8 +23,8 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage>
   /** After so long without a message, what was asked for is not on its way. */
   static final Duration QUIET = Duration.ofMillis(150);
 
-  /** A slow network, of 1 MB a second. */
-  private static final long NANOS_PER_BYTE = 1_000;
+  /** A slow network or a busy peer, of 100 kB a second. */
+  private static final long NANOS_PER_BYTE = 10_000;
 
   /** Well within the shortest lock that is recommended. */
   private static final Duration LONGEST_TRANSIT = Duration.ofSeconds(5);
