@@ -6,10 +6,12 @@ import java.util.Locale;
 public enum Question {
   KAFKA_DISTANCE("Is an example as fast with Kafka 20 ms away as with Kafka near?"),
   FIRST_MINUTE("How fast is a new worker in its first minute?"),
-  LATENCY("How long does a record take through a sink, the queue and a source?"),
+  LATENCY("Does a message cross as quickly as through a bare loop?"),
   BACKLOG("Does ten times the backlog change the rate?"),
   RAW_FORMAT("Is message.format=raw as fast as babelqueue?"),
   OTHER_BUILD("Is this build as fast as another one?"),
+  FIRST_MINUTE_CPU("Does this build need less CPU than another one in its first minute?"),
+  TRICKLE("And at a low rate?"),
   SOURCES("Is a source as fast as a bare loop of its client?"),
   SINKS("Is a sink as fast as a bare loop of its client?"),
   BUSY_QUEUES("Is a busy queue as fast among many as alone?"),

@@ -6,6 +6,7 @@ import com.babelqueue.connect.contract.Variant;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,8 @@ class BenchmarksIT {
         "redis",
         folder,
         List.of(
-            "parts=source,sink",
+            "parts=source,sink,latency",
+            "rates=500",
             "distances=2",
             "rounds=1",
             "warmup=0",
@@ -37,8 +39,17 @@ class BenchmarksIT {
     JsonNode all = new ObjectMapper().readTree(folder.resolve("benchmarks.json").toFile());
     assertThat(all.path("sinks").path("redis-256m").path("command").asText())
         .endsWith(
-            "-Dbenchmarks='redis parts=source,sink distances=2 rounds=1 warmup=0 messages=500 heap=256m'");
-    List<JsonNode> results = all.findParents("subject");
+            "-Dbenchmarks='redis parts=source,sink,latency rates=500 distances=2 rounds=1 warmup=0 messages=500 heap=256m'");
+    assertThat(all.path("latency").findParents("subject"))
+        .allSatisfy(
+            row -> {
+              assertThat(row.path("value").asDouble()).isPositive();
+              assertThat(row.path("referenceValue").asDouble()).isPositive();
+            })
+        .extracting(row -> row.path("subject").asText())
+        .containsExactly("redis-256m source", "redis-256m sink", "redis-256m source, exactly-once");
+    List<JsonNode> results = new ArrayList<>(all.path("sources").findParents("subject"));
+    results.addAll(all.path("sinks").findParents("subject"));
     assertThat(results)
         .extracting(result -> result.path("subject").asText())
         .containsExactly("redis-256m source", "redis-256m sink");
@@ -59,8 +70,8 @@ class BenchmarksIT {
         "redis",
         folder,
         List.of(
-            "stock=true",
-            "parts=kafka,backlog",
+            "parts=kafka,backlog,first-minute",
+            "minute=1",
             "directions=source",
             "rounds=2",
             "warmup=0",
@@ -72,13 +83,13 @@ class BenchmarksIT {
             .findParents("subject");
     assertThat(results)
         .extracting(result -> result.path("reference").asText())
-        .containsExactlyInAnyOrder("Kafka near", "200 messages");
+        .containsExactlyInAnyOrder("Kafka near", "200 messages", "steady state");
     assertThat(results)
         .allSatisfy(
             result -> {
-              assertThat(result.path("subject").asText()).isEqualTo("redis-stock source");
+              assertThat(result.path("subject").asText()).isEqualTo("redis source");
               assertThat(result.path("value").asDouble()).isPositive();
-              assertThat(result.path("more").has("spread, %")).isTrue();
+              assertThat(result.path("more").has("spread of the other, %")).isTrue();
             });
   }
 }

@@ -5,13 +5,13 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.consumer.Consumer;
 
 /**
  * The least that moving messages takes: a broker's own client at its best batching, Kafka's client,
- * settlement after the other side's acknowledgement, and nothing else. Found by {@link
- * java.util.ServiceLoader}, one for each broker; the benchmarks run the loops in a JVM of their own
- * and the broker in another. One thread calls it.
+ * settlement after the other side's acknowledgement, and nothing else. A loop keeps the order where
+ * its connector does, and holds back no message for a batch when there is no backlog. Found by
+ * {@link java.util.ServiceLoader}, one for each broker; the benchmarks run the loops in a JVM of
+ * their own and the broker in another. One thread calls it.
  */
 public interface BareLoops extends AutoCloseable {
   /** Starts, or finds, the broker to measure with. */
@@ -36,7 +36,7 @@ public interface BareLoops extends AutoCloseable {
   void source(String queue, int count, BareTopic topic) throws Exception;
 
   /** Moves so many records into a queue; returns when the last one is confirmed. */
-  void sink(String queue, int count, Consumer<byte[], byte[]> consumer) throws Exception;
+  void sink(String queue, int count, BareRecords records) throws Exception;
 
   /**
    * Takes room for so many messages. Every loop has a bound: the clock stops with the last message

@@ -49,9 +49,22 @@ record Alternation(List<Move> subject, List<Move> reference) {
   }
 
   /** How far the runs lie apart: the highest figure less the lowest, in percent of the median. */
-  static <T> double spread(List<T> runs, ToDoubleFunction<T> figure) {
+  private static <T> double spread(List<T> runs, ToDoubleFunction<T> figure) {
     DoubleSummaryStatistics all = runs.stream().mapToDouble(figure).summaryStatistics();
     return 100 * (all.getMax() - all.getMin()) / median(runs, figure);
+  }
+
+  /** The spread of each side that ran more than once, by its column. */
+  static <T> Map<String, Double> spreads(
+      List<T> subject, List<T> reference, ToDoubleFunction<T> figure) {
+    Map<String, Double> spreads = new TreeMap<>();
+    if (subject.size() > 1) {
+      spreads.put("spread, %", spread(subject, figure));
+    }
+    if (reference.size() > 1) {
+      spreads.put("spread of the other, %", spread(reference, figure));
+    }
+    return spreads;
   }
 
   /** The two median rates as a row, with the spread of each side where it ran more than once. */
@@ -60,12 +73,7 @@ record Alternation(List<Move> subject, List<Move> reference) {
     double rate = median(subject, Move::rate);
     double referenceRate = median(reference, Move::rate);
     Map<String, Double> all = new TreeMap<>(more);
-    if (subject.size() > 1) {
-      all.put("spread, %", spread(subject, Move::rate));
-    }
-    if (reference.size() > 1) {
-      all.put("spread of the other, %", spread(reference, Move::rate));
-    }
+    all.putAll(spreads(subject, reference, Move::rate));
     return new Result(
         name,
         condition,

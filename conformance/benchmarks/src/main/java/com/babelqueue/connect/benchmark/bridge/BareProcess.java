@@ -25,11 +25,12 @@ final class BareProcess implements AutoCloseable {
   private final Process process;
   private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
 
-  BareProcess(List<String> options, String kafka) {
+  BareProcess(List<String> options, String kafka, Map<String, String> overrides) {
     ProcessBuilder builder =
         new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     builder.command().addAll(options);
     builder.command().addAll(List.of(BareLoopMain.class.getName(), kafka));
+    overrides.forEach((key, value) -> builder.command().add(key + "=" + value));
     // Not on the command line, where some systems have no room for it.
     builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
     try {

@@ -24,12 +24,13 @@ final class BenchmarkOptions {
     DEFAULTS.put("messages", "0");
     DEFAULTS.put("partitions", "1");
     DEFAULTS.put("kib", "900");
-    DEFAULTS.put("heap", "1g");
+    DEFAULTS.put("heap", "2g");
     DEFAULTS.put("folder", "");
     DEFAULTS.put("bodies", "false");
     DEFAULTS.put("worker", "");
     DEFAULTS.put("set", "");
-    DEFAULTS.put("stock", "false");
+    DEFAULTS.put("stock", "true");
+    DEFAULTS.put("minute", "60");
     DEFAULTS.put("rates", "100,2000");
     DEFAULTS.put("other", "");
     DEFAULTS.put("directions", "source,sink");
@@ -76,9 +77,22 @@ final class BenchmarkOptions {
     return Arrays.stream(text(name).split(",", -1)).map(Integer::valueOf).toList();
   }
 
-  /** Which parts to measure. */
+  /**
+   * Which parts to measure. A worker's first minute comes before all others, and its steady state
+   * after them.
+   */
   List<String> parts() {
-    return List.of(text("parts").split(",", -1));
+    List<String> parts = new ArrayList<>(List.of(text("parts").split(",", -1)));
+    if (parts.remove("first-minute")) {
+      parts.add(0, "first-minute");
+      parts.add("steady-state");
+    }
+    return parts;
+  }
+
+  /** How long a worker counts as new, in seconds. */
+  int minute() {
+    return number("minute");
   }
 
   /** Round trips to the broker, in milliseconds; the shortest first. */
@@ -128,7 +142,7 @@ final class BenchmarkOptions {
 
   /** The heap of the worker and of the bare loops, as {@code -Xmx} takes it. */
   String heap() {
-    return isStock() ? given.getOrDefault("heap", "2g") : text("heap");
+    return text("heap");
   }
 
   /** Whether JVMs have Kafka's own flags, and connectors the settings of their examples. */
@@ -149,8 +163,7 @@ final class BenchmarkOptions {
   /** A built checkout whose plugin jars are the reference. */
   Path other() {
     if (text("other").isEmpty()) {
-      throw new IllegalArgumentException(
-          "parts=other needs other=FOLDER, a checkout that is built");
+      throw new IllegalArgumentException("This part needs other=FOLDER, a checkout that is built");
     }
     return Path.of(text("other"));
   }
@@ -213,7 +226,7 @@ final class BenchmarkOptions {
    */
   String run(String broker) {
     return broker
-        + (isStock() ? "-stock" : "")
+        + (isStock() ? "" : "-hurried")
         + (text("heap").equals(DEFAULTS.get("heap")) ? "" : "-" + heap())
         + (partitions() == 1 ? "" : "-" + partitions() + "-partitions")
         + (connectorSettings().isEmpty() ? "" : "-tuned")

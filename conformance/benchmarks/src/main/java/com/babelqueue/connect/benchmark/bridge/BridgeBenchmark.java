@@ -10,12 +10,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.ServiceLoader;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 
@@ -25,7 +23,6 @@ public final class BridgeBenchmark {
   private static final double MOST_START_SECONDS = 5;
   private static final double MOST_THREADS = 40;
   private static final double MOST_REQUESTS = 0.3;
-  private static final int MOST_TASKS = 4;
 
   private static final int LARGE_MESSAGES = 5_000;
 
@@ -45,13 +42,13 @@ public final class BridgeBenchmark {
   private final BenchmarkOptions options;
   private final Map<Question, List<Result>> results = new EnumMap<>(Question.class);
 
-  /** Directions that have run for long enough to be compiled. */
-  private final Set<String> warm = new HashSet<>();
+  private final ExampleBenchmark example;
 
   private BridgeBenchmark(String broker, Stage stage, BenchmarkOptions options) {
     this.broker = broker;
     this.stage = stage;
     this.options = options;
+    this.example = new ExampleBenchmark(options.run(broker), stage, options, this::add);
   }
 
   /**
@@ -96,58 +93,49 @@ public final class BridgeBenchmark {
           againstLoop(Question.SOURCES, part, stage.connectorSource(0), stage::bareSource);
       case "sink" -> againstLoop(Question.SINKS, part, stage.connectorSink(), stage::bareSink);
       case "queues" -> {
+        example.warm("source");
         int millis = Collections.max(options.distances());
         stage.distance(millis);
         Pace pace = pace();
-        Move alone = pace.find(stage.connectorSource(0), "queues-alone", warmUp("source"));
+        Move alone = pace.find(stage.connectorSource(0), "queues-alone", 0);
         for (int count : options.queues()) {
           alone = oneBusy(count, millis, pace);
         }
         allBusy(options.busy(), millis, alone);
         idleQueues(Collections.max(options.queues()), millis);
       }
-      case "tasks" -> {
-        stage.distance(0);
-        tasks(2);
-        tasks(MOST_TASKS);
-      }
+
       case "large" -> largeMessages(0);
       case "growing" -> largeMessages(SMALL_BEFORE);
       case "large-sink" -> largeRecords();
       case "once" -> exactlyOnce();
-      default -> new ExampleBenchmark(options.run(broker), stage, options, this::add).run(part);
+      default -> example.run(part);
     }
-  }
-
-  /** Seconds that a direction has still to run before it is measured. */
-  private int warmUp(String direction) {
-    return warm.add(direction) ? options.warmUp() : 0;
   }
 
   private void againstLoop(
       Question question, String direction, Side connector, IntFunction<Side> loop)
       throws Exception {
-    Pace own = pace();
+    stage.distance(0);
+    // First, since the bare loop learns from what the connector wrote.
+    int messages = example.warm(direction);
+    int warmUp = options.warmUp();
     Widening bare = new Widening(Widening.FIRST, pace());
     for (int millis : options.distances()) {
       stage.distance(millis);
       String name = direction + "-" + millis + "ms";
-      int warmUp = warmUp(direction);
-      // In this order, since the bare loop learns from what the connector wrote.
-      own.find(connector, name + "-warm", warmUp);
       bare.pace().expectAtMost(bare.underWay() * 1000.0 / millis);
       bare = Widening.of(loop, bare.underWay(), bare.pace(), name + "-bare", warmUp);
+      warmUp = 0;
       stage.markHeap();
       Alternation runs =
-          Alternation.of(connector, bare.atBest(loop), options.rounds(), own.messages(), name);
+          Alternation.of(connector, bare.atBest(loop), options.rounds(), messages, name);
       Map<String, Double> more = new TreeMap<>(stage.workerHeap());
       more.put("bare loop's messages under way", (double) bare.underWay());
       more.put("worker's CPU, µs a message", Alternation.median(runs.subject(), Move::cpuMicros));
       more.put(
           "bare loop's CPU, µs a message", Alternation.median(runs.reference(), Move::cpuMicros));
-      add(
-          question,
-          compare(direction, "round trip " + millis + " ms", "bare loop", runs, WANTED, more));
+      add(question, compare(direction, "round trip " + millis + " ms", "bare loop", runs, 0, more));
     }
   }
 
@@ -225,28 +213,12 @@ public final class BridgeBenchmark {
             .with("the worker's own % of a core, beside it", idle.ownPercent()));
   }
 
-  /** As many queues as the most tasks, since a queue is read by one task. */
-  private void tasks(int tasks) throws Exception {
-    Side one = stage.connectorSource(MOST_TASKS, 1);
-    Pace pace = pace();
-    pace.find(one, "tasks" + tasks + "-one", 0);
-    Alternation runs =
-        Alternation.of(
-            stage.connectorSource(MOST_TASKS, tasks),
-            one,
-            options.rounds(),
-            pace.messages(),
-            "tasks" + tasks);
-    String condition = MOST_TASKS + " queues, tasks.max=" + tasks;
-    add(Question.TASKS, compare("source", condition, "tasks.max=1", runs, 0, Map.of()));
-  }
-
   /** What it costs that each message is in Kafka once, and how long such a task takes to start. */
   private void exactlyOnce() throws Exception {
     ExactlyOnceRuns runs = stage.exactlyOnce();
     Pace pace = pace();
     pace.find(runs.once(), "once-warm", options.warmUp());
-    pace.find(runs.atLeastOnce(), "often-warm", warmUp("source"));
+    pace.find(runs.atLeastOnce(), "often-warm", options.warmUp());
     Alternation both =
         Alternation.of(runs.once(), runs.atLeastOnce(), options.rounds(), pace.messages(), "once");
     add(

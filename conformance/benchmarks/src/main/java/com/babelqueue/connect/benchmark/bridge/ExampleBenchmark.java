@@ -3,30 +3,37 @@ package com.babelqueue.connect.benchmark.bridge;
 import com.babelqueue.connect.benchmark.Bound;
 import com.babelqueue.connect.benchmark.Question;
 import com.babelqueue.connect.benchmark.Result;
-import com.babelqueue.connect.benchmark.bridge.RoundTrips.Timing;
-import com.babelqueue.connect.harness.WorkerSettings;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Compares a connector with itself under other conditions: Kafka far away, a new worker, a low
- * rate, a deep backlog, another build. One thread.
+ * Compares a connector with itself under other conditions: Kafka far away, a new worker, more
+ * tasks, a deep backlog, another build. One thread.
  */
 final class ExampleBenchmark {
-
   private static final double WANTED_AT_A_DISTANCE = 0.7;
   private static final int DEEPER = 10;
-  private static final Duration FIRST_MINUTE = Duration.ofMinutes(1);
+
+  /** A queue is read by one task, so there are as many queues as the most tasks. */
+  private static final List<Integer> TASKS = List.of(1, 2, 4);
 
   private final String name;
   private final Stage stage;
   private final BenchmarkOptions options;
   private final BiConsumer<Question, Result> results;
+
+  /** By direction, for those that have warmed up on the stage's worker. */
+  private final Map<String, Pace> paces = new HashMap<>();
+
+  /** By direction, the runs of that worker's first minute. */
+  private final Map<String, List<Move>> cold = new HashMap<>();
 
   ExampleBenchmark(
       String name, Stage stage, BenchmarkOptions options, BiConsumer<Question, Result> results) {
@@ -38,91 +45,119 @@ final class ExampleBenchmark {
 
   void run(String part) throws Exception {
     stage.distance(0);
-    if (part.equals("latency")) {
-      latency("at least once", UnaryOperator.identity(), Map.of());
-      latency(
-          "exactly once",
-          WorkerSettings::withExactlyOnce,
-          Map.of("exactly.once.support", "required", "transaction.boundary", "connector"));
-      return;
-    }
-    for (String direction : options.directions()) {
-      switch (part) {
-        case "kafka" -> distantKafka(direction);
-        case "first-minute" -> firstMinute(direction);
-        case "backlog" -> backlog(direction);
-        case "raw" -> rawFormat(direction);
-        case "other" -> otherBuild(direction);
-
-        default -> throw new IllegalArgumentException("no such part: " + part);
+    LatencyBenchmark latency = new LatencyBenchmark(name, stage, options, results);
+    switch (part) {
+      case "latency" -> latency.againstBareLoops();
+      case "first-minute" -> firstMinute();
+      case "tasks" -> tasks();
+      default -> {
+        for (String direction : options.directions()) {
+          switch (part) {
+            case "kafka" -> distantKafka(direction);
+            case "steady-state" -> steadyState(direction);
+            case "backlog" -> backlog(direction);
+            case "raw" -> rawFormat(direction);
+            case "other" -> otherBuild(direction);
+            case "trickle" -> latency.againstOtherBuild(direction);
+            default -> throw new IllegalArgumentException("no such part: " + part);
+          }
+        }
       }
     }
   }
 
+  /** Warms a direction up unless it is warm, and returns how many messages a run should move. */
+  int warm(String direction) throws Exception {
+    if (!paces.containsKey(direction)) {
+      paces.put(direction, pace());
+      paces.get(direction).find(usual(direction), "warm-" + direction, options.warmUp());
+    }
+    return paces.get(direction).messages();
+  }
+
+  private Side usual(String direction) {
+    return stage.connector(direction, stage.worker(), Map.of());
+  }
+
   private void distantKafka(String direction) throws Exception {
-    Side near = stage.connector(direction, stage.worker(), Map.of());
+    int messages = warm(direction);
     Side far = stage.connector(direction, stage.worker(), stage.distantKafka());
-    String run = "kafka-" + direction;
-    int nearMessages = warm(near, run + "-near");
-    Pace pace = pace();
-    pace.find(far, run + "-far", 0);
-    Alternation runs =
-        Alternation.of(
-            (one, any) -> far.move(one, pace.messages()),
-            near,
-            options.rounds(),
-            nearMessages,
-            run);
     add(
         Question.KAFKA_DISTANCE,
-        runs,
+        Alternation.of(far, usual(direction), options.rounds(), messages, "kafka-" + direction),
         direction,
         "Kafka " + DistantKafka.MILLIS + " ms away",
         "Kafka near",
         direction.equals("source") ? Bound.atLeast(WANTED_AT_A_DISTANCE) : null);
   }
 
-  /** The minute counts only while messages move, not while queues are filled. */
-  private void firstMinute(String direction) throws Exception {
-    try (BenchedWorker worker = stage.newWorker(UnaryOperator.identity())) {
-      Side side = stage.connector(direction, worker, Map.of());
-      List<Move> cold = new ArrayList<>();
-      Pace pace = pace();
-      pace.find(
-          (run, messages) -> {
-            cold.add(side.move(run, messages));
-            return cold.get(cold.size() - 1);
-          },
-          "cold-" + direction,
-          (double) FIRST_MINUTE.toSeconds());
-      Move minute =
-          new Move(
-              cold.stream().mapToInt(Move::messages).sum(),
-              cold.stream().mapToLong(Move::nanos).sum(),
-              cold.stream().map(Move::cpu).reduce(Duration.ZERO, Duration::plus));
-      pace.find(side, "warming-" + direction, options.warmUp());
-      List<Move> steady = new ArrayList<>();
-      for (int i = 0; i < options.rounds(); i++) {
-        steady.add(Alternation.run(side, "steady-" + direction + i, pace.messages()));
+  /** The directions take turns. The minute also passes while queues and topics are filled. */
+  private void firstMinute() throws Exception {
+    long end = endOfMinute();
+    for (int i = 0; i == 0 || System.nanoTime() - end < 0; i++) {
+      for (String direction : options.directions()) {
+        Pace pace = paces.computeIfAbsent(direction, any -> pace());
+        cold.computeIfAbsent(direction, any -> new ArrayList<>())
+            .add(pace.step(usual(direction), "cold-" + direction + i));
       }
+    }
+  }
+
+  private long endOfMinute() {
+    return System.nanoTime() + TimeUnit.SECONDS.toNanos(options.minute());
+  }
+
+  private void steadyState(String direction) throws Exception {
+    List<Move> steady = new ArrayList<>();
+    for (int i = 0; i < options.rounds(); i++) {
+      steady.add(paces.get(direction).step(usual(direction), "steady-" + direction + i));
+    }
+    add(
+        Question.FIRST_MINUTE,
+        new Alternation(List.of(Move.sum(cold.get(direction))), steady),
+        direction,
+        firstSeconds(),
+        "steady state",
+        null);
+  }
+
+  private String firstSeconds() {
+    return "first " + options.minute() + " s";
+  }
+
+  private void tasks() throws Exception {
+    int messages = warm("source");
+    int queues = Collections.max(TASKS);
+    Map<Integer, List<Move>> runs = new HashMap<>();
+    for (int i = 0; i < options.rounds() * TASKS.size(); i++) {
+      // Each round begins with another number of tasks.
+      int tasks = TASKS.get((i + i / TASKS.size()) % TASKS.size());
+      runs.computeIfAbsent(tasks, any -> new ArrayList<>())
+          .add(
+              Alternation.run(
+                  stage.connectorSource(queues, tasks), "tasks" + tasks + "-" + i, messages));
+    }
+    for (int tasks : TASKS.subList(1, TASKS.size())) {
       add(
-          Question.FIRST_MINUTE,
-          new Alternation(List.of(minute), steady),
-          direction,
-          "first minute",
-          "steady state",
+          Question.TASKS,
+          new Alternation(runs.get(tasks), runs.get(1)),
+          "source",
+          queues + " queues, tasks.max=" + tasks,
+          "tasks.max=1",
           null);
     }
   }
 
+  /** Reading the live heap pauses the worker, which would show in a short run's rate. */
   private void backlog(String direction) throws Exception {
-    Side side = stage.connector(direction, stage.worker(), Map.of());
-    int messages = warm(side, "backlog-" + direction);
+    int messages = warm(direction);
     Map<String, Double> heaps = new TreeMap<>();
+    withHeap(direction, "live heap of the other", heaps).move("heap-" + direction, messages);
+    Side deep = withHeap(direction, "live heap, MiB", heaps);
     Alternation runs =
         Alternation.of(
-            withHeap(side, DEEPER, "heap MiB", heaps),
-            withHeap(side, 1, "heap MiB of the other", heaps),
+            (run, few) -> deep.move(run, DEEPER * few),
+            usual(direction),
             options.rounds(),
             messages,
             "deep-" + direction);
@@ -136,16 +171,24 @@ final class ExampleBenchmark {
             heaps));
   }
 
-  private Side withHeap(Side side, int factor, String column, Map<String, Double> heaps) {
-    return (run, messages) -> {
-      stage.markHeap();
-      Move move = side.move(run, factor * messages);
-      Double kept = stage.workerHeap().get(HeapLog.AFTER_COLLECTIONS);
-      if (kept != null) {
-        heaps.merge(column, kept, Math::max);
-      }
-      return move;
-    };
+  /** Notes the most that the worker's heap holds once a tenth of a run has arrived. */
+  private Side withHeap(String direction, String column, Map<String, Double> heaps) {
+    return stage.connector(
+        direction,
+        stage.worker(),
+        Map.of(),
+        crossing -> {
+          boolean[] read = {false};
+          return Crossing.of(
+              crossing.count(),
+              () -> {
+                if (!read[0] && crossing.arrived() > crossing.count() / 10) {
+                  read[0] = true;
+                  heaps.merge(column, WorkerFigures.liveHeapMib(stage.worker().pid()), Math::max);
+                }
+                return crossing.arrived();
+              });
+        });
   }
 
   private void rawFormat(String direction) throws Exception {
@@ -153,29 +196,39 @@ final class ExampleBenchmark {
     Side envelopes =
         stage.connector(direction, stage.worker(), Map.of("message.format", "babelqueue"));
     String run = "format-" + direction;
-    int messages = Math.min(warm(raw, run + "-raw"), warm(envelopes, run + "-envelopes"));
+    Pace pace = pace();
+    pace.find(raw, run + "-raw", options.warmUp());
+    pace.find(envelopes, run + "-envelopes", options.warmUp());
     add(
         Question.RAW_FORMAT,
-        Alternation.of(raw, envelopes, options.rounds(), messages, run),
+        Alternation.of(raw, envelopes, options.rounds(), pace.messages(), run),
         direction,
         "raw",
         "babelqueue",
         Bound.atLeast(1));
   }
 
-  /** Both get a new worker, so that neither is compiled further than the other. */
+  /**
+   * Both get a new worker and the same runs, so that neither is compiled further than the other.
+   */
   private void otherBuild(String direction) throws Exception {
+    // Release 1.0.0 has no other format.
+    Map<String, String> format = Map.of("message.format", "babelqueue");
     try (BenchedWorker own = stage.newWorker(UnaryOperator.identity());
         BenchedWorker other = stage.newWorker(options.other())) {
-      Side subject = stage.connector(direction, own, Map.of());
-      Side reference = stage.connector(direction, other, Map.of());
+      Side subject = stage.connector(direction, own, format);
+      Side reference = stage.connector(direction, other, format);
+      Pace pace = pace();
+      stage.distance(0);
+      firstMinuteCpu(direction, subject, reference, pace);
       for (int millis : options.distances()) {
         stage.distance(millis);
         String run = "build-" + direction + millis;
-        int messages = Math.min(warm(subject, run + "-own"), warm(reference, run + "-other"));
+        Alternation.run(subject, run + "-own", pace.messages());
+        pace.step(reference, run + "-other");
         add(
             Question.OTHER_BUILD,
-            Alternation.of(subject, reference, options.rounds(), messages, run),
+            Alternation.of(subject, reference, options.rounds(), pace.messages(), run),
             direction,
             "round trip " + millis + " ms",
             "the other build",
@@ -184,56 +237,29 @@ final class ExampleBenchmark {
     }
   }
 
-  private void latency(
-      String guarantee, UnaryOperator<WorkerSettings> workerSettings, Map<String, String> source)
+  private void firstMinuteCpu(String direction, Side subject, Side reference, Pace pace)
       throws Exception {
-    String run = guarantee.replace(' ', '-');
-    try (BenchedWorker worker = stage.newWorker(workerSettings);
-        RoundTrips bridge = stage.roundTrips(worker, run, source);
-        RoundTrips kafka = stage.kafkaAlone(run + "-alone")) {
-      for (int rate : options.rates()) {
-        bridge.run(rate, Math.max(1, rate * options.warmUp()), worker.pid());
-        int count = options.messages() == 0 ? rate * options.seconds() : options.messages();
-        List<Timing> through = new ArrayList<>();
-        List<Timing> alone = new ArrayList<>();
-        for (int i = 0; i < options.rounds(); i++) {
-          through.add(bridge.run(rate, count, worker.pid()));
-          alone.add(kafka.run(rate, Math.min(count, rate), worker.pid()));
-        }
-        double p50 = Alternation.median(through, Timing::p50);
-        // The way through the bridge passes Kafka twice.
-        double twice = 2 * Alternation.median(alone, Timing::p50);
-        results.accept(
-            Question.LATENCY,
-            new Result(
-                name + " sink and source",
-                guarantee + ", " + rate + " a second",
-                "twice through Kafka alone",
-                "ms, p50",
-                p50,
-                twice,
-                p50 / twice,
-                null,
-                figures(through)));
-      }
+    List<Move> own = new ArrayList<>();
+    List<Move> other = new ArrayList<>();
+    long end = endOfMinute();
+    for (int i = 0; i == 0 || System.nanoTime() - end < 0; i++) {
+      own.add(Alternation.run(subject, "new-" + direction + i, pace.messages()));
+      other.add(pace.step(reference, "new-other-" + direction + i));
     }
-  }
-
-  private static Map<String, Double> figures(List<Timing> runs) {
-    Map<String, Double> figures = new TreeMap<>();
-    figures.put("p99, ms", Alternation.median(runs, Timing::p99));
-    figures.put("worker's CPU, % of a core", Alternation.median(runs, Timing::cpuPercent));
-    if (runs.size() > 1) {
-      figures.put("spread, %", Alternation.spread(runs, Timing::p50));
-    }
-    return figures;
-  }
-
-  /** Warms a side up, and returns how many messages a run of it should move. */
-  private int warm(Side side, String run) throws Exception {
-    Pace pace = pace();
-    pace.find(side, run, options.warmUp());
-    return pace.messages();
+    double used = Move.sum(own).cpuMicros();
+    double otherUsed = Move.sum(other).cpuMicros();
+    results.accept(
+        Question.FIRST_MINUTE_CPU,
+        new Result(
+            name + " " + direction,
+            firstSeconds() + ", " + Move.sum(own).messages() + " messages",
+            "the other build",
+            "µs a message",
+            used,
+            otherUsed,
+            used / otherUsed,
+            null,
+            Map.of()));
   }
 
   private Pace pace() {

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.benchmark.bridge;
 
 import java.time.Duration;
+import java.util.List;
 
 /**
  * What moving a batch of messages took, from the first that arrived to the last. Immutable.
@@ -11,6 +12,14 @@ import java.time.Duration;
  */
 record Move(int messages, long nanos, Duration cpu) {
   private static final double NANOS_PER_SECOND = 1e9;
+
+  /** Several runs as one. */
+  static Move sum(List<Move> moves) {
+    return new Move(
+        moves.stream().mapToInt(Move::messages).sum(),
+        moves.stream().mapToLong(Move::nanos).sum(),
+        moves.stream().map(Move::cpu).reduce(Duration.ZERO, Duration::plus));
+  }
 
   double seconds() {
     return nanos / NANOS_PER_SECOND;

@@ -48,11 +48,17 @@ final class Pace {
     int runs = 0;
     boolean tooShort;
     do {
-      move = Alternation.run(side, name + "-" + runs++, messages);
+      move = step(side, name + "-" + runs++);
       run += move.seconds();
-      tooShort = fixed == 0 && move.seconds() < seconds / 2 && messages < MOST;
-      learn(move);
+      tooShort = fixed == 0 && move.seconds() < seconds / 2 && move.messages() < MOST;
     } while (tooShort || run < warmUp);
+    return move;
+  }
+
+  /** Runs a side once. */
+  Move step(Side side, String name) throws Exception {
+    Move move = Alternation.run(side, name, messages);
+    learn(move);
     return move;
   }
 

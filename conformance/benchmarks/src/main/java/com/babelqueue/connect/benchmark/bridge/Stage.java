@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +77,13 @@ final class Stage implements AutoCloseable {
     jvm.add(heapLog.option());
     worker = new BenchedWorker(BenchedWorker.settings(kafka, broker.name()), options, jvm);
     ownThreads = WorkerFigures.threads(worker.pid());
-    bare = new BareProcess(options.jvmOptions(), kafka.bootstrapServers());
+    Map<String, String> overrides = new HashMap<>();
+    if (options.isStock()) {
+      overrides.putAll(
+          BenchedWorker.exampleOf(broker.source("any", address).get("connector.class")));
+      overrides.putAll(BenchedWorker.exampleOf(broker.sink("any", address).get("connector.class")));
+    }
+    bare = new BareProcess(options.jvmOptions(), kafka.bootstrapServers(), overrides);
   }
 
   /** Puts the broker so far away that a round trip takes this long; beside it for zero. */
@@ -111,7 +118,7 @@ final class Stage implements AutoCloseable {
       broker.createQueue(run);
       // In the middle, where no order of the connector's favours it.
       all.add(all.size() / 2, run);
-      return source(worker, Map.of(), run, messages, all, List.of(run), 1);
+      return source(worker, Map.of(), run, topics.arrivals(run, messages), all, List.of(run), 1);
     };
   }
 
@@ -122,18 +129,31 @@ final class Stage implements AutoCloseable {
       for (String queue : all) {
         broker.createQueue(queue);
       }
-      return source(worker, Map.of(), run, messages, all, all, tasks);
+      return source(worker, Map.of(), run, topics.arrivals(run, messages), all, all, tasks);
     };
   }
 
   /** One queue through a source or a sink of any worker, with more settings. */
   Side connector(String direction, BenchedWorker on, Map<String, String> more) {
+    return connector(direction, on, more, UnaryOperator.identity());
+  }
+
+  /** The same with something that watches the run too. */
+  Side connector(
+      String direction, BenchedWorker on, Map<String, String> more, UnaryOperator<Crossing> watch) {
     if (direction.equals("sink")) {
-      return sink(on, more);
+      return sink(on, more, watch);
     }
     return (run, messages) -> {
       broker.createQueue(run);
-      return source(on, more, run, messages, List.of(run), List.of(run), 1);
+      return source(
+          on,
+          more,
+          run,
+          watch.apply(topics.arrivals(run, messages)),
+          List.of(run),
+          List.of(run),
+          1);
     };
   }
 
@@ -161,26 +181,9 @@ final class Stage implements AutoCloseable {
     return distant.overrides();
   }
 
-  /**
-   * Posts a sink and a source to a worker, which take records from one topic through a queue into
-   * another.
-   */
-  RoundTrips roundTrips(BenchedWorker on, String run, Map<String, String> sourceSettings)
-      throws Exception {
-    broker.createQueue(run);
-    topics.create(run);
-    topics.create(run + "-back");
-    Map<String, String> source = BenchedWorker.source(broker, address, List.of(run), run + "-back");
-    source.putAll(sourceSettings);
-    on.post(run + "-back", source, 1);
-    on.post(run, BenchedWorker.sink(broker, address, run), 1);
-    return new RoundTrips(kafka.bootstrapServers(), run, run + "-back");
-  }
-
-  /** Times Kafka alone: written to a topic and read from it. */
-  RoundTrips kafkaAlone(String run) {
-    topics.create(run);
-    return new RoundTrips(kafka.bootstrapServers(), run, run);
+  /** What times single messages, beside the broker. */
+  TimedPaths timed() {
+    return new TimedPaths(broker, kafka.bootstrapServers(), topics, bare);
   }
 
   /** What large messages take of the worker's heap. */
@@ -200,18 +203,18 @@ final class Stage implements AutoCloseable {
       BenchedWorker worker,
       Map<String, String> more,
       String run,
-      int messages,
+      Crossing crossing,
       List<String> read,
       List<String> full,
       int tasks)
       throws Exception {
     topics.create(run);
-    queues.fill(full, messages);
+    queues.fill(full, crossing.count());
     WorkerFigures.awaitRest();
     Map<String, String> settings = BenchedWorker.source(broker, address, read, run);
     settings.putAll(more);
     worker.post(run, settings, tasks);
-    Move move = topics.arrivals(run, messages).watch(worker.pid(), () -> worker.checkHealth(run));
+    Move move = crossing.watch(worker.pid(), () -> worker.checkHealth(run));
     learn("learn-source", run);
     queues.awaitSettled(full);
     worker.remove(run);
@@ -235,16 +238,17 @@ final class Stage implements AutoCloseable {
 
   /** A full topic runs into a queue, through the connector. */
   Side connectorSink() {
-    return sink(worker, Map.of());
+    return sink(worker, Map.of(), UnaryOperator.identity());
   }
 
-  private Side sink(BenchedWorker worker, Map<String, String> more) {
+  private Side sink(BenchedWorker worker, Map<String, String> more, UnaryOperator<Crossing> watch) {
     return (run, messages) -> {
       prepareSink(run, messages);
       Map<String, String> settings = BenchedWorker.sink(broker, address, run);
       settings.putAll(more);
       worker.post(run, settings, 1);
-      Move move = arrivals(run, messages).watch(worker.pid(), () -> worker.checkHealth(run));
+      Move move =
+          watch.apply(arrivals(run, messages)).watch(worker.pid(), () -> worker.checkHealth(run));
       worker.remove(run);
       learn("learn-sink", run);
       tidySink(run);

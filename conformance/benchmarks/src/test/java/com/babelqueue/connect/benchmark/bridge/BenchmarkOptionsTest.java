@@ -24,6 +24,12 @@ class BenchmarkOptionsTest {
   }
 
   @Test
+  void measuresTheFirstMinuteFirstAndTheSteadyStateLast() {
+    assertThat(new BenchmarkOptions(List.of("parts=kafka,first-minute,tasks")).parts())
+        .containsExactly("first-minute", "kafka", "tasks", "steady-state");
+  }
+
+  @Test
   void refusesOptionsThatDoNotExist() {
     assertThatThrownBy(() -> new BenchmarkOptions(List.of("sauce=1")))
         .isInstanceOf(IllegalArgumentException.class)

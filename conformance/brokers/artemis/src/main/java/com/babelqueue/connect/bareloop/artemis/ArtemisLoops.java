@@ -3,10 +3,10 @@ package com.babelqueue.connect.bareloop.artemis;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.bareloop.BareLoops;
+import com.babelqueue.connect.bareloop.BareRecords;
 import com.babelqueue.connect.bareloop.BareTopic;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
-import jakarta.jms.BytesMessage;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
@@ -16,15 +16,12 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Enumeration;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
 /** Prefetched deliveries, each acknowledged by itself; sends that are completed by callback. */
@@ -67,12 +64,10 @@ public final class ArtemisLoops implements BareLoops {
   }
 
   private Message message(Session session, byte[] body) throws JMSException {
+    Message message = session.createTextMessage(new String(body, UTF_8));
     if (learned == null) {
-      BytesMessage message = session.createBytesMessage();
-      message.writeBytes(body);
       return message;
     }
-    Message message = session.createTextMessage(new String(body, UTF_8));
     message.setJMSType(learned.getJMSType());
     message.setJMSCorrelationID(learned.getJMSCorrelationID());
     for (Enumeration<?> names = learned.getPropertyNames(); names.hasMoreElements(); ) {
@@ -113,7 +108,7 @@ public final class ArtemisLoops implements BareLoops {
   }
 
   @Override
-  public void sink(String queue, int count, Consumer<byte[], byte[]> consumer) throws Exception {
+  public void sink(String queue, int count, BareRecords records) throws Exception {
     try (Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
         MessageProducer producer = session.createProducer(session.createQueue(queue))) {
       producer.setDeliveryMode(DeliveryMode.PERSISTENT);
@@ -121,9 +116,9 @@ public final class ArtemisLoops implements BareLoops {
       Completions completions = new Completions(room);
       int sent = 0;
       while (sent < count) {
-        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(100))) {
+        for (byte[] body : records.poll()) {
           BareLoops.take(room, 1);
-          producer.send(message(session, record.value()), completions);
+          producer.send(message(session, body), completions);
           sent++;
         }
       }

@@ -1,11 +1,11 @@
 package com.babelqueue.connect.bareloop.pulsar;
 
 import com.babelqueue.connect.bareloop.BareLoops;
+import com.babelqueue.connect.bareloop.BareRecords;
 import com.babelqueue.connect.bareloop.BareTopic;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
@@ -84,9 +83,7 @@ public final class PulsarLoops implements BareLoops {
   }
 
   @Override
-  public void sink(
-      String queue, int count, org.apache.kafka.clients.consumer.Consumer<byte[], byte[]> consumer)
-      throws Exception {
+  public void sink(String queue, int count, BareRecords records) throws Exception {
     try (Producer<byte[]> producer =
         client
             .newProducer()
@@ -97,12 +94,14 @@ public final class PulsarLoops implements BareLoops {
       CountDownLatch confirmed = new CountDownLatch(count);
       int sent = 0;
       while (sent < count) {
-        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(100))) {
+        for (byte[] body : records.poll()) {
           report(
-              producer.newMessage().value(record.value()).properties(properties).sendAsync(),
+              producer.newMessage().value(body).properties(properties).sendAsync(),
               confirmed::countDown);
           sent++;
         }
+        // Otherwise the client waits a millisecond for more.
+        report(producer.flushAsync(), () -> {});
       }
       if (!confirmed.await(LIMIT_MINUTES, TimeUnit.MINUTES)) {
         throw new IOException("not everything was confirmed in topic " + queue);

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.bareloop.rabbitmq;
 
 import com.babelqueue.connect.bareloop.BareLoops;
+import com.babelqueue.connect.bareloop.BareRecords;
 import com.babelqueue.connect.bareloop.BareTopic;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
@@ -12,13 +13,10 @@ import com.rabbitmq.client.DefaultConsumer;
 import com.rabbitmq.client.Envelope;
 import com.rabbitmq.client.MessageProperties;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
  * Pushed deliveries and one multiple ack for a tenth of what may be under way; confirms that are
@@ -96,7 +94,7 @@ public final class RabbitMqLoops implements BareLoops {
   }
 
   @Override
-  public void sink(String queue, int count, Consumer<byte[], byte[]> consumer) throws Exception {
+  public void sink(String queue, int count, BareRecords records) throws Exception {
     Channel channel = connection.createChannel();
     channel.confirmSelect();
     Semaphore room = new Semaphore(underWay);
@@ -106,9 +104,9 @@ public final class RabbitMqLoops implements BareLoops {
         (tag, multiple) -> BareLoops.fail(new IOException("a message was refused")));
     int sent = 0;
     while (sent < count) {
-      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(100))) {
+      for (byte[] body : records.poll()) {
         BareLoops.take(room, 1);
-        channel.basicPublish("", queue, true, properties, record.value());
+        channel.basicPublish("", queue, true, properties, body);
         sent++;
       }
     }

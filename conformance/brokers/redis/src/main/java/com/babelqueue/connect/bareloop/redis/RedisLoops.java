@@ -1,26 +1,27 @@
 package com.babelqueue.connect.bareloop.redis;
 
 import com.babelqueue.connect.bareloop.BareLoops;
+import com.babelqueue.connect.bareloop.BareRecords;
 import com.babelqueue.connect.bareloop.BareTopic;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.args.ListDirection;
 
-/** LMOVE and LREM in one pipeline per turn; pipelined RPUSH. */
+/** LMOVE and LREM in one pipeline per turn, whose first move blocks; pipelined RPUSH. */
 public final class RedisLoops implements BareLoops {
+  /** How many moves a turn makes after one that emptied the list. */
+  private static final int FEW = 8;
+
   private Jedis client;
   private int underWay;
 
@@ -42,11 +43,12 @@ public final class RedisLoops implements BareLoops {
     BlockingQueue<byte[]> acknowledged = new LinkedBlockingQueue<>();
     int taken = 0;
     int settled = 0;
+    boolean backlog = true;
     while (settled < count) {
       List<byte[]> settling = new ArrayList<>();
       acknowledged.drainTo(settling);
       int inFlight = taken - settled - settling.size();
-      int room = Math.min(underWay - inFlight, count - taken);
+      int room = Math.min(Math.min(underWay - inFlight, backlog ? count : FEW), count - taken);
       if (settling.isEmpty() && room == 0) {
         // Nothing to ask Redis for until Kafka has answered.
         settling.add(acknowledged.take());
@@ -56,29 +58,40 @@ public final class RedisLoops implements BareLoops {
       settling.forEach(done -> pipeline.lrem(processing, 1, done));
       List<Response<byte[]>> moves = new ArrayList<>(room);
       for (int i = 0; i < room; i++) {
-        moves.add(pipeline.lmove(ready, processing, ListDirection.LEFT, ListDirection.RIGHT));
+        moves.add(
+            i == 0
+                ? pipeline.blmove(ready, processing, ListDirection.LEFT, ListDirection.RIGHT, 1)
+                : pipeline.lmove(ready, processing, ListDirection.LEFT, ListDirection.RIGHT));
       }
       pipeline.sync();
       settled += settling.size();
-      taken += moves.size();
+
       for (Response<byte[]> move : moves) {
         byte[] body = move.get();
-        topic.send(body, () -> acknowledged.add(body));
+        backlog = body != null;
+        if (backlog) {
+          taken++;
+          topic.send(body, () -> acknowledged.add(body));
+        }
       }
     }
   }
 
   @Override
-  public void sink(String queue, int count, Consumer<byte[], byte[]> consumer) {
+  public void sink(String queue, int count, BareRecords records) throws InterruptedException {
     byte[] list = queue.getBytes(StandardCharsets.UTF_8);
     int sent = 0;
     Pipeline pipeline = client.pipelined();
     while (sent < count) {
-      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(100))) {
-        pipeline.rpush(list, record.value());
+      List<byte[]> bodies = records.poll();
+      for (byte[] body : bodies) {
+        pipeline.rpush(list, body);
         if (++sent % underWay == 0) {
           pipeline.sync();
         }
+      }
+      if (bodies.size() < BareRecords.FULL_POLL) {
+        pipeline.sync();
       }
     }
     pipeline.sync();

@@ -7,24 +7,25 @@ import com.azure.messaging.servicebus.ServiceBusReceivedMessage;
 import com.azure.messaging.servicebus.ServiceBusReceiverAsyncClient;
 import com.azure.messaging.servicebus.ServiceBusSenderAsyncClient;
 import com.babelqueue.connect.bareloop.BareLoops;
+import com.babelqueue.connect.bareloop.BareRecords;
 import com.babelqueue.connect.bareloop.BareTopic;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
 
 /**
- * Pushed messages that are completed one by one without waiting; batches as large as they may be.
+ * Pushed messages that are completed one by one without waiting; one batch in flight, which keeps
+ * the order, as large as it may be.
  */
 public final class ServiceBusLoops implements BareLoops {
   /** The client buffers so many that it was asked for, and closes its link over one more. */
@@ -102,38 +103,41 @@ public final class ServiceBusLoops implements BareLoops {
   }
 
   @Override
-  public void sink(String queue, int count, Consumer<byte[], byte[]> consumer) throws Exception {
+  public void sink(String queue, int count, BareRecords records) throws Exception {
     try (ServiceBusSenderAsyncClient sender =
         clients.sender().queueName(queue).buildAsyncClient()) {
-      Semaphore room = new Semaphore(underWay);
-      int sent = 0;
-      while (sent < count) {
-        ServiceBusMessageBatch batch = sender.createMessageBatch().block(CALL_LIMIT);
-        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(100))) {
-          ServiceBusMessage message = message(record.value());
+      Semaphore idle = new Semaphore(1);
+      ServiceBusMessageBatch batch = sender.createMessageBatch().block(CALL_LIMIT);
+      int polled = 0;
+      while (polled < count) {
+        List<byte[]> bodies = records.poll();
+        for (byte[] body : bodies) {
+          ServiceBusMessage message = message(body);
           if (batch.getCount() == underWay || !batch.tryAddMessage(message)) {
-            send(sender, batch, room);
-            batch = sender.createMessageBatch().block(CALL_LIMIT);
+            batch = send(sender, batch, idle);
             batch.tryAddMessage(message);
           }
-          sent++;
         }
-        send(sender, batch, room);
+        polled += bodies.size();
+        boolean fillsFurther =
+            bodies.size() == BareRecords.FULL_POLL
+                && polled < count
+                && idle.availablePermits() == 0;
+        if (batch.getCount() > 0 && !fillsFurther) {
+          batch = send(sender, batch, idle);
+        }
       }
-      BareLoops.take(room, underWay);
+      BareLoops.take(idle, 1);
     }
   }
 
-  private static void send(
-      ServiceBusSenderAsyncClient sender, ServiceBusMessageBatch batch, Semaphore room)
+  /** Sends a batch once the one before is confirmed, and returns an empty one. */
+  private static ServiceBusMessageBatch send(
+      ServiceBusSenderAsyncClient sender, ServiceBusMessageBatch batch, Semaphore idle)
       throws InterruptedException {
-    int messages = batch.getCount();
-    if (messages > 0) {
-      BareLoops.take(room, messages);
-      sender
-          .sendMessages(batch)
-          .subscribe(nothing -> {}, BareLoops::fail, () -> room.release(messages));
-    }
+    BareLoops.take(idle, 1);
+    sender.sendMessages(batch).subscribe(nothing -> {}, BareLoops::fail, idle::release);
+    return sender.createMessageBatch().block(CALL_LIMIT);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.bareloop.sqs;
 
 import com.babelqueue.connect.bareloop.BareLoops;
+import com.babelqueue.connect.bareloop.BareRecords;
 import com.babelqueue.connect.bareloop.BareTopic;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
@@ -8,7 +9,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +17,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import software.amazon.awssdk.http.apache.ApacheHttpClient;
 import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
@@ -111,22 +109,24 @@ public final class SqsLoops implements BareLoops {
   }
 
   @Override
-  public void sink(String queue, int count, Consumer<byte[], byte[]> consumer) throws Exception {
+  public void sink(String queue, int count, BareRecords records) throws Exception {
     String url = url(queue);
     Semaphore room = new Semaphore(underWay);
     List<SendMessageBatchRequestEntry> batch = new ArrayList<>();
     int polled = 0;
     while (polled < count) {
-      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(100))) {
+      List<byte[]> bodies = records.poll();
+      int end = polled + bodies.size();
+      for (byte[] body : bodies) {
         BareLoops.take(room, 1);
         batch.add(
             SendMessageBatchRequestEntry.builder()
                 .id(Integer.toString(batch.size()))
-                .messageBody(new String(record.value(), StandardCharsets.UTF_8))
+                .messageBody(new String(body, StandardCharsets.UTF_8))
                 .messageAttributes(attributes)
                 .build());
         polled++;
-        if (batch.size() == BATCH || polled == count) {
+        if (batch.size() == BATCH || polled == end) {
           List<SendMessageBatchRequestEntry> entries = List.copyOf(batch);
           batch.clear();
           call(
@@ -172,7 +172,7 @@ public final class SqsLoops implements BareLoops {
     void run() throws InterruptedException;
   }
 
-  /** Gathers what Kafka has acknowledged, on the producer's thread, into batches to delete. */
+  /** Gathers what Kafka has acknowledged into batches to delete. Thread-safe. */
   private final class Deletes {
     private final String url;
     private final CountDownLatch settled;
@@ -188,7 +188,7 @@ public final class SqsLoops implements BareLoops {
       this.left = count;
     }
 
-    void add(String handle) {
+    synchronized void add(String handle) {
       batch.add(
           DeleteMessageBatchRequestEntry.builder()
               .id(Integer.toString(batch.size()))
