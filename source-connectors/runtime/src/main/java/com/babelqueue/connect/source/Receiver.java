@@ -148,6 +148,14 @@ public interface Receiver extends AutoCloseable {
   List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException;
 
   /**
+   * Whether a delivery that {@link #reject} could not settle stays with this receiver. The engine
+   * then holds it, longer each time, and requeues it. By default it is left to the broker.
+   */
+  default boolean keepsUnrejected() {
+    return false;
+  }
+
+  /**
    * Hands the deliveries back, so that any consumer gets them at once.
    *
    * @param deliveries of this epoch, newest first, so that a broker that puts them at the head of

@@ -52,6 +52,9 @@ public final class ScriptedBroker implements Receiver {
   /** Whether the prefetch has overflowed, until the next connection. */
   public boolean overflowed;
 
+  /** Whether no rejection succeeds and the messages stay with the receiver, as on Pulsar. */
+  public boolean cannotReject;
+
   public ScriptedBroker(LongSupplier ticker) {
     this.queue = new ScriptedQueue(ticker);
   }
@@ -247,7 +250,14 @@ public final class ScriptedBroker implements Receiver {
   @Override
   public synchronized List<Unsettled> reject(List<Delivery> deliveries, String reason)
       throws BrokerException {
-    return settle(deliveries, rejected, null);
+    return cannotReject
+        ? deliveries.stream().map(one -> new Unsettled(one, "no copy")).toList()
+        : settle(deliveries, rejected, null);
+  }
+
+  @Override
+  public synchronized boolean keepsUnrejected() {
+    return cannotReject;
   }
 
   @Override

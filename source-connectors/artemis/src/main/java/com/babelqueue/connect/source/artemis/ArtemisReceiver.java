@@ -50,9 +50,6 @@ final class ArtemisReceiver extends QueueReceiver<ArtemisSourceConfig> {
   /** Outlives sessions, as a recovery has to. Owned by the engine's thread. */
   private final CreditAllocator<String> credit;
 
-  /** Of sessions that have ended; owned by the engine's thread. */
-  private long requeued;
-
   /**
    * @param ticker nanoseconds that only grow
    */
@@ -99,10 +96,7 @@ final class ArtemisReceiver extends QueueReceiver<ArtemisSourceConfig> {
 
   @Override
   public long takeRequeued() {
-    QueueSession current = session;
-    long count = requeued + (current == null ? 0 : current.takeRequeued());
-    requeued = 0;
-    return count;
+    return credit.budget().takeRequeued();
   }
 
   @Override
@@ -169,7 +163,7 @@ final class ArtemisReceiver extends QueueReceiver<ArtemisSourceConfig> {
     QueueSession current = session;
     session = null;
     if (current != null) {
-      requeued += current.takeRequeued();
+
       current.close();
     }
   }

@@ -86,9 +86,6 @@ final class QueueConsumers {
   /** How many more messages that queue may give in this turn. */
   private int leftInTurn;
 
-  /** How many messages went back with closed consumers since {@link #takeRequeued}. */
-  private long requeued;
-
   QueueConsumers(
       List<String> queues,
       Attachment attachment,
@@ -193,12 +190,6 @@ final class QueueConsumers {
     return attachment.toTopics() && now - openFrom < LONGEST_DETACH.toNanos();
   }
 
-  long takeRequeued() {
-    long count = requeued;
-    requeued = 0;
-    return count;
-  }
-
   /** Whether each message has to be asked for. */
   boolean areWithoutPrefetch() {
     return asking;
@@ -249,7 +240,7 @@ final class QueueConsumers {
             return consumer;
           });
     }
-    requeued += prefetch.takeBuffered();
+    credit.budget().requeued(prefetch.takeBuffered());
     boolean buffered = open && (!asking || attachment.toTopics());
     open = false;
     links.values().forEach(link -> link.consumer = null);

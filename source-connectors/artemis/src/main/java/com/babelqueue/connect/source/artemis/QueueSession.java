@@ -56,9 +56,6 @@ final class QueueSession {
   /** Messages taken and not settled. */
   private int unsettled;
 
-  /** How many were released for having lost their bodies since {@link #takeRequeued}. */
-  private long released;
-
   private QueueSession(
       ArtemisSourceConfig config,
       Attachment attachment,
@@ -159,12 +156,6 @@ final class QueueSession {
     return classic;
   }
 
-  long takeRequeued() {
-    long count = released + consumers.takeRequeued();
-    released = 0;
-    return count;
-  }
-
   void wakeup() {
     signals.signal.wakeup();
   }
@@ -197,7 +188,7 @@ final class QueueSession {
   private List<Delivery> withBodies(List<Delivery> taken) throws BrokerException {
     List<Delivery> whole = taken.stream().takeWhile(one -> one.body().length > 0).toList();
     settle(taken.subList(whole.size(), taken.size()), AmqpOutcome.RELEASED);
-    released += taken.size() - whole.size();
+    credit.budget().requeued((long) taken.size() - whole.size());
     return whole;
   }
 

@@ -78,14 +78,8 @@ final class PulsarReceiver implements Receiver {
   private final ChunkPins pins;
   private final BatchProgress batches = new BatchProgress();
 
-  /** Unsettled, too, though the engine has done with them. */
-  private final DelayedReturns returns;
-
   /** Null while closed. */
   private @Nullable PulsarSession session;
-
-  /** Of sessions that have ended. */
-  private long requeued;
 
   private boolean suspended;
   private boolean drained;
@@ -96,7 +90,7 @@ final class PulsarReceiver implements Receiver {
   PulsarReceiver(PulsarSourceConfig config, LongSupplier ticker) {
     this.config = config;
     this.ticker = ticker;
-    this.returns = new DelayedReturns(ticker);
+
     this.clients = config.clients();
     this.reader = config.reader();
     this.pins = new ChunkPins(config);
@@ -153,7 +147,7 @@ final class PulsarReceiver implements Receiver {
       throws BrokerException {
     suspended = false;
     PulsarSession open = connected(session);
-    handBack(open.hasRoomBeside(returns.size()) ? returns.due() : returns.all());
+
     if (!open.resubscribe(unsettled.size(), ticker.getAsLong())) {
       return List.of();
     }
@@ -171,7 +165,7 @@ final class PulsarReceiver implements Receiver {
   }
 
   private synchronized void repeatPermits() throws BrokerException {
-    if (unsettled.size() == returns.size()) {
+    if (unsettled.isEmpty()) {
       connected(session).repeatPermits();
     }
   }
@@ -248,7 +242,6 @@ final class PulsarReceiver implements Receiver {
   public synchronized void suspend() throws BrokerException {
     suspended = true;
     connected(session).pause();
-    handBack(returns.all());
     // Before a reconnect, new consumers would only offer what is unsettled to others.
     if (!unsettled.isEmpty()
         && !needsReconnect()
@@ -259,7 +252,7 @@ final class PulsarReceiver implements Receiver {
     leaveIfIdle();
   }
 
-  private void leaveIfIdle() throws BrokerException {
+  private synchronized void leaveIfIdle() throws BrokerException {
     if (suspended && !drained && unsettled.isEmpty() && connected(session).isSubscribed()) {
       connected(session).leave();
     }
@@ -285,10 +278,8 @@ final class PulsarReceiver implements Receiver {
   }
 
   @Override
-  public synchronized long takeRequeued() {
-    long count = requeued + (session == null ? 0 : session.takeRequeued());
-    requeued = 0;
-    return count;
+  public long takeRequeued() {
+    return credit.budget().takeRequeued();
   }
 
   @Override
@@ -329,16 +320,19 @@ final class PulsarReceiver implements Receiver {
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {
     List<Delivery> copied = new ArrayList<>();
-    List<Unsettled> failed;
-    try {
-      failed = acknowledger().copy(deliveries, reason, copied);
-    } catch (BrokerException | RuntimeException e) {
-      forget(deliveries);
-      throw e;
-    }
-    keep(failed);
-    failed.addAll(accept(copied));
+    List<Unsettled> failed = acknowledger().copy(deliveries, reason, copied);
+    List<Unsettled> unacknowledged = acknowledger().acknowledge(copied);
+    unacknowledged.forEach(one -> copied.remove(one.delivery()));
+    failed.addAll(unacknowledged);
+    forget(copied);
+    leaveIfIdle();
     return failed;
+  }
+
+  /** The cluster would deliver a message without a copy again in a tenth of a second, for ever. */
+  @Override
+  public boolean keepsUnrejected() {
+    return true;
   }
 
   @Override
@@ -346,9 +340,7 @@ final class PulsarReceiver implements Receiver {
     forget(deliveries);
     if (!drained) {
       acknowledger().release(deliveries);
-      if (suspended) {
-        handBack(returns.all());
-      }
+
       leaveIfIdle();
     }
     return List.of();
@@ -362,22 +354,12 @@ final class PulsarReceiver implements Receiver {
     }
   }
 
-  private synchronized void keep(List<Unsettled> uncopied) {
-    uncopied.forEach(one -> returns.keep(one.delivery()));
-  }
-
-  private void handBack(List<Delivery> deliveries) throws BrokerException {
-    forget(deliveries);
-    acknowledger().release(deliveries);
-  }
-
   @Override
   public synchronized void close() {
     PulsarSession open = session;
     session = null;
     if (open != null) {
       open.close();
-      requeued += open.takeRequeued();
     }
   }
 }

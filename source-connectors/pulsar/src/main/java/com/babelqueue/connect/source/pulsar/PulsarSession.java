@@ -81,9 +81,6 @@ final class PulsarSession {
   /** Whether topics wait for their turn of {@link #rotation}, of which no signal tells. */
   private boolean rotating;
 
-  /** How many messages went back with replaced consumers since {@link #takeRequeued}. */
-  private long requeued;
-
   private boolean lost;
 
   /** Ticker value; meaningless unless lost. */
@@ -273,11 +270,6 @@ final class PulsarSession {
     return unsettled + reserved() <= credit.capacity();
   }
 
-  /** Whether messages can still be received while so many are kept back. */
-  boolean hasRoomBeside(int kept) {
-    return kept == 0 || kept + reservedAtMost() <= credit.capacity();
-  }
-
   /**
    * Looks whether any of the topics has a connection; one that is away is its own trouble.
    *
@@ -361,14 +353,8 @@ final class PulsarSession {
       return false;
     }
     subscription(source).ifPresent(open -> ids.forEach(open.consumer()::negativeAcknowledge));
-    requeued++;
+    credit.budget().requeued(1);
     return true;
-  }
-
-  long takeRequeued() {
-    long count = requeued;
-    requeued = 0;
-    return count;
   }
 
   ChunkAssembler chunks() {
@@ -385,7 +371,7 @@ final class PulsarSession {
     subscriptions.forEach(subscription -> subscription.awaitLeft(clients));
     subscriptions.clear();
     pins.free(clients, client);
-    requeued += overflow.consumersEnded() + chunks.consumersEnded();
+    credit.budget().requeued((long) overflow.consumersEnded() + chunks.consumersEnded());
     permitsLost = false;
   }
 

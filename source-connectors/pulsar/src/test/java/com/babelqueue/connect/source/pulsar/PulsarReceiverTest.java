@@ -225,22 +225,24 @@ class PulsarReceiverTest extends ReceiverFixture {
   }
 
   @Test
-  void whatCannotBeCopiedComesAgainMoreAndMoreSeldom() throws Exception {
+  void whatCannotBeCopiedIsKeptUntilTheEngineRequeuesIt() throws Exception {
     broker.createQueue(topic + ".dlq");
     broker.admin().terminate(topic + ".dlq");
     broker.send(topic, numbers(1, 1));
     open(Map.of());
 
-    assertThat(receiver.reject(receive(1), "poison")).hasSize(1);
+    List<Delivery> first = receive(1);
+    assertThat(receiver.reject(first, "poison")).hasSize(1);
+    assertThat(receiver.keepsUnrejected()).isTrue();
 
     broker.send(topic, numbers(2, 2));
     assertThat(bodies(receive(1))).containsExactly("2");
     assertThat(receiver.receive(1, PLENTY, Duration.ofSeconds(1))).isEmpty();
-    ticker.addAndGet(DelayedReturns.FIRST_DELAY.toNanos());
+    receiver.release(first);
     List<Delivery> again = receive(1);
     assertThat(bodies(again)).containsExactly("1");
     assertThat(receiver.reject(again, "poison")).hasSize(1);
-    ticker.addAndGet(DelayedReturns.FIRST_DELAY.toNanos());
+
     assertThat(receiver.receive(1, PLENTY, Duration.ofSeconds(1))).isEmpty();
   }
 

@@ -308,15 +308,12 @@ final class ChannelSession {
     }
   }
 
-  /**
-   * Ends the session; what is unsettled goes back to its queues. Never throws.
-   *
-   * @return how many messages that the engine never saw were requeued by our own choice
-   */
-  int close() {
+  /** Ends the session; what is unsettled goes back to its queues. Never throws. */
+  void close() {
     connection.abort(CLOSE_TIMEOUT_MS);
     int unseen = buffer.close();
-    return drained ? unseen : 0;
+    // Only what went back by our own choice counts.
+    credit.budget().requeued(drained ? unseen : 0);
   }
 
   /** The tags of what is about to be settled. */

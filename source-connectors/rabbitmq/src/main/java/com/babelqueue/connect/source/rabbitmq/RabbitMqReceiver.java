@@ -51,13 +51,8 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
 
   private final InspectedQueues inspected = new InspectedQueues();
 
-  /**
-   * Queues whose prefetch overflowed in the last session. Owned by the engine's thread, like the
-   * next.
-   */
+  /** Queues whose prefetch overflowed in the last session. Owned by the engine's thread. */
   private Set<String> overflowed = Set.of();
-
-  private long requeued;
 
   RabbitMqReceiver(RabbitMqSourceConfig config) {
     super(config);
@@ -141,9 +136,7 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
 
   @Override
   public long takeRequeued() {
-    long count = requeued;
-    requeued = 0;
-    return count;
+    return credit.budget().takeRequeued();
   }
 
   /** Nothing needs to be handed back by name: what was pushed goes back with the channel. */
@@ -197,7 +190,7 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     ChannelSession current = session;
     session = null;
     if (current != null) {
-      requeued += current.close();
+      current.close();
       overflowed = current.overflowedQueues();
     }
   }

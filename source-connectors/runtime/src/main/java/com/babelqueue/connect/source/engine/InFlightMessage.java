@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class InFlightMessage extends TrackedDelivery {
   /**
    * In the order in which a message passes them. It may skip any, and return to {@link #HELD} after
-   * Connect dropped its record.
+   * Connect dropped its record or the broker refused its rejection.
    */
   enum State {
     /**

@@ -70,12 +70,21 @@ final class InFlightMessages {
     }
   }
 
+  /** Takes back a message that was {@link #settling}, as the newest. */
+  void reopen(InFlightMessage message) {
+    message.moveTo(State.RECEIVED);
+    unanswered--;
+    open.add(message);
+  }
+
   /** The broker has answered, or will not: closes what was {@link #settling}. */
   void settled(List<InFlightMessage> messages) {
-    unanswered -= messages.size();
     for (InFlightMessage message : messages) {
-      message.moveTo(State.CLOSED);
-      bytes -= message.delivery().size();
+      if (message.state() == State.SETTLING) {
+        message.moveTo(State.CLOSED);
+        unanswered--;
+        bytes -= message.delivery().size();
+      }
     }
     publish();
   }

@@ -50,6 +50,7 @@ final class Settlements {
   private final Receiver receiver;
   private final InFlightMessages inFlight;
 
+  private final HeldMessages held;
   private final DeliveryTracking tracking;
   private final Executor threads;
   private final RepeatedWarnings warnings;
@@ -87,6 +88,7 @@ final class Settlements {
       Receiver receiver,
       Executor threads,
       InFlightMessages inFlight,
+      HeldMessages held,
       DeliveryTracking tracking,
       RepeatedWarnings warnings,
       SourceMetrics metrics,
@@ -94,6 +96,7 @@ final class Settlements {
     this.receiver = receiver;
     this.threads = threads;
     this.inFlight = inFlight;
+    this.held = held;
     this.tracking = tracking;
     this.warnings = warnings;
     this.metrics = metrics;
@@ -323,16 +326,20 @@ final class Settlements {
    */
   private boolean note(SettlementBatch batch, @Nullable BrokerException failure) {
     List<InFlightMessage> told = batch.messages();
-    inFlight.settled(told);
     List<Unsettled> unsettled =
         failure == null
             ? batch.unsettled()
             : told.stream()
                 .map(one -> new Unsettled(one.delivery(), failure.getMessage()))
                 .toList();
+    Set<Delivery> refused = unsettled.stream().map(Unsettled::delivery).collect(Collectors.toSet());
+    if (batch.kind() == Kind.REJECT && receiver.keepsUnrejected()) {
+      told.stream().filter(one -> refused.contains(one.delivery())).forEach(this::holdAgain);
+    }
+    inFlight.settled(told);
     counter(batch.kind()).add(told.size() - (long) unsettled.size());
     if (batch.kind() == Kind.ACCEPT) {
-      settled(told, unsettled);
+      settled(told, refused);
     }
     if (!unsettled.isEmpty()) {
       metrics.settlementFailures.add(unsettled.size());
@@ -348,10 +355,14 @@ final class Settlements {
     return unsettled.size() < told.size();
   }
 
-  private void settled(List<InFlightMessage> told, List<Unsettled> unsettled) {
+  private void holdAgain(InFlightMessage message) {
+    inFlight.reopen(message);
+    held.holdBeforeRequeue(message, this::requeue);
+  }
+
+  private void settled(List<InFlightMessage> told, Set<Delivery> refused) {
     long now = metrics.now();
     long nanos = 0;
-    Set<Delivery> refused = unsettled.stream().map(Unsettled::delivery).collect(Collectors.toSet());
     for (InFlightMessage message : told) {
       if (refused.isEmpty() || !refused.contains(message.delivery())) {
         nanos += now - message.receivedAt();

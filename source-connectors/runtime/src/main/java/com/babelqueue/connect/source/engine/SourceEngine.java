@@ -86,7 +86,7 @@ public final class SourceEngine {
     this.held = new HeldMessages(inFlight, ticker);
 
     this.settlements =
-        new Settlements(receiver, settlers, inFlight, tracking, warnings, metrics, ticker);
+        new Settlements(receiver, settlers, inFlight, held, tracking, warnings, metrics, ticker);
     this.renewal = new LockRenewal(receiver, inFlight, warnings, metrics, ticker);
     this.deduplication =
         new Deduplication(

@@ -53,6 +53,9 @@ public final class ByteBudget {
 
   private int largestRequeued;
 
+  /** Since the last {@link #takeRequeued}. */
+  private long requeuedUnseen;
+
   /** For a task with this {@code max.in.flight.bytes}. */
   public ByteBudget(long maxInFlightBytes) {
     this.maxInFlightBytes = maxInFlightBytes;
@@ -148,6 +151,18 @@ public final class ByteBudget {
     if (!overflowed) {
       reset();
     }
+  }
+
+  /** Counts messages that went back to their queues before the engine had them. */
+  public synchronized void requeued(long count) {
+    requeuedUnseen += count;
+  }
+
+  /** How many were {@link #requeued} since the last call. */
+  public synchronized long takeRequeued() {
+    long count = requeuedUnseen;
+    requeuedUnseen = 0;
+    return count;
   }
 
   /** The most credit for all queues together during recovery; otherwise any number. */

@@ -70,6 +70,32 @@ class SourceEngineSettlementsTest {
   }
 
   @Test
+  void aMessageThatCannotBeRejectedIsRequeuedLessAndLessOften() throws Exception {
+    EngineWalk walk = new EngineWalk(ticker, broker, SourceConfig.POISON_POLICY.key(), "reject");
+    walk.answersAtOnce = true;
+    broker.cannotReject = true;
+    broker.send("poison");
+    Duration step = Duration.ofMillis(100);
+
+    for (int requeues = 0; requeues < 3; requeues++) {
+      walk.poll();
+      walk.pass(HeldMessages.FIRST_DELAY.multipliedBy(1L << requeues).minus(step), step);
+      assertThat(broker.released).hasSize(requeues);
+      assertThat(walk.metrics.getInFlightMessages()).as("held within the limits").isEqualTo(1);
+
+      walk.pass(step.multipliedBy(3), step);
+      assertThat(broker.released).hasSize(requeues + 1);
+    }
+    broker.cannotReject = false;
+    walk.poll();
+    walk.settleDue();
+
+    assertThat(broker.rejected).containsExactly("poison");
+    assertThat(walk.metrics.getInFlightMessages()).isZero();
+    assertThat(walk.metrics.getInFlightBytes()).isZero();
+  }
+
+  @Test
   void aCallThatFailsIsCountedAndEndsTheConnection() throws Exception {
     EngineWalk walk = new EngineWalk(ticker, broker);
     broker.keepEpoch();

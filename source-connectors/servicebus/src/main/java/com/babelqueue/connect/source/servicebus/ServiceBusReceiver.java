@@ -88,9 +88,6 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
   /** Ticker value at which all entities were checked; owned by the engine's thread. */
   private long advancedAt;
 
-  /** Owned by the engine's thread. */
-  private long requeued;
-
   ServiceBusReceiver(ServiceBusSourceConfig config, Clock clock, LongSupplier ticker) {
     super(config);
     this.clock = clock;
@@ -285,7 +282,7 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
   /** Those of a session are free, uncounted, with the end of its link. */
   private void requeueRefused(Session open) throws BrokerException {
     List<LockedMessage> refused = open.inbox().takeRefused();
-    requeued += refused.size();
+    budget.requeued(refused.size());
     if (!refused.isEmpty() && !config.sessionsEnabled()) {
       open.calls()
           .abandon(
@@ -300,9 +297,7 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
 
   @Override
   public long takeRequeued() {
-    long count = requeued;
-    requeued = 0;
-    return count;
+    return budget.takeRequeued();
   }
 
   @Override
