@@ -28,7 +28,7 @@ class BenchmarksIT {
         "redis",
         folder,
         List.of(
-            "parts=source,sink,latency",
+            "parts=source,sink,latency,once-latency",
             "rates=500",
             "distances=2",
             "rounds=1",
@@ -39,7 +39,7 @@ class BenchmarksIT {
     JsonNode all = new ObjectMapper().readTree(folder.resolve("benchmarks.json").toFile());
     assertThat(all.path("sinks").path("redis-256m").path("command").asText())
         .endsWith(
-            "-Dbenchmarks='redis parts=source,sink,latency rates=500 distances=2 rounds=1 warmup=0 messages=500 heap=256m'");
+            "-Dbenchmarks='redis parts=source,sink,latency,once-latency rates=500 distances=2 rounds=1 warmup=0 messages=500 heap=256m'");
     assertThat(all.path("latency").findParents("subject"))
         .allSatisfy(
             row -> {

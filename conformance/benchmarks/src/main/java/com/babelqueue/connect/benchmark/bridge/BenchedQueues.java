@@ -31,7 +31,7 @@ final class BenchedQueues {
 
   /** Shares messages out to queues, each message with an id of its own. */
   void fill(List<String> queues, int messages) throws Exception {
-    String text = new String(Envelopes.SMALL, StandardCharsets.UTF_8);
+
     for (int i = 0; i < queues.size(); i++) {
       int from = (int) ((long) messages * i / queues.size());
       int to = (int) ((long) messages * (i + 1) / queues.size());
@@ -39,7 +39,7 @@ final class BenchedQueues {
         broker.send(
             queues.get(i),
             IntStream.range(next, Math.min(to, next + CHUNK))
-                .mapToObj(id -> text.replace(Envelopes.ID_START, "%08x".formatted(id)))
+                .mapToObj(Envelopes::numbered)
                 .toList());
       }
     }

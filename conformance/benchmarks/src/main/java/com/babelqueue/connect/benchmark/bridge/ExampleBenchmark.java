@@ -47,7 +47,7 @@ final class ExampleBenchmark {
     stage.distance(0);
     LatencyBenchmark latency = new LatencyBenchmark(name, stage, options, results);
     switch (part) {
-      case "latency" -> latency.againstBareLoops();
+      case "once-latency" -> latency.againstTransactions();
       case "first-minute" -> firstMinute();
       case "tasks" -> tasks();
       default -> {
@@ -58,6 +58,7 @@ final class ExampleBenchmark {
             case "backlog" -> backlog(direction);
             case "raw" -> rawFormat(direction);
             case "other" -> otherBuild(direction);
+            case "latency" -> latency.againstBareLoop(direction);
             case "trickle" -> latency.againstOtherBuild(direction);
             default -> throw new IllegalArgumentException("no such part: " + part);
           }

@@ -25,19 +25,18 @@ record LatencyBenchmark(
   /** The target is for light traffic; under load connectors batch. */
   private static final int LIGHT_RATE = 100;
 
-  /** Each connector, and the source with exactly-once. */
-  void againstBareLoops() throws Exception {
-    for (String direction : options.directions()) {
-      compare(direction, direction, stage.worker(), Map.of());
-    }
-    if (options.directions().contains("source")) {
-      try (BenchedWorker worker = stage.newWorker(WorkerSettings::withExactlyOnce)) {
-        compare(
-            "source",
-            BareLoopMain.TRANSACTIONS,
-            worker,
-            Map.of("exactly.once.support", "required", "transaction.boundary", "connector"));
-      }
+  void againstBareLoop(String direction) throws Exception {
+    compare(direction, direction, stage.worker(), Map.of());
+  }
+
+  /** The source with exactly-once, on a new worker, against a loop that writes in transactions. */
+  void againstTransactions() throws Exception {
+    try (BenchedWorker worker = stage.newWorker(WorkerSettings::withExactlyOnce)) {
+      compare(
+          "source",
+          BareLoopMain.TRANSACTIONS,
+          worker,
+          Map.of("exactly.once.support", "required", "transaction.boundary", "connector"));
     }
   }
 

@@ -23,8 +23,6 @@ import java.util.concurrent.locks.LockSupport;
  * runs it; any reports arrivals.
  */
 final class TimedPath implements AutoCloseable {
-  private static final String BODY = new String(Envelopes.SMALL, StandardCharsets.UTF_8);
-  private static final int ID_AT = BODY.indexOf(Envelopes.ID_START);
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   /** Bodies that are due, for the sender's thread. */
@@ -69,8 +67,8 @@ final class TimedPath implements AutoCloseable {
 
   void arrived(byte[] body) {
     long now = System.nanoTime();
-    String id = new String(body, ID_AT, Envelopes.ID_START.length(), StandardCharsets.UTF_8);
-    if (arrivedAt.compareAndSet(Integer.parseInt(id, 16), 0, now)) {
+
+    if (arrivedAt.compareAndSet(Envelopes.numberOf(body), 0, now)) {
       arrivals.release();
     }
   }
@@ -81,9 +79,7 @@ final class TimedPath implements AutoCloseable {
     Duration cpuBefore = WorkerFigures.cpu(pid);
     long begin = System.nanoTime();
     for (int i = 0; i < count; i++) {
-      byte[] body =
-          BODY.replace(Envelopes.ID_START, "%08x".formatted(sent + i))
-              .getBytes(StandardCharsets.UTF_8);
+      byte[] body = Envelopes.numbered(sent + i).getBytes(StandardCharsets.UTF_8);
       LockSupport.parkNanos(begin + TimeUnit.SECONDS.toNanos(i) / perSecond - System.nanoTime());
       sentAt[i] = System.nanoTime();
       due.add(body);
