@@ -108,6 +108,7 @@ record LatencyBenchmark(
     int rate = Collections.min(options.rates());
     int count = rate * options.minute();
     String run = "trickle-" + direction;
+    warmUpAround(direction, run + "-warm");
     try (BenchedWorker own = stage.newWorker(UnaryOperator.identity());
         BenchedWorker other = stage.newWorker(options.other());
         TimedPath subject = stage.timed().connector(direction, run, 1 + count, own, Map.of());
@@ -130,6 +131,17 @@ record LatencyBenchmark(
               null,
               Map.of("p50, ms", timings.get(0).p50(), "p50 of the other", timings.get(1).p50())));
     }
+  }
+
+  /** A cold broker or sender would fall behind, and the connectors would then get batches. */
+  private void warmUpAround(String direction, String run) throws Exception {
+    int rate = Collections.max(options.rates());
+    int count = 2 * warmUp() * rate;
+    try (TimedPath path =
+        stage.timed().connector(direction, run, count, stage.worker(), Map.of())) {
+      path.run(rate, count);
+    }
+    stage.worker().remove(run);
   }
 
   /** Runs two paths at the same time. */
