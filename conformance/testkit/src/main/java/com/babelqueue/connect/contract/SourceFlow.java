@@ -146,6 +146,13 @@ final class SourceFlow {
       reader.read(2, LIMIT);
 
       List<String> warnings = contract.stage().worker().warnings();
+      // The broker shows an acknowledgement before its response reaches the task. If the outage
+      // took
+      // that response, the task rightly says so first.
+      if (warnings.size() > known
+          && warnings.get(known).contains("1 of 1 messages could not be settled")) {
+        known++;
+      }
       assertThat(warnings.subList(known, warnings.size()))
           .singleElement()
           .asString()

@@ -262,19 +262,20 @@ class ArtemisReceiverTest extends ReceiverFixture {
     sendNumbers(1_000);
     open(Map.of("artemis.queues", queue + "," + other));
     receiver.accept(receive(1_000));
-    String padding = " ".repeat(250_000);
-    broker.send(queue, numbers(1, 150).stream().map(number -> number + padding).toList());
+    // On a slow machine the window stays at 256, of which the client keeps half open.
+    String padding = " ".repeat(400_000);
+    broker.send(queue, numbers(1, 100).stream().map(number -> number + padding).toList());
     Await.until("all are pushed", LIMIT, () -> broker.ready(queue) == 0);
     broker.send(other, List.of("behind them"));
     Await.until("that is pushed too", LIMIT, () -> broker.ready(other) == 0);
 
-    List<Delivery> all = receive(151);
+    List<Delivery> all = receive(101);
 
     assertThat(all).extracting(Delivery::deliveryCount).containsOnly(1);
-    assertThat(receiver.takeRequeued()).isGreaterThanOrEqualTo(151);
+    assertThat(receiver.takeRequeued()).isGreaterThanOrEqualTo(101);
     List<String> bodies = new ArrayList<>(bodies(all).stream().map(String::strip).toList());
     assertThat(bodies.remove("behind them")).as("the other queue's has come").isTrue();
-    assertThat(bodies).isEqualTo(numbers(1, 150));
+    assertThat(bodies).isEqualTo(numbers(1, 100));
   }
 
   /** One large message on each of many idle queues is more than the client may keep. */
