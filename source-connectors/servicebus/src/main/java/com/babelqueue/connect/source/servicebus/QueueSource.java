@@ -24,6 +24,9 @@ final class QueueSource implements EntitySource, CreditedLink {
 
   private boolean suspended;
 
+  /** Ticker value; meaningless unless suspended. */
+  private long suspendedAt;
+
   QueueSource(
       EntityPath entity,
       Supplier<ServiceBusReceiverAsyncClient> clients,
@@ -67,7 +70,10 @@ final class QueueSource implements EntitySource, CreditedLink {
 
   @Override
   public void suspend() {
-    suspended = true;
+    if (!suspended) {
+      suspended = true;
+      suspendedAt = ticker.getAsLong();
+    }
     closeWhenQuiet();
   }
 
@@ -78,6 +84,11 @@ final class QueueSource implements EntitySource, CreditedLink {
       return;
     }
     long now = ticker.getAsLong();
+    if (suspended && now - suspendedAt < MessageStream.QUIET.toNanos()) {
+      // A pause of the JVM suspends the task and looks like silence, with messages unread in the
+      // socket.
+      return;
+    }
     if ((stream.isQuiet(now) && !inbox.isConnectionBusy(now)) || inbox.isOverflowOverdue(now)) {
       close();
     }

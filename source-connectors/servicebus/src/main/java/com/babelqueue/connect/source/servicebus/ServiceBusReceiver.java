@@ -170,7 +170,7 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
       boolean changed = open.inbox().takeChange();
       left = end - now;
       if (open.inbox().hasOverflowed()) {
-        suspend();
+        suspendSources(open);
         left = Math.min(left, ROUND.toNanos());
       } else {
         advance(open, changed, now);
@@ -242,7 +242,19 @@ final class ServiceBusReceiver extends QueueReceiver<ServiceBusSourceConfig> {
 
   @Override
   public void suspend() throws BrokerException {
-    connected(session).sources().forEach(EntitySource::suspend);
+    Session open = connected(session);
+    suspendSources(open);
+    try {
+      open.inbox().awaitQuiet(MessageStream.QUIET, MessageStream.QUIET);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw BrokerException.outage("suspending was interrupted", e);
+    }
+    open.sources().forEach(EntitySource::closeWhenQuiet);
+  }
+
+  private void suspendSources(Session open) {
+    open.sources().forEach(EntitySource::suspend);
     advancedAt = ticker.getAsLong() - ROUND.toNanos();
   }
 

@@ -18,12 +18,14 @@ import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver.Unsettled;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import reactor.util.concurrent.Queues;
@@ -189,6 +191,33 @@ class ServiceBusReceiverTest {
       assertThat(receiver.receiveAll(3))
           .extracting(OpenReceiver::body)
           .containsExactlyElementsOf(bodies(3));
+    }
+  }
+
+  /** After a long garbage collection the engine may run before the SDK has read its socket. */
+  @Test
+  void aPauseOfTheJvmIsNotTakenForASilentLink() throws Exception {
+    broker.createQueue("frozen");
+    broker.send("frozen", bodies(1));
+    AtomicLong ticker = new AtomicLong();
+    try (ServiceBusReceiver receiver =
+        new ServiceBusReceiver(
+            OpenReceiver.config(broker, "frozen"), Clock.systemUTC(), ticker::get)) {
+      receiver.open();
+      Await.until(
+          "the link delivers",
+          LIMIT,
+          () -> !receiver.receive(10, Long.MAX_VALUE, Duration.ofMillis(200)).isEmpty());
+      assertThat(receiver.receive(10, Long.MAX_VALUE, Duration.ZERO)).isEmpty();
+
+      ticker.addAndGet(Duration.ofSeconds(2).toNanos());
+      receiver.suspend();
+
+      broker.send("frozen", bodies(1));
+      Await.until("what was in transit arrives", LIMIT, () -> !receiver.late().isEmpty());
+      ticker.addAndGet(Duration.ofSeconds(1).toNanos());
+      assertThat(receiver.late()).isEmpty();
+      Await.until("unused credit is taken back", LIMIT, () -> emulator.receivers("frozen") == 0);
     }
   }
 
