@@ -21,6 +21,10 @@ final class LinkWindows {
   private final CreditAllocator<CreditedLink> allocator;
   private final Inbox inbox;
   private final long maxInFlightBytes;
+
+  /** What the SDK lets one link have in transit. A window also covers what waits in the inbox. */
+  private final int mostAsked;
+
   private final Set<CreditedLink> links = new HashSet<>();
 
   /** Those that may have less credit than their window, in turn; idle links are not among them. */
@@ -29,11 +33,12 @@ final class LinkWindows {
   LinkWindows(ServiceBusSourceConfig config, ByteBudget budget, Inbox inbox) {
     this.inbox = inbox;
     this.maxInFlightBytes = SourceConfig.MAX_IN_FLIGHT_BYTES.of(config);
+    this.mostAsked = config.mostAsked();
     this.allocator =
         new CreditAllocator<>(
             SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config),
             budget,
-            CreditTerms.refilledOnRequest(config.mostAsked()));
+            CreditTerms.refilledOnRequest(2 * mostAsked));
   }
 
   void add(CreditedLink link) {
@@ -98,7 +103,7 @@ final class LinkWindows {
         continue;
       }
       int expected = inbox.expected(stream);
-      int missing = allocator.window(link) - expected;
+      int missing = Math.min(allocator.window(link) - expected, mostAsked - stream.outstanding());
       // One message may come of each: who is asked first must not keep the others out for ever.
       int count = Math.min(missing, Math.max(free, expected == 0 ? 1 : 0));
       if (count > 0) {
