@@ -124,8 +124,9 @@ public final class BridgeBenchmark {
     for (int millis : options.distances()) {
       stage.distance(millis);
       String name = direction + "-" + millis + "ms";
-      bare.pace().expectAtMost(bare.underWay() * 1000.0 / millis);
-      bare = Widening.of(loop, bare.underWay(), bare.pace(), name + "-bare", warmUp);
+      int first = Math.max(bare.underWay(), millis == 0 ? 0 : Widening.FIRST_AT_A_DISTANCE);
+      bare.pace().expectAtMost(first * 1000.0 / millis);
+      bare = Widening.of(loop, first, bare.pace(), name + "-bare", warmUp);
       warmUp = 0;
       stage.markHeap();
       Alternation runs =

@@ -152,9 +152,9 @@ final class ExampleBenchmark {
   /** Reading the live heap pauses the worker, which would show in a short run's rate. */
   private void backlog(String direction) throws Exception {
     int messages = warm(direction);
-    Map<String, Double> heaps = new TreeMap<>();
-    withHeap(direction, "live heap of the other", heaps).move("heap-" + direction, messages);
-    Side deep = withHeap(direction, "live heap, MiB", heaps);
+    Map<String, Double> figures = new TreeMap<>();
+    withHeap(direction, "live heap of the other", figures).move("heap-" + direction, messages);
+    Side deep = withHeap(direction, "live heap, MiB", figures);
     Alternation runs =
         Alternation.of(
             (run, few) -> deep.move(run, DEEPER * few),
@@ -162,6 +162,7 @@ final class ExampleBenchmark {
             options.rounds(),
             messages,
             "deep-" + direction);
+    figures.putAll(cpu(runs));
     results.accept(
         Question.BACKLOG,
         runs.result(
@@ -169,7 +170,7 @@ final class ExampleBenchmark {
             DEEPER * messages + " messages",
             messages + " messages",
             null,
-            heaps));
+            figures));
   }
 
   /** Notes the most that the worker's heap holds once a tenth of a run has arrived. */
@@ -275,16 +276,14 @@ final class ExampleBenchmark {
       String reference,
       Bound bound) {
     results.accept(
-        question,
-        runs.result(
-            name + " " + direction,
-            condition,
-            reference,
-            bound,
-            Map.of(
-                "CPU, µs a message",
-                Alternation.median(runs.subject(), Move::cpuMicros),
-                "CPU of the other",
-                Alternation.median(runs.reference(), Move::cpuMicros))));
+        question, runs.result(name + " " + direction, condition, reference, bound, cpu(runs)));
+  }
+
+  private static Map<String, Double> cpu(Alternation runs) {
+    return Map.of(
+        "CPU, µs a message",
+        Alternation.median(runs.subject(), Move::cpuMicros),
+        "CPU of the other",
+        Alternation.median(runs.reference(), Move::cpuMicros));
   }
 }

@@ -25,6 +25,9 @@ record LatencyBenchmark(
   /** The target is for light traffic; under load connectors batch. */
   private static final int LIGHT_RATE = 100;
 
+  /** Of fewer messages, p99 would be the slowest one or two. */
+  private static final int FEWEST = 300;
+
   void againstBareLoop(String direction) throws Exception {
     compare(direction, direction, stage.worker(), Map.of());
   }
@@ -79,7 +82,9 @@ record LatencyBenchmark(
   }
 
   private int count(int rate) {
-    return options.messages() == 0 ? rate * options.seconds() : options.messages();
+    return options.messages() == 0
+        ? Math.max(FEWEST, rate * options.seconds())
+        : options.messages();
   }
 
   private Result row(String connector, int rate, List<Timing> subject, List<Timing> reference) {

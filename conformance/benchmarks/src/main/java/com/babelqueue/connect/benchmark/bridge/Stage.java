@@ -214,7 +214,20 @@ final class Stage implements AutoCloseable {
     Map<String, String> settings = BenchedWorker.source(broker, address, read, run);
     settings.putAll(more);
     worker.post(run, settings, tasks);
-    Move move = crossing.watch(worker.pid(), () -> worker.checkHealth(run));
+    Move move =
+        crossing.watch(
+            worker.pid(),
+            () -> {
+              worker.checkHealth(run);
+              // Tells a stalled source from messages that wait for their locks to expire.
+              System.out.printf(
+                  "%s: %d of %d in Kafka; its first queue has %d ready and %d unsettled%n",
+                  run,
+                  crossing.arrived(),
+                  crossing.count(),
+                  broker.ready(full.get(0)),
+                  broker.unsettled(full.get(0)));
+            });
     learn("learn-source", run);
     queues.awaitSettled(full);
     worker.remove(run);

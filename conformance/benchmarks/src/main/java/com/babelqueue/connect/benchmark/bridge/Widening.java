@@ -21,6 +21,9 @@ record Widening(int underWay, Pace pace) {
   /** A few calls of SQS at a time, or one small window of another broker. */
   static final int FIRST = 100;
 
+  /** Below this Pulsar's loop waits for whole batches of its producer, and a step gains nothing. */
+  static final int FIRST_AT_A_DISTANCE = 1_600;
+
   static final int STEP = 4;
   private static final int MOST = FIRST * STEP * STEP * STEP * STEP;
 

@@ -81,6 +81,7 @@ public final class RedisLoops implements BareLoops {
   public void sink(String queue, int count, BareRecords records) throws InterruptedException {
     byte[] list = queue.getBytes(StandardCharsets.UTF_8);
     int sent = 0;
+    boolean backlog = false;
     Pipeline pipeline = client.pipelined();
     while (sent < count) {
       List<byte[]> bodies = records.poll();
@@ -90,9 +91,12 @@ public final class RedisLoops implements BareLoops {
           pipeline.sync();
         }
       }
-      if (bodies.size() < BareRecords.FULL_POLL) {
+      // Each fetch of a backlog ends with one short poll too.
+      boolean full = bodies.size() == BareRecords.FULL_POLL;
+      if (!full && !backlog) {
         pipeline.sync();
       }
+      backlog = full;
     }
     pipeline.sync();
   }
