@@ -149,7 +149,7 @@ final class ExampleBenchmark {
     }
   }
 
-  /** Reading the live heap pauses the worker, which would show in a short run's rate. */
+  /** A usual run is too short to be timed after its heap was read. */
   private void backlog(String direction) throws Exception {
     int messages = warm(direction);
     Map<String, Double> figures = new TreeMap<>();
@@ -173,7 +173,10 @@ final class ExampleBenchmark {
             figures));
   }
 
-  /** Notes the most that the worker's heap holds once a tenth of a run has arrived. */
+  /**
+   * Notes the most that the worker's heap holds once a tenth of a run has arrived. That pauses the
+   * worker, so the run's clock starts afterwards.
+   */
   private Side withHeap(String direction, String column, Map<String, Double> heaps) {
     return stage.connector(
         direction,
@@ -188,7 +191,7 @@ final class ExampleBenchmark {
                   read[0] = true;
                   heaps.merge(column, WorkerFigures.liveHeapMib(stage.worker().pid()), Math::max);
                 }
-                return crossing.arrived();
+                return read[0] ? crossing.arrived() : 0;
               });
         });
   }
