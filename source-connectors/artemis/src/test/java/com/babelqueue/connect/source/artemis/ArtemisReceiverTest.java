@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -260,22 +261,30 @@ class ArtemisReceiverTest extends ReceiverFixture {
     String other = queue + "-other";
     broker.createQueue(other);
     sendNumbers(1_000);
-    open(Map.of("artemis.queues", queue + "," + other));
-    receiver.accept(receive(1_000));
-    // On a slow machine the window stays at 256, of which the client keeps half open.
-    String padding = " ".repeat(400_000);
-    broker.send(queue, numbers(1, 100).stream().map(number -> number + padding).toList());
+    // A window grows between calls, and only if it is used up twice within a second. A slow machine
+    // would not get there, so the clock stands still meanwhile.
+    long start = System.nanoTime();
+    AtomicBoolean running = new AtomicBoolean();
+    open(
+        Map.of("artemis.queues", queue + "," + other),
+        () -> running.get() ? System.nanoTime() : start);
+    for (int call = 0; call < 20; call++) {
+      receiver.accept(receive(50));
+    }
+    running.set(true);
+    String padding = " ".repeat(250_000);
+    broker.send(queue, numbers(1, 150).stream().map(number -> number + padding).toList());
     Await.until("all are pushed", LIMIT, () -> broker.ready(queue) == 0);
     broker.send(other, List.of("behind them"));
     Await.until("that is pushed too", LIMIT, () -> broker.ready(other) == 0);
 
-    List<Delivery> all = receive(101);
+    List<Delivery> all = receive(151);
 
     assertThat(all).extracting(Delivery::deliveryCount).containsOnly(1);
-    assertThat(receiver.takeRequeued()).isGreaterThanOrEqualTo(101);
+    assertThat(receiver.takeRequeued()).isGreaterThanOrEqualTo(151);
     List<String> bodies = new ArrayList<>(bodies(all).stream().map(String::strip).toList());
     assertThat(bodies.remove("behind them")).as("the other queue's has come").isTrue();
-    assertThat(bodies).isEqualTo(numbers(1, 100));
+    assertThat(bodies).isEqualTo(numbers(1, 150));
   }
 
   /** One large message on each of many idle queues is more than the client may keep. */

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -55,11 +56,15 @@ abstract class ReceiverFixture {
   }
 
   void open(Map<String, String> more) throws BrokerException {
+    open(more, System::nanoTime);
+  }
+
+  void open(Map<String, String> more, LongSupplier ticker) throws BrokerException {
     Map<String, String> props = broker.source(queue, broker.address());
     props.put("name", "test");
     props.put("kafka.topic", "t");
     props.putAll(more);
-    receiver = new ArtemisReceiver(new ArtemisSourceConfig(props), System::nanoTime);
+    receiver = new ArtemisReceiver(new ArtemisSourceConfig(props), ticker);
     receiver.open();
   }
 
