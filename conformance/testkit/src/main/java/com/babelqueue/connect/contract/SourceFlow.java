@@ -147,8 +147,7 @@ final class SourceFlow {
 
       List<String> warnings = contract.stage().worker().warnings();
       // The broker shows an acknowledgement before its response reaches the task. If the outage
-      // took
-      // that response, the task rightly says so first.
+      // took that response, the task rightly says so first.
       if (warnings.size() > known
           && warnings.get(known).contains("1 of 1 messages could not be settled")) {
         known++;

@@ -132,7 +132,7 @@ public final class BridgeBenchmark {
       Alternation runs =
           Alternation.of(connector, bare.atBest(loop), options.rounds(), messages, name);
       Map<String, Double> more = new TreeMap<>(stage.workerHeap());
-      more.put("bare loop's messages under way", (double) bare.underWay());
+      more.put("bare loop's messages in flight", (double) bare.underWay());
       more.put("worker's CPU, µs a message", Alternation.median(runs.subject(), Move::cpuMicros));
       more.put(
           "bare loop's CPU, µs a message", Alternation.median(runs.reference(), Move::cpuMicros));

@@ -163,7 +163,6 @@ final class ArtemisReceiver extends QueueReceiver<ArtemisSourceConfig> {
     QueueSession current = session;
     session = null;
     if (current != null) {
-
       current.close();
     }
   }

@@ -90,7 +90,6 @@ final class PulsarReceiver implements Receiver {
   PulsarReceiver(PulsarSourceConfig config, LongSupplier ticker) {
     this.config = config;
     this.ticker = ticker;
-
     this.clients = config.clients();
     this.reader = config.reader();
     this.pins = new ChunkPins(config);
@@ -147,7 +146,6 @@ final class PulsarReceiver implements Receiver {
       throws BrokerException {
     suspended = false;
     PulsarSession open = connected(session);
-
     if (!open.resubscribe(unsettled.size(), ticker.getAsLong())) {
       return List.of();
     }
@@ -340,7 +338,6 @@ final class PulsarReceiver implements Receiver {
     forget(deliveries);
     if (!drained) {
       acknowledger().release(deliveries);
-
       leaveIfIdle();
     }
     return List.of();
