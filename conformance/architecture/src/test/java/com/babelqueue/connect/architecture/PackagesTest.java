@@ -38,7 +38,7 @@ class PackagesTest {
   @CsvSource({
     "tls,''",
     "metrics,''",
-    "retry,''",
+    "retry,metrics",
     "kafka,retry tls",
     "idempotency,''",
     "validation,kafka tls"

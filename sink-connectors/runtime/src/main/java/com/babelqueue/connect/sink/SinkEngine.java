@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.idempotency.Deduplicator;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
 import com.babelqueue.connect.broker.retry.Backoff;
+import com.babelqueue.connect.broker.retry.Reconnector;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.errors.ErrantRecords;
@@ -371,7 +372,7 @@ final class SinkEngine {
     } else if (!processor.isEmpty()) {
       nextCall.after(duplicates.untilNextLook());
     } else if (!connection.isProvenIdle() || losses != null) {
-      nextCall.after(losses == null ? SenderConnection.LASTING : LossDetection.INTERVAL);
+      nextCall.after(losses == null ? Reconnector.LASTING : LossDetection.INTERVAL);
     }
   }
 }

@@ -25,7 +25,7 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   public final TopicCounters deadLettered = new TopicCounters();
   public final TopicCounters deduplicated = new TopicCounters();
   public final LongAdder idempotencyStoreFailures = new LongAdder();
-  public final LongAdder connectionsLost = new LongAdder();
+
   public final AtomicLong inFlightMessages = new AtomicLong();
   public final AtomicLong inFlightBytes = new AtomicLong();
 
@@ -99,11 +99,6 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   @Override
   public long getIdempotencyStoreFailures() {
     return idempotencyStoreFailures.sum();
-  }
-
-  @Override
-  public long getConnectionsLost() {
-    return connectionsLost.sum();
   }
 
   @Override

@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker.metrics;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.logging.PrintableText;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ public class TaskState implements TaskStateMXBean {
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final LongSupplier ticker;
+  private final LongAdder connectionsLost = new LongAdder();
   private volatile boolean connected;
   private volatile Intake intake = Intake.RECEIVING;
   private volatile String lastFailure = "";
@@ -47,10 +49,16 @@ public class TaskState implements TaskStateMXBean {
     connected = works;
   }
 
-  /** Notes why the broker was lost. */
-  public final void lost(BrokerException cause) {
+  /** Notes why the broker was lost, and whether a connection ended with that. */
+  public final void lost(BrokerException cause, boolean wasOpen) {
     connected = false;
+    connectionsLost.add(wasOpen ? 1 : 0);
     lastFailure = PrintableText.of(String.valueOf(cause.getMessage()));
+  }
+
+  /** How many open connections have failed. */
+  public final long getConnectionsLost() {
+    return connectionsLost.sum();
   }
 
   /** Notes whether messages are taken in, and if not, why; without a broker none are anyway. */

@@ -2,7 +2,10 @@ package com.babelqueue.connect.sink.sending;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.retry.AdaptiveTimeout;
 import com.babelqueue.connect.broker.retry.Backoff;
+import com.babelqueue.connect.broker.retry.Reconnector;
+import com.babelqueue.connect.broker.retry.RepeatedWarnings;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.OutcomeQueue;
 import com.babelqueue.connect.sink.Send;
@@ -11,32 +14,24 @@ import com.babelqueue.connect.sink.SinkMetrics;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Keeps the sender connected: opens it when the backoff allows, and says once when the broker is
- * lost and once when it is back. Owned by the task's thread.
- */
+/** Opens and closes the sender. {@link Reconnector} says when. Owned by the task's thread. */
 public final class SenderConnection {
   private static final EscapingLogger LOG = EscapingLogger.of(SenderConnection.class);
 
   /** How long a stop waits for a client; with the last commit's wait, under Connect's 5 s. */
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
 
-  /** A connection over which nothing is sent works if it has lasted so long. */
-  public static final Duration LASTING = Duration.ofSeconds(10);
-
   private static final int MOST_PATIENCE = 16;
 
   private final String task;
   private final Sender sender;
   private final OutcomeQueue outcomes;
-  private final Backoff backoff;
-  private final SinkMetrics metrics;
-  private final LongSupplier ticker;
+  private final RepeatedWarnings warnings;
+  private final Reconnector reconnector;
 
   /** Identifies the connection that is open; null while there is none. */
   private @Nullable Object session;
@@ -44,17 +39,7 @@ public final class SenderConnection {
   /** Whether the present connection has brought any answer. */
   private boolean answered;
 
-  /** How many times longer than usual to wait for answers; grows where none came in time. */
-  private int patience = 1;
-
-  /** Ticker value of the next attempt to connect. */
-  private long retryAt;
-
-  /** Ticker value at which the present connection was made; meaningless without one. */
-  private long openedAt;
-
-  /** Ticker value at which the broker was lost; meaningless without failures. */
-  private long lostAt;
+  private final AdaptiveTimeout timeout = new AdaptiveTimeout(MOST_PATIENCE);
 
   public SenderConnection(
       String task,
@@ -66,10 +51,8 @@ public final class SenderConnection {
     this.task = task;
     this.sender = sender;
     this.outcomes = outcomes;
-    this.backoff = backoff;
-    this.metrics = metrics;
-    this.ticker = ticker;
-    this.retryAt = ticker.getAsLong();
+    this.warnings = new RepeatedWarnings(LOG, ticker);
+    this.reconnector = new Reconnector(task, backoff, warnings, metrics, ticker);
   }
 
   public boolean isOpen() {
@@ -78,7 +61,7 @@ public final class SenderConnection {
 
   /** How long until the next attempt to connect is due; not positive when it is. */
   public Duration untilRetry() {
-    return Duration.ofNanos(retryAt - ticker.getAsLong());
+    return reconnector.untilRetry();
   }
 
   /**
@@ -87,6 +70,7 @@ public final class SenderConnection {
    * @return whether it is connected now
    */
   public boolean open() throws BrokerException {
+    warnings.logSums();
     if (isOpen()) {
       return true;
     }
@@ -94,33 +78,18 @@ public final class SenderConnection {
       return false;
     }
     Object opened = new Object();
-    sender.patience(patience);
+    sender.patience(patience());
     sender.open(cause -> outcomes.add(() -> brokeBy(opened, cause)));
     session = opened;
-    openedAt = ticker.getAsLong();
     answered = false;
-    if (backoff.failures() == 0) {
-      LOG.info("Task {} is connected", task);
-      metrics.connected(true);
-    }
+    reconnector.opened();
     return true;
   }
 
-  /**
-   * The broker answered. Only this ends an outage, or a connection that lasts: some brokers take
-   * every connection and end it with the first message.
-   */
+  /** The broker has responded. */
   void works() {
     answered = true;
-    if (backoff.failures() > 0) {
-      LOG.info(
-          "Task {} is connected again after {} ms and {} attempts",
-          task,
-          TimeUnit.NANOSECONDS.toMillis(ticker.getAsLong() - lostAt),
-          backoff.failures());
-      backoff.reset();
-      metrics.connected(true);
-    }
+    reconnector.works();
   }
 
   /**
@@ -129,10 +98,8 @@ public final class SenderConnection {
    * @return whether it has lasted, or there was no outage before it
    */
   public boolean isProvenIdle() {
-    if (backoff.failures() > 0 && ticker.getAsLong() - openedAt >= LASTING.toNanos()) {
-      works();
-    }
-    return backoff.failures() == 0;
+    reconnector.check();
+    return !reconnector.isInOutage();
   }
 
   /** Whether the client knows that the broker is there, however late its answers are. */
@@ -142,7 +109,7 @@ public final class SenderConnection {
 
   /** How many times longer than usual to wait for answers. */
   int patience() {
-    return patience;
+    return timeout.factor();
   }
 
   void send(List<Send> sends) throws BrokerException, InterruptedException {
@@ -175,33 +142,12 @@ public final class SenderConnection {
    * @return what to take the failure for: an outage, or a setting's fault that fails the task
    */
   public BrokerException lost(BrokerException failure, int unconfirmed) {
-    BrokerException cause = backoff.judge(failure);
-    boolean wasOpen = isOpen();
-    if (wasOpen) {
-      metrics.connectionsLost.increment();
-    }
-    if (wasOpen && !answered && unconfirmed > 0) {
-      patience = Math.min(MOST_PATIENCE, 2 * patience);
+    if (isOpen() && !answered && unconfirmed > 0) {
+      timeout.timedOut(patience());
     }
     session = null;
-    metrics.lost(cause);
     sender.close();
-    if (!cause.isRetriable()) {
-      return cause;
-    }
-    if (backoff.failures() == 0) {
-      lostAt = ticker.getAsLong();
-      LOG.warn(
-          "Task {} {} its broker and tries again; {} messages are unconfirmed: {}",
-          task,
-          wasOpen ? "lost" : "cannot reach",
-          unconfirmed,
-          cause.getMessage());
-    } else {
-      LOG.debug("Task {} still cannot reach its broker: {}", task, cause.getMessage());
-    }
-    retryAt = ticker.getAsLong() + backoff.next().toNanos();
-    return cause;
+    return reconnector.lost(failure, "; " + unconfirmed + " messages are unconfirmed");
   }
 
   /**
@@ -210,6 +156,7 @@ public final class SenderConnection {
    */
   public void close() {
     session = null;
+    warnings.close();
     Thread closing = LogContext.thread(sender::close, "babelqueue-close-" + task);
     closing.start();
     try {

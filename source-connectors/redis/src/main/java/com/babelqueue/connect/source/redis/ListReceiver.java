@@ -120,7 +120,7 @@ final class ListReceiver extends RedisReceiver {
     try {
       elements = current.pull(queue, max, !wait.isZero());
     } catch (BrokerException e) {
-      throw patience.after(e);
+      throw noted(e);
     }
     List<Delivery> deliveries = new ArrayList<>(elements.size());
     for (byte[] element : elements) {
@@ -181,7 +181,7 @@ final class ListReceiver extends RedisReceiver {
     try {
       found = connected(session).remove(removals);
     } catch (BrokerException e) {
-      throw patience.after(e);
+      throw noted(e);
     }
     shares.forEach((queue, share) -> unacknowledged(queue).settled(share));
     return missing(shares.values().stream().flatMap(List::stream).toList(), found);
@@ -210,7 +210,7 @@ final class ListReceiver extends RedisReceiver {
         List<Boolean> found = move.run(share.getKey(), share.getValue());
         missing.addAll(missing(share.getValue(), found));
       } catch (BrokerException e) {
-        throw patience.after(e);
+        throw noted(e);
       }
     }
     return missing;

@@ -1,11 +1,14 @@
 package com.babelqueue.connect.source.redis;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.Causes;
 import com.babelqueue.connect.broker.redis.RedisConnections;
+import com.babelqueue.connect.broker.retry.AdaptiveTimeout;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.PullReceiver;
 import com.babelqueue.connect.source.SourceConfig;
+import java.net.SocketTimeoutException;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,8 +43,11 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   /** While one part of what is in flight is pulled, one is with Kafka and one is settled. */
   private static final int PARTS = 3;
 
+  /** A response is awaited for at most so many socket timeouts. */
+  private static final int MOST_TIMEOUTS = 8;
+
   final RedisConnections connections;
-  final Patience patience = new Patience();
+  private final AdaptiveTimeout timeout = new AdaptiveTimeout(MOST_TIMEOUTS);
 
   private final Clock clock;
   private final Instant started;
@@ -54,6 +60,9 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
 
   /** Null while closed. Written by the engine's thread before there are pull threads. */
   volatile @Nullable OpenConnections open;
+
+  /** What {@link #timeout} was for the present connections; written by the engine's thread. */
+  private volatile int timeoutFactor = 1;
 
   /** Null before the first; owned by the engine's thread. */
   private @Nullable OpenConnections last;
@@ -98,13 +107,14 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
     try {
       return current == null ? Set.of() : current.holding(idle, queue -> question(queue, due));
     } catch (BrokerException e) {
-      throw patience.after(e);
+      throw noted(e);
     }
   }
 
   @Override
   protected final void connect() throws BrokerException {
-    connections.patience(patience.begin());
+    timeoutFactor = timeout.factor();
+    connections.patience(timeoutFactor);
     try {
       OpenConnections opened = OpenConnections.open(connections, config, last);
       last = opened;
@@ -122,8 +132,16 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
         throw e;
       }
     } catch (BrokerException e) {
-      throw patience.after(e);
+      throw noted(e);
     }
+  }
+
+  /** Has the next connections wait longer if this failure is a timeout, and returns it. */
+  final BrokerException noted(BrokerException failure) {
+    if (Causes.find(failure, SocketTimeoutException.class).isPresent()) {
+      timeout.timedOut(timeoutFactor);
+    }
+    return failure;
   }
 
   /** Comes first: a replaced task must not even close the connections of its successor. */

@@ -85,7 +85,7 @@ final class StreamReceiver extends RedisReceiver {
       current.verifyMaster();
       return pulled;
     } catch (JedisException e) {
-      throw patience.after(current.failed("receiving from stream " + queue, e));
+      throw noted(current.failed("receiving from stream " + queue, e));
     }
   }
 
@@ -157,7 +157,7 @@ final class StreamReceiver extends RedisReceiver {
         Replies.read(asked);
         current.verifyMaster();
       } catch (JedisException e) {
-        throw patience.after(current.failed("settling messages", e));
+        throw noted(current.failed("settling messages", e));
       }
     }
   }

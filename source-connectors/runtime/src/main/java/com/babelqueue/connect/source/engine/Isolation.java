@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.retry.Reconnector;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Receiver;
 import java.time.Duration;
@@ -62,8 +63,7 @@ final class Isolation {
   /** Takes note of time that has passed with the connection open. */
   void check() {
     Duration age = Duration.ofNanos(ticker.getAsLong() - since);
-    if (losses == 0
-        || age.compareTo(ReceiverConnection.LASTING.multipliedBy(on ? 1L << rounds : 1)) < 0) {
+    if (losses == 0 || age.compareTo(Reconnector.LASTING.multipliedBy(on ? 1L << rounds : 1)) < 0) {
       return;
     }
     if (on) {

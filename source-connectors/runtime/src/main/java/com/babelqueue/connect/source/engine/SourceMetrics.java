@@ -28,7 +28,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   final LongAdder gateRefusals = new LongAdder();
   final LongAdder locksRenewed = new LongAdder();
   final LongAdder locksLost = new LongAdder();
-  final LongAdder connectionsLost = new LongAdder();
+
   final TopicCounters deduplicated = new TopicCounters();
   final LongAdder idempotencyStoreFailures = new LongAdder();
   final LongAdder redeliveriesSkipped = new LongAdder();
@@ -139,11 +139,6 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   @Override
   public long getLocksLost() {
     return locksLost.sum();
-  }
-
-  @Override
-  public long getConnectionsLost() {
-    return connectionsLost.sum();
   }
 
   @Override

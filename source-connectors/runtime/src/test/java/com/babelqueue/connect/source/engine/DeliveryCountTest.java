@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.retry.Reconnector;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.source.TestEnvelopes;
 import java.time.Duration;
@@ -133,7 +134,7 @@ class DeliveryCountTest {
       assertThat(records).hasSize(1);
       walk.acknowledge(records);
     }
-    walk.ticker.advance(ReceiverConnection.LASTING);
+    walk.ticker.advance(Reconnector.LASTING);
     assertThat(walk.poll()).hasSize(20);
     assertThat(walk.broker.isolated).isFalse();
 

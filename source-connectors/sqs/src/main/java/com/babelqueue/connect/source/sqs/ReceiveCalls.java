@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
+import com.babelqueue.connect.broker.retry.AdaptiveTimeout;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsFailures;
@@ -53,7 +54,13 @@ final class ReceiveCalls implements AutoCloseable {
   private final LongPolls longPolls;
   private final PollWaits waits;
   private final ResponseBudget budget;
-  private final LineSpeed line;
+
+  /**
+   * Grows on a slow network, where a call also asks for fewer messages: ten large ones might never
+   * arrive in time, and each attempt counts as a receive.
+   */
+  private final AdaptiveTimeout timeout;
+
   private final UnreadResponses unread;
   private final Set<String> named;
   private final LongSupplier ticker;
@@ -70,7 +77,7 @@ final class ReceiveCalls implements AutoCloseable {
       SqsSourceConfig config,
       SqsClients clients,
       long allowance,
-      LineSpeed line,
+      AdaptiveTimeout timeout,
       UnreadResponses unread,
       Set<String> named,
       LongSupplier ticker) {
@@ -79,7 +86,7 @@ final class ReceiveCalls implements AutoCloseable {
     this.longPolls = new LongPolls(clients, config);
     this.waits = new PollWaits(SqsSourceConfig.WAIT.of(config));
     this.budget = new ResponseBudget(SqsSourceConfig.MAX_IN_FLIGHT_BYTES.of(config), allowance);
-    this.line = line;
+    this.timeout = timeout;
     this.unread = unread;
     this.named = named;
     this.ticker = ticker;
@@ -161,6 +168,7 @@ final class ReceiveCalls implements AutoCloseable {
     private final ResolvedQueue queue;
 
     private final long begun = ticker.getAsLong();
+    private final int slowness = timeout.factor();
     private final ResponseBudget.Reservation reservation;
     private final boolean reservedAhead;
     private final Duration wait;
@@ -181,7 +189,7 @@ final class ReceiveCalls implements AutoCloseable {
       this.reservedAhead = ordinary.compareTo(SHORT_WAIT) < 0 || (blocking && hasOneReceive());
       Duration longest = reservedAhead ? SHORT_WAIT : ordinary;
       this.wait = waits.bounded(queue.name(), wanted.compareTo(longest) < 0 ? wanted : longest);
-      int most = line.messages(Math.min(max, MAX_RECEIVE));
+      int most = Math.max(1, Math.min(max, MAX_RECEIVE) / slowness);
       this.count = reservedAhead ? reservation.reserveAhead(most, queue.maxMessageBytes()) : most;
     }
 
@@ -199,7 +207,7 @@ final class ReceiveCalls implements AutoCloseable {
       Duration late =
           Collections.min(
               List.of(usual.multipliedBy(LATE_TIMEOUTS), queue.visibilityTimeout().dividedBy(3)));
-      return Collections.max(List.of(line.limit(usual), late)).plus(wait);
+      return Collections.max(List.of(usual.multipliedBy(slowness), late)).plus(wait);
     }
 
     ReceiveMessageRequest.Builder request() {
@@ -243,7 +251,9 @@ final class ReceiveCalls implements AutoCloseable {
         unread.remove(late);
       }
       long now = ticker.getAsLong();
-      line.answered(Duration.ofNanos(now - begun), config.settings().requestTimeout());
+      if (now - begun < config.settings().requestTimeout().toNanos() / 2) {
+        timeout.relax();
+      }
       waits.received(queue.name(), response.size());
       if (slowed.remove(queue.name()) != null) {
         LOG.info("Queue {} is read at full speed again", queue.name());
@@ -275,7 +285,7 @@ final class ReceiveCalls implements AutoCloseable {
         return;
       }
       if (cause instanceof ApiCallTimeoutException) {
-        line.tooSlow();
+        timeout.timedOut(timeout.factor());
       }
       String throttling = SqsFailures.throttling(cause);
       if (throttling != null) {

@@ -2,9 +2,11 @@ package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.retry.AdaptiveTimeout;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsBinding;
 import com.babelqueue.connect.broker.sqs.SqsClients;
+import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.PullReceiver;
@@ -56,7 +58,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
   /** Written by the engine's thread before pull threads start; they read it. */
   private volatile Session session;
 
-  private final LineSpeed line = new LineSpeed();
+  private final AdaptiveTimeout timeout = new AdaptiveTimeout(SqsSettings.MOST_TIMEOUTS);
   private final UnreadResponses unread = new UnreadResponses();
   private final LongSupplier ticker;
 
@@ -91,7 +93,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
               queues,
               Collections.min(
                   queues.values().stream().map(ResolvedQueue::visibilityTimeout).toList()),
-              new ReceiveCalls(config, clients, budget().limit(), line, unread, named, ticker),
+              new ReceiveCalls(config, clients, budget().limit(), timeout, unread, named, ticker),
               new SqsSettlement(clients, config, named));
     } catch (BrokerException | RuntimeException e) {
       clients.close();
