@@ -43,6 +43,16 @@ public final class BrokerException extends Exception {
   }
 
   /**
+   * The outage that an interrupted wait ends in. Restores the thread's interrupt flag.
+   *
+   * @param what the activity, as the beginning of a sentence
+   */
+  public static BrokerException interrupted(String what, InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return outage(what + " was interrupted", cause);
+  }
+
+  /**
    * An outage of one queue, topic or exchange while others may work, as when its node is down.
    *
    * @param cause the client's exception; null when there is none

@@ -47,8 +47,7 @@ public final class CallPool {
     } catch (CancellationException e) {
       throw BrokerException.outage(what + " had no answer in time", e);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw BrokerException.outage(what + " was interrupted", e);
+      throw BrokerException.interrupted(what, e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof BrokerException failure) {
         throw failure;

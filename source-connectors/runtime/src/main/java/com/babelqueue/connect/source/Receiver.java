@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * task. Deliveries of an older epoch are never settled; the broker will deliver them again.
  *
  * <p>Order of calls: {@code open}, then any of the others, {@code close}; after a close {@code
- * open} may follow. A task that stops calls {@code drain}, settles, and closes. A client that
- * blocks in its receive call is easier to adapt with {@link PullReceiver}.
+ * open} may follow. A task that stops calls {@code drain}, settles, and closes. Begin with {@link
+ * PullReceiver} for a client that blocks in its receive call, and with {@link PushReceiver} for one
+ * that pushes.
  */
 public interface Receiver extends AutoCloseable {
   /**

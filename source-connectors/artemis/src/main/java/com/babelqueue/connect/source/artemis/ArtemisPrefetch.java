@@ -54,7 +54,7 @@ final class ArtemisPrefetch extends ConsumerWindows implements BodyLimit {
   }
 
   /** Counts a message that was taken from the client. */
-  void seen(int size, boolean redelivered) {
+  void taken(int size) {
     buffered.decrementAndGet();
     budget.release(size > 0 ? 1 : 0, size, false);
   }

@@ -1,20 +1,16 @@
 package com.babelqueue.connect.source.artemis;
 
-import static com.babelqueue.connect.source.Receiver.connected;
-
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.source.Delivery;
-import com.babelqueue.connect.source.QueueReceiver;
+import com.babelqueue.connect.source.PushReceiver;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
-import com.babelqueue.connect.source.flow.CreditAllocator;
 import jakarta.jms.InvalidClientIDException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Receives from Artemis over AMQP 1.0 and settles each message by itself; all JMS calls are made on
@@ -32,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads as {@link Receiver} says.
  */
-final class ArtemisReceiver extends QueueReceiver<ArtemisSourceConfig> {
+final class ArtemisReceiver extends PushReceiver<ArtemisSourceConfig, String, QueueSession> {
   /** Settlements are not answered, so a batch saves little. */
   private static final int SETTLEMENT_BATCH = 100;
 
@@ -41,93 +37,54 @@ final class ArtemisReceiver extends QueueReceiver<ArtemisSourceConfig> {
   private final DeliveryLimits limits = new DeliveryLimits();
   private final LongSupplier ticker;
 
-  /** The present session, null while closed; written by the engine's thread, read by any. */
-  private volatile @Nullable QueueSession session;
-
-  /** Owned by the engine's thread. */
-  private long epoch;
-
-  /** Outlives sessions, as a recovery has to. Owned by the engine's thread. */
-  private final CreditAllocator<String> credit;
-
   /**
    * @param ticker nanoseconds that only grow
    */
   ArtemisReceiver(ArtemisSourceConfig config, LongSupplier ticker) {
-    super(config);
+    super(config, ArtemisPrefetch.TERMS);
     this.id = new ReaderId(config);
     this.connections = new ArtemisConnections(config.broker(), id);
     this.ticker = ticker;
-    this.credit = CreditAllocator.of(config, ArtemisPrefetch.TERMS);
   }
 
   @Override
-  public void open() throws BrokerException {
-    long next = epoch + 1;
-    QueueSession opened;
+  protected QueueSession connect() throws BrokerException {
     try {
-      opened =
-          QueueSession.open(config, config.attachment(), connections, limits, credit, next, ticker);
+      return new QueueSession(
+          config, config.attachment(), connections, limits, credit, epoch(), ticker);
     } catch (BrokerException e) {
       if (Causes.find(e, InvalidClientIDException.class).isPresent()) {
         id.refused(ticker.getAsLong());
       }
       throw e;
     }
-    id.connected();
+  }
 
-    session = opened;
-    epoch = next;
+  @Override
+  protected void check(QueueSession opened) throws BrokerException {
+    id.connected();
+    opened.check();
     if (!opened.isClassic()) {
       limits.lookUp(config);
     }
   }
 
   @Override
-  public void isolate(boolean oneAtATime) {
-    credit.isolate(oneAtATime);
-  }
-
-  /** What the client has kept goes back too, since that is free. */
-  @Override
-  public boolean needsReconnect() {
-    return credit.budget().hasOverflowed();
-  }
-
-  @Override
-  public long takeRequeued() {
-    return credit.budget().takeRequeued();
-  }
-
-  @Override
   public List<Delivery> receive(int maxMessages, long maxBytes, Duration wait)
       throws BrokerException, InterruptedException {
-    return connected(session).receive(maxMessages, maxBytes, wait);
-  }
-
-  @Override
-  public void wakeup() {
-    QueueSession current = session;
-    if (current != null) {
-      current.wakeup();
-    }
+    return session().receive(maxMessages, maxBytes, wait);
   }
 
   @Override
   public void suspend() throws BrokerException {
-    connected(session).suspend();
+    session().suspend();
   }
 
   /** The client itself gives back what nobody has taken from it. */
   @Override
   public List<Delivery> drain(Duration wait) throws BrokerException {
-    connected(session).suspend();
+    session().suspend();
     return List.of();
-  }
-
-  @Override
-  public long epoch() {
-    return epoch;
   }
 
   @Override
@@ -138,7 +95,7 @@ final class ArtemisReceiver extends QueueReceiver<ArtemisSourceConfig> {
 
   @Override
   public List<Unsettled> accept(List<Delivery> deliveries) throws BrokerException {
-    connected(session).settle(deliveries, AmqpOutcome.ACCEPTED);
+    session().settle(deliveries, AmqpOutcome.ACCEPTED);
     return List.of();
   }
 
@@ -148,22 +105,13 @@ final class ArtemisReceiver extends QueueReceiver<ArtemisSourceConfig> {
    */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {
-    connected(session).settle(deliveries, AmqpOutcome.REJECTED);
+    session().settle(deliveries, AmqpOutcome.REJECTED);
     return List.of();
   }
 
   @Override
   public List<Unsettled> release(List<Delivery> deliveries) throws BrokerException {
-    connected(session).settle(deliveries, AmqpOutcome.RELEASED);
+    session().settle(deliveries, AmqpOutcome.RELEASED);
     return List.of();
-  }
-
-  @Override
-  public void close() {
-    QueueSession current = session;
-    session = null;
-    if (current != null) {
-      current.close();
-    }
   }
 }

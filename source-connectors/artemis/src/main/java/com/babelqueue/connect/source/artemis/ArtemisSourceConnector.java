@@ -43,15 +43,17 @@ public final class ArtemisSourceConnector extends BridgeSourceConnector {
     ArtemisSourceConfig config = (ArtemisSourceConfig) parsed;
     ArtemisConnections connections =
         new ArtemisConnections(config.broker(), config.connectorName() + "-validation");
-    QueueSession.open(
+    try (QueueSession trial =
+        new QueueSession(
             config,
             config.attachment().forTrial(),
             connections,
             new DeliveryLimits(),
             CreditAllocator.of(config, ArtemisPrefetch.TERMS),
             0,
-            System::nanoTime)
-        .close();
+            System::nanoTime)) {
+      trial.check();
+    }
   }
 
   @Override

@@ -28,7 +28,7 @@ final class DeliveryReader {
 
   /**
    * @param epoch the session in which handles are good
-   * @param prefetch learns the size of each message
+   * @param prefetch is told of each message that leaves the client
    */
   DeliveryReader(long epoch, DeliveryLimits limits, ArtemisPrefetch prefetch) {
     this.limits = limits;
@@ -64,7 +64,7 @@ final class DeliveryReader {
         .attemptsField(count)
         .deliveryCount(count instanceof Integer deliveries ? deliveries : 0);
     ArtemisBody body = ArtemisBody.of(message);
-    prefetch.seen(body.receivedSize(), redelivered);
+    prefetch.taken(body.receivedSize());
     boolean tooLarge = body.size() > prefetch.largest();
     if (tooLarge) {
       reading.tooLarge(body.size());

@@ -4,8 +4,10 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.artemis.ArtemisFailures;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.PushReceiver;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.flow.CreditAllocator;
+import com.babelqueue.connect.source.flow.WakeupSignal;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Session;
@@ -24,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * still unsettled. So as many slots as the consumers' prefetch are never filled from it, and the
  * two together stay within {@code max.in.flight.messages}.
  *
- * <p>Owned by the engine's thread, but for {@link #wakeup()}.
+ * <p>Owned by the engine's thread, but for {@link #signal}.
  */
-final class QueueSession {
+final class QueueSession implements PushReceiver.Session, AutoCloseable {
   /** Settles by name; not in JMS itself, hence no constant there. */
   private static final int INDIVIDUAL_ACKNOWLEDGE = 101;
 
@@ -39,8 +41,9 @@ final class QueueSession {
   /** Each has a thread while it gets messages. */
   private static final int MOST_SESSIONS = 16;
 
+  private final ArtemisSourceConfig config;
   private final int slots;
-  private final boolean exactlyOnce;
+
   private final boolean classic;
   private final long epoch;
   private final ArtemisFailures failures;
@@ -48,6 +51,7 @@ final class QueueSession {
   private final CreditAllocator<String> credit;
   private final JmsConnection connection;
 
+  private final List<Session> sessions = new ArrayList<>();
   private final QueueConsumers consumers;
 
   /** Exists for the sake of the answers to its opening and its end; null while it does not. */
@@ -56,32 +60,29 @@ final class QueueSession {
   /** Messages taken and not settled. */
   private int unsettled;
 
-  private QueueSession(
+  /**
+   * Connects.
+   *
+   * @param attachment the configuration's own, or the one for a trial
+   * @param epoch the number of the session
+   * @param ticker nanoseconds that only grow
+   */
+  QueueSession(
       ArtemisSourceConfig config,
       Attachment attachment,
       ArtemisConnections connections,
-      long epoch,
-      LongSupplier ticker,
-      SessionSignals signals,
-      ArtemisPrefetch prefetch,
-      CreditAllocator<String> credit,
       DeliveryLimits limits,
-      JmsConnection connection)
-      throws JMSException {
+      CreditAllocator<String> credit,
+      long epoch,
+      LongSupplier ticker)
+      throws BrokerException {
+    ArtemisPrefetch prefetch = new ArtemisPrefetch(credit.budget(), config.largestMessage());
+    this.config = config;
     this.slots = SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
-    this.exactlyOnce = config.isExactlyOnce();
     this.epoch = epoch;
-
     this.failures = connections.failures();
-    this.signals = signals;
+    this.signals = new SessionSignals(prefetch, failures);
     this.credit = credit;
-    this.connection = connection;
-    this.classic = ArtemisConnections.isClassic(connection);
-    List<Session> sessions = new ArrayList<>();
-    do {
-      sessions.add(connection.createSession(false, INDIVIDUAL_ACKNOWLEDGE));
-    } while (sessions.size()
-        < Math.min(MOST_SESSIONS, config.queues().size() / QUEUES_OF_A_SESSION));
     this.consumers =
         new QueueConsumers(
             config.queues(),
@@ -93,71 +94,39 @@ final class QueueSession {
             new DeliveryReader(epoch, limits, prefetch),
             failures,
             ticker);
+    this.connection = connections.open(factory -> factory.setPrefetchPolicy(prefetch), signals);
+    this.classic = ArtemisConnections.isClassic(connection);
   }
 
-  /**
-   * Connects and looks for every queue, without receiving anything.
-   *
-   * @param attachment the configuration's own, or the one for a trial
-   * @param epoch the number of the session
-   * @param ticker nanoseconds that only grow
-   */
-  static QueueSession open(
-      ArtemisSourceConfig config,
-      Attachment attachment,
-      ArtemisConnections connections,
-      DeliveryLimits limits,
-      CreditAllocator<String> credit,
-      long epoch,
-      LongSupplier ticker)
-      throws BrokerException {
-    ArtemisPrefetch prefetch = new ArtemisPrefetch(credit.budget(), config.largestMessage());
-    SessionSignals signals = new SessionSignals(prefetch, connections.failures());
-    JmsConnection connection =
-        connections.open(factory -> factory.setPrefetchPolicy(prefetch), signals);
-    boolean opened = false;
-    try {
-      if (attachment.toTopics()) {
-        ArtemisConnections.needArtemis(
-            connection,
-            ArtemisSourceConfig.SUBSCRIPTION.key(),
-            "shares no subscriptions over AMQP");
-      }
-      QueueSession session =
-          new QueueSession(
-              config,
-              attachment,
-              connections,
-              epoch,
-              ticker,
-              signals,
-              prefetch,
-              credit,
-              limits,
-              connection);
-      session.consumers.probe();
-      if (epoch > 1) {
-        // The broker may still be requeuing what the last session had buffered.
-        session.consumers.postpone();
-      }
-      DeadLetterAddresses.check(connection, config);
-      opened = true;
-      return session;
-    } catch (JMSException e) {
-      throw connections.failures().inUse("cannot open a session", e);
-    } finally {
-      if (!opened) {
-        ArtemisConnections.close(connection);
-      }
+  /** Checks every queue, without receiving anything. Comes before all other calls. */
+  void check() throws BrokerException {
+    if (config.attachment().toTopics()) {
+      ArtemisConnections.needArtemis(
+          connection, ArtemisSourceConfig.SUBSCRIPTION.key(), "shares no subscriptions over AMQP");
     }
+    try {
+      do {
+        sessions.add(connection.createSession(false, INDIVIDUAL_ACKNOWLEDGE));
+      } while (sessions.size()
+          < Math.min(MOST_SESSIONS, config.queues().size() / QUEUES_OF_A_SESSION));
+    } catch (JMSException e) {
+      throw failures.inUse("cannot open a session", e);
+    }
+    consumers.probe();
+    if (epoch > 1) {
+      // The broker may still be requeuing what the last session had buffered.
+      consumers.postpone();
+    }
+    DeadLetterAddresses.check(connection, config);
   }
 
   boolean isClassic() {
     return classic;
   }
 
-  void wakeup() {
-    signals.signal.wakeup();
+  @Override
+  public WakeupSignal signal() {
+    return signals.signal;
   }
 
   /** See {@link com.babelqueue.connect.source.Receiver#receive}. */
@@ -224,7 +193,7 @@ final class QueueSession {
           consumers.settled(delivery);
         }
       }
-      if (exactlyOnce) {
+      if (config.isExactlyOnce()) {
         awaitAnswer();
       }
     } catch (JMSException e) {
@@ -242,8 +211,8 @@ final class QueueSession {
     }
   }
 
-  /** Ends the session; what is unsettled goes back to its queues. Never throws. */
-  void close() {
+  @Override
+  public void close() {
     ArtemisConnections.close(connection);
     credit.budget().reset();
   }

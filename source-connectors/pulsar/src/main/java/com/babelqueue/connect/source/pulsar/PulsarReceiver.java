@@ -1,18 +1,15 @@
 package com.babelqueue.connect.source.pulsar;
 
-import static com.babelqueue.connect.source.Receiver.connected;
-
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.pulsar.PulsarClients;
 import com.babelqueue.connect.broker.pulsar.internal.EntryNote;
 import com.babelqueue.connect.broker.pulsar.internal.PermitRotation;
 import com.babelqueue.connect.broker.pulsar.internal.SourceClient;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.PushReceiver;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
-import com.babelqueue.connect.source.flow.CreditAllocator;
 import com.babelqueue.connect.source.flow.CreditTerms;
-import com.babelqueue.connect.source.flow.WakeupSignal;
 import com.babelqueue.connect.source.pulsar.AckHandle.Position;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads as {@link Receiver} says. All state is guarded by this, which neither the engine's
  * thread holds while it waits for messages, nor the one that settles while it waits for answers.
  */
-final class PulsarReceiver implements Receiver {
+final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, PulsarSession> {
   static final long ONLY_EPOCH = 0;
 
   /** One call acknowledges a whole list. */
@@ -61,12 +58,10 @@ final class PulsarReceiver implements Receiver {
 
   private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
-  private final PulsarSourceConfig config;
   private final LongSupplier ticker;
   private final PulsarClients clients;
-  private final WakeupSignal wakeup = new WakeupSignal();
+
   private final int settlementBatch;
-  private final CreditAllocator<String> credit;
 
   /** What was returned and is not settled. */
   private final Set<Position> unsettled = new HashSet<>();
@@ -78,9 +73,6 @@ final class PulsarReceiver implements Receiver {
   private final ChunkPins pins;
   private final BatchProgress batches = new BatchProgress();
 
-  /** Null while closed. */
-  private @Nullable PulsarSession session;
-
   private boolean suspended;
   private boolean drained;
 
@@ -88,38 +80,33 @@ final class PulsarReceiver implements Receiver {
    * @param ticker nanoseconds that only grow
    */
   PulsarReceiver(PulsarSourceConfig config, LongSupplier ticker) {
-    this.config = config;
+    super(config, TERMS);
     this.ticker = ticker;
     this.clients = config.clients();
     this.reader = config.reader();
     this.pins = new ChunkPins(config);
-    this.credit = CreditAllocator.of(config, TERMS);
+
     this.settlementBatch =
         Math.min(SETTLEMENT_BATCH, Math.max(1, SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config) / 4));
   }
 
   @Override
-  public synchronized void open() throws BrokerException {
+  protected PulsarSession connect() throws BrokerException {
     config.keys().load();
     PulsarClient client =
         clients.open(builder -> SourceClient.of(builder, config.largestMessage()));
-    PulsarSession opened = new PulsarSession(config, clients, client, wakeup, credit, pins, ticker);
-    boolean done = false;
-    try {
-      opened.open();
-      done = true;
-    } finally {
-      if (!done) {
-        opened.close();
-      }
-    }
-    session = opened;
+    return new PulsarSession(config, clients, client, credit, pins, ticker);
+  }
+
+  @Override
+  protected synchronized void check(PulsarSession opened) throws BrokerException {
+    opened.open();
     suspended = false;
     drained = false;
   }
 
   private synchronized Acknowledger acknowledger() throws BrokerException {
-    return new Acknowledger(connected(session), batches, this);
+    return new Acknowledger(session(), batches, this);
   }
 
   @Override
@@ -128,7 +115,7 @@ final class PulsarReceiver implements Receiver {
     List<Delivery> taken = look(maxMessages, maxBytes, !wait.isZero());
     if (taken.isEmpty() && !wait.isZero()) {
       Duration longest = longestWait();
-      boolean signalled = wakeup.await(wait.compareTo(longest) < 0 ? wait : longest);
+      boolean signalled = session().signal().await(wait.compareTo(longest) < 0 ? wait : longest);
       taken = look(maxMessages, maxBytes, false);
       if (!signalled && taken.isEmpty()) {
         repeatPermits();
@@ -145,7 +132,7 @@ final class PulsarReceiver implements Receiver {
   private synchronized List<Delivery> look(int maxMessages, long maxBytes, boolean asks)
       throws BrokerException {
     suspended = false;
-    PulsarSession open = connected(session);
+    PulsarSession open = session();
     if (!open.resubscribe(unsettled.size(), ticker.getAsLong())) {
       return List.of();
     }
@@ -159,18 +146,18 @@ final class PulsarReceiver implements Receiver {
   }
 
   private synchronized Duration longestWait() throws BrokerException {
-    return connected(session).isRotating() ? PermitRotation.RESPONSE_TIME : MAX_WAIT;
+    return session().isRotating() ? PermitRotation.RESPONSE_TIME : MAX_WAIT;
   }
 
   private synchronized void repeatPermits() throws BrokerException {
     if (unsettled.isEmpty()) {
-      connected(session).repeatPermits();
+      session().repeatPermits();
     }
   }
 
   private List<Delivery> take(int maxMessages, long maxBytes) throws BrokerException {
     List<Delivery> deliveries = new ArrayList<>();
-    ChunkAssembler chunks = connected(session).chunks();
+    ChunkAssembler chunks = session().chunks();
     long now = ticker.getAsLong();
     long left = maxBytes;
     while (deliveries.size() < maxMessages && left > 0) {
@@ -196,7 +183,7 @@ final class PulsarReceiver implements Receiver {
         left -= delivery.body().length;
       }
     }
-    connected(session).allow(unsettled.size(), ticker.getAsLong());
+    session().allow(unsettled.size(), ticker.getAsLong());
     return deliveries;
   }
 
@@ -222,7 +209,7 @@ final class PulsarReceiver implements Receiver {
   /** A failure must wait until what was taken before it has been handed over. */
   private @Nullable Taken next(boolean first) throws BrokerException {
     try {
-      return connected(session).take(unsettled.size());
+      return session().take(unsettled.size());
     } catch (BrokerException e) {
       if (first) {
         throw e;
@@ -232,27 +219,20 @@ final class PulsarReceiver implements Receiver {
   }
 
   @Override
-  public void wakeup() {
-    wakeup.wakeup();
-  }
-
-  @Override
   public synchronized void suspend() throws BrokerException {
     suspended = true;
-    connected(session).pause();
+    session().pause();
     // Before a reconnect, new consumers would only offer what is unsettled to others.
-    if (!unsettled.isEmpty()
-        && !needsReconnect()
-        && connected(session).mayGetMore(unsettled.size())) {
+    if (!unsettled.isEmpty() && !needsReconnect() && session().mayGetMore(unsettled.size())) {
 
-      connected(session).renewSubscriptions();
+      session().renewSubscriptions();
     }
     leaveIfIdle();
   }
 
   private synchronized void leaveIfIdle() throws BrokerException {
-    if (suspended && !drained && unsettled.isEmpty() && connected(session).isSubscribed()) {
-      connected(session).leave();
+    if (suspended && !drained && unsettled.isEmpty() && session().isSubscribed()) {
+      session().leave();
     }
   }
 
@@ -260,24 +240,8 @@ final class PulsarReceiver implements Receiver {
   @Override
   public synchronized List<Delivery> drain(Duration wait) throws BrokerException {
     drained = true;
-    connected(session).pause();
+    session().pause();
     return List.of();
-  }
-
-  @Override
-  public synchronized void isolate(boolean on) {
-    credit.isolate(on);
-  }
-
-  /** What the client has kept goes back too, since that is free. */
-  @Override
-  public boolean needsReconnect() {
-    return credit.budget().hasOverflowed();
-  }
-
-  @Override
-  public long takeRequeued() {
-    return credit.budget().takeRequeued();
   }
 
   @Override
@@ -348,15 +312,6 @@ final class PulsarReceiver implements Receiver {
       AckHandle handle = AckHandle.of(delivery);
       unsettled.remove(handle.position());
       handle.chunks().forEach(id -> unsettledChunks.remove(Position.of(id)));
-    }
-  }
-
-  @Override
-  public synchronized void close() {
-    PulsarSession open = session;
-    session = null;
-    if (open != null) {
-      open.close();
     }
   }
 }

@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.pulsar.PulsarClients;
 import com.babelqueue.connect.broker.pulsar.internal.ClientQueue;
 import com.babelqueue.connect.broker.pulsar.internal.PermitRotation;
+import com.babelqueue.connect.source.PushReceiver;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.flow.CreditAllocator;
 import com.babelqueue.connect.source.flow.CreditAllocator.Grant;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * which in turn is below the cluster's own limit for each consumer. Two things may exceed it: a
  * producer's batch, which comes whole, and the least that the client needs for each of many topics.
  */
-final class PulsarSession {
+final class PulsarSession implements PushReceiver.Session {
 
   private static final Duration OPEN_LIMIT = Duration.ofSeconds(8);
 
@@ -41,13 +42,10 @@ final class PulsarSession {
    */
   private static final Duration SILENT_LOSS = Duration.ofSeconds(5);
 
-  /** From so many topics on, the least that the client needs for each is not counted. */
-  private static final int MANY = 10;
-
   private final PulsarSourceConfig config;
   private final PulsarClients clients;
   private final PulsarClient client;
-  private final WakeupSignal wakeup;
+  private final WakeupSignal wakeup = new WakeupSignal();
   private final DeadLetterProducers deadLetters;
   private final CreditAllocator<String> credit;
   private final OverflowInterceptor overflow;
@@ -90,14 +88,13 @@ final class PulsarSession {
       PulsarSourceConfig config,
       PulsarClients clients,
       PulsarClient client,
-      WakeupSignal wakeup,
       CreditAllocator<String> credit,
       ChunkPins pins,
       LongSupplier ticker) {
     this.pins = pins;
     this.ticker = ticker;
     this.config = config;
-    this.wakeup = wakeup;
+
     this.clients = clients;
     this.client = client;
     this.deadLetters = new DeadLetterProducers(client, config.deadLetters());
@@ -247,7 +244,7 @@ final class PulsarSession {
   }
 
   private int reserved() {
-    boolean countsAll = config.pattern() == null && subscriptions.size() < MANY;
+    boolean countsAll = config.pattern() == null && !credit.isMany();
     int reserved = 0;
     for (TopicSubscription topic : subscriptions) {
       reserved +=
@@ -390,8 +387,13 @@ final class PulsarSession {
     return type == SubscriptionType.Exclusive || type == SubscriptionType.Failover;
   }
 
-  /** Never throws. */
-  void close() {
+  @Override
+  public WakeupSignal signal() {
+    return wakeup;
+  }
+
+  @Override
+  public void close() {
     if (pins.mayExist() || credit.budget().hasOverflowed()) {
       leave();
     }

@@ -5,8 +5,11 @@ import com.babelqueue.connect.broker.SideBySide;
 import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.PushReceiver;
 import com.babelqueue.connect.source.flow.CreditAllocator;
 import com.babelqueue.connect.source.flow.PrefetchBuffer;
+import com.babelqueue.connect.source.flow.WakeupSignal;
+import com.babelqueue.connect.source.rabbitmq.DeliveryTags.Frame;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
@@ -21,9 +24,9 @@ import java.util.concurrent.TimeoutException;
  * One channel from its opening to its end, which is also the life of its delivery tags: an epoch.
  *
  * <p>All calls come from the engine's thread, which therefore is the only one that uses the
- * channel; {@link #wakeup} may come from any.
+ * channel; {@link #signal} is for any.
  */
-final class ChannelSession {
+final class ChannelSession implements PushReceiver.Session {
   /** Bounds the farewell, in ms. */
   private static final int CLOSE_TIMEOUT_MS = 2_000;
 
@@ -133,8 +136,9 @@ final class ChannelSession {
     return connection;
   }
 
-  void wakeup() {
-    buffer.signal().wakeup();
+  @Override
+  public WakeupSignal signal() {
+    return buffer.signal();
   }
 
   /** See {@link com.babelqueue.connect.source.Receiver#receive}. */
@@ -157,14 +161,13 @@ final class ChannelSession {
   }
 
   /**
-   * Whether larger messages came than the prefetch was made for, and all before them are taken.
-   * They are requeued by closing the channel: only that keeps their order with those that are still
-   * on their way, and costs each exactly one delivery.
+   * Not before all that was kept is taken. The rest is requeued by closing the channel: only that
+   * keeps its order with what is still in transit, and costs each message exactly one delivery.
    */
-  boolean hasOverflowed() {
+  @Override
+  public boolean mayRequeueOverflow() {
     // Each acknowledgement may still bring a message that an earlier overflow has requeued.
-    return buffer.hasRefused()
-        && buffer.size() == 0
+    return buffer.size() == 0
         && (!credit.budget().isRecovering()
             || consumers.gaveNoCreditFor(ChannelConsumers.CREDIT_SPENT));
   }
@@ -252,13 +255,9 @@ final class ChannelSession {
   /** Acknowledges exactly these. With exactly once it also sees that the broker has heard it. */
   void accept(List<Delivery> deliveries) throws BrokerException {
     buffer.signal().check();
-    DeliveryTags.Frames frames = tags.settle(tagsOf(deliveries));
     try {
-      if (frames.first() > 0) {
-        channel.basicAck(frames.first(), frames.multiple());
-      }
-      for (long tag : frames.singles()) {
-        channel.basicAck(tag, false);
+      for (Frame frame : tags.settle(tagsOf(deliveries))) {
+        channel.basicAck(frame.tag(), frame.multiple());
       }
       if (exactlyOnce) {
         // Acknowledgements have no response.
@@ -296,20 +295,16 @@ final class ChannelSession {
         channel.close();
         return;
       }
-      DeliveryTags.Frames frames = tags.settle(tagsOf(deliveries));
-      if (frames.first() > 0) {
-        channel.basicNack(frames.first(), frames.multiple(), true);
-      }
-      for (long tag : frames.singles()) {
-        channel.basicNack(tag, false, true);
+      for (Frame frame : tags.settle(tagsOf(deliveries))) {
+        channel.basicNack(frame.tag(), frame.multiple(), true);
       }
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
       throw failures.inUse("cannot give back", e);
     }
   }
 
-  /** Ends the session; what is unsettled goes back to its queues. Never throws. */
-  void close() {
+  @Override
+  public void close() {
     connection.abort(CLOSE_TIMEOUT_MS);
     int unseen = buffer.close();
     // Only what went back by our own choice counts.

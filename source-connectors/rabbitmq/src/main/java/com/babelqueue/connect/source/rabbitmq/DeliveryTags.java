@@ -46,7 +46,7 @@ final class DeliveryTags {
    * Takes tags out and says how to tell the broker in as few frames as are safe. Tags that are not
    * out are left out.
    */
-  Frames settle(Collection<Long> tags) {
+  List<Frame> settle(Collection<Long> tags) {
     Set<Long> meant = new HashSet<>(tags);
     long upTo = 0;
     int covered = 0;
@@ -56,21 +56,18 @@ final class DeliveryTags {
       upTo = unsettled.pollFirst();
       covered++;
     }
-    List<Long> singles = new ArrayList<>();
+    List<Frame> frames = new ArrayList<>();
+    if (covered > 0) {
+      frames.add(new Frame(upTo, covered > 1));
+    }
     for (Long tag : new TreeSet<>(meant)) {
       if (unsettled.remove(tag)) {
-        singles.add(tag);
+        frames.add(new Frame(tag, false));
       }
     }
-    return new Frames(upTo, covered > 1, singles);
+    return frames;
   }
 
-  /**
-   * Frames that settle a set of tags and no other.
-   *
-   * @param first the tag of the first frame; zero when there is none
-   * @param multiple whether the first frame means every unsettled tag up to its own
-   * @param singles the tags of further frames, each for itself, in ascending order
-   */
-  record Frames(long first, boolean multiple, List<Long> singles) {}
+  /** Settles one tag, or with {@code multiple} every unsettled one up to it. */
+  record Frame(long tag, boolean multiple) {}
 }

@@ -161,8 +161,7 @@ final class QueueInspection {
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
       throw failures.stream(stream, RabbitMqSourceConfig.QUEUES.key(), e);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw BrokerException.outage("interrupted while it looked at stream " + stream, e);
+      throw BrokerException.interrupted("checking stream " + stream, e);
     }
   }
 

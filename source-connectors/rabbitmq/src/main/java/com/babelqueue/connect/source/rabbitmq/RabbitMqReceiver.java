@@ -1,16 +1,12 @@
 package com.babelqueue.connect.source.rabbitmq;
 
-import static com.babelqueue.connect.source.Receiver.connected;
-
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqConnections;
 import com.babelqueue.connect.source.Delivery;
-import com.babelqueue.connect.source.QueueReceiver;
+import com.babelqueue.connect.source.PushReceiver;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
-import com.babelqueue.connect.source.flow.CreditAllocator;
 import com.babelqueue.connect.source.flow.CreditTerms;
-import com.rabbitmq.client.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -28,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads as {@link Receiver} says.
  */
-final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
+final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, ChannelSession> {
   /** One frame may settle a whole run, so the batch is large; it never waits for long. */
   private static final int SETTLEMENT_BATCH = 250;
 
@@ -40,65 +36,46 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
 
   private final RabbitMqConnections connections;
 
-  /** Outlives sessions, as a recovery has to. Owned by the engine's thread. */
-  private final CreditAllocator<String> credit;
-
-  /** The present session, null while closed; written by the engine's thread, read by any. */
-  private volatile @Nullable ChannelSession session;
-
-  /** Owned by the engine's thread. */
-  private long epoch;
-
   private final InspectedQueues inspected = new InspectedQueues();
 
-  /** Queues whose prefetch overflowed in the last session. Owned by the engine's thread. */
-  private Set<String> overflowed = Set.of();
+  /** The last session; null before the first. Owned by the engine's thread. */
+  private @Nullable ChannelSession last;
 
   RabbitMqReceiver(RabbitMqSourceConfig config) {
-    super(config);
+    super(config, CreditTerms.refilledOnSettlement());
     this.connections = new RabbitMqConnections(config.broker(), config.connectionName());
-    this.credit = CreditAllocator.of(config, CreditTerms.refilledOnSettlement());
   }
 
   @Override
-  public void open() throws BrokerException {
-    long next = epoch + 1;
-    Connection connection = connections.open();
-    session =
-        ChannelSession.open(config, connections.failures(), credit, inspected, next, connection);
-    epoch = next;
-    try {
-      connected(session).awaitRequeued(overflowed, REQUEUE_WAIT);
-    } catch (InterruptedException e) {
-      throw interrupted(e);
-    }
-    // The inspection finds a missing queue too, and of many each look is seconds.
+  protected ChannelSession connect() throws BrokerException {
+    return ChannelSession.open(
+        config, connections.failures(), credit, inspected, epoch(), connections.open());
+  }
+
+  @Override
+  protected void check(ChannelSession opened) throws BrokerException, InterruptedException {
+    Set<String> overflowed = last == null ? Set.of() : last.overflowedQueues();
+    last = opened;
+    opened.awaitRequeued(overflowed, REQUEUE_WAIT);
+    // The inspection finds a missing queue too, and with many queues each check takes seconds.
     if (!inspected.isEmpty() || config.declaration().declares() || config.queues().size() == 1) {
-      connected(session).lookForQueues(config);
+      opened.lookForQueues(config);
     }
-    inspected.update(config, connections.failures(), connection);
+    inspected.update(config, connections.failures(), opened.connection());
   }
 
   @Override
   public List<Delivery> receive(int maxMessages, long maxBytes, Duration wait)
       throws BrokerException, InterruptedException {
-    return connected(session).receive(maxMessages, maxBytes, wait);
-  }
-
-  @Override
-  public void wakeup() {
-    ChannelSession current = session;
-    if (current != null) {
-      current.wakeup();
-    }
+    return session().receive(maxMessages, maxBytes, wait);
   }
 
   @Override
   public void suspend() throws BrokerException {
     try {
-      connected(session).suspend();
+      session().suspend();
     } catch (InterruptedException e) {
-      throw interrupted(e);
+      throw BrokerException.interrupted("suspending", e);
     }
   }
 
@@ -106,22 +83,11 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   @Override
   public List<Delivery> late() throws BrokerException {
     try {
-      connected(session).cancelIfSuspended();
+      session().cancelIfSuspended();
     } catch (InterruptedException e) {
-      throw interrupted(e);
+      throw BrokerException.interrupted("suspending", e);
     }
     return List.of();
-  }
-
-  private static BrokerException interrupted(InterruptedException cause) {
-    Thread.currentThread().interrupt();
-    return BrokerException.outage("interrupted while waiting for the broker", cause);
-  }
-
-  @Override
-  public boolean needsReconnect() {
-    ChannelSession current = session;
-    return current != null && current.hasOverflowed();
   }
 
   /** Whether the broker has pushed more than is kept, while kept messages may still wait. */
@@ -129,32 +95,17 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     return credit.budget().hasOverflowed();
   }
 
-  @Override
-  public void isolate(boolean oneAtATime) {
-    credit.isolate(oneAtATime);
-  }
-
-  @Override
-  public long takeRequeued() {
-    return credit.budget().takeRequeued();
-  }
-
   /** Nothing needs to be handed back by name: what was pushed goes back with the channel. */
   @Override
   public List<Delivery> drain(Duration wait) throws BrokerException, InterruptedException {
-    connected(session).drain(wait);
+    session().drain(wait);
     return List.of();
   }
 
   @Override
   public boolean mayBeStalled() throws BrokerException {
-    return new QueueInspection(config, connections.failures(), connected(session).connection())
+    return new QueueInspection(config, connections.failures(), session().connection())
         .findsMessages();
-  }
-
-  @Override
-  public long epoch() {
-    return epoch;
   }
 
   @Override
@@ -165,7 +116,7 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
 
   @Override
   public List<Unsettled> accept(List<Delivery> deliveries) throws BrokerException {
-    connected(session).accept(deliveries);
+    session().accept(deliveries);
     return List.of();
   }
 
@@ -175,23 +126,13 @@ final class RabbitMqReceiver extends QueueReceiver<RabbitMqSourceConfig> {
    */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {
-    connected(session).reject(deliveries);
+    session().reject(deliveries);
     return List.of();
   }
 
   @Override
   public List<Unsettled> release(List<Delivery> deliveries) throws BrokerException {
-    connected(session).release(deliveries);
+    session().release(deliveries);
     return List.of();
-  }
-
-  @Override
-  public void close() {
-    ChannelSession current = session;
-    session = null;
-    if (current != null) {
-      current.close();
-      overflowed = current.overflowedQueues();
-    }
   }
 }

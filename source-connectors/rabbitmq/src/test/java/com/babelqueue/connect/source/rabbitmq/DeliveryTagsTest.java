@@ -2,7 +2,7 @@ package com.babelqueue.connect.source.rabbitmq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.source.rabbitmq.DeliveryTags.Frames;
+import com.babelqueue.connect.source.rabbitmq.DeliveryTags.Frame;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,8 +19,8 @@ class DeliveryTagsTest {
   void aRunFromTheOldestIsOneFrame() {
     DeliveryTags tags = out(1, 5);
 
-    assertThat(tags.settle(List.of(3L, 1L, 2L))).isEqualTo(new Frames(3, true, List.of()));
-    assertThat(tags.settle(List.of(4L))).isEqualTo(new Frames(4, false, List.of()));
+    assertThat(tags.settle(List.of(3L, 1L, 2L))).containsExactly(new Frame(3, true));
+    assertThat(tags.settle(List.of(4L))).containsExactly(new Frame(4, false));
     assertThat(tags.size()).isEqualTo(1);
   }
 
@@ -29,9 +29,9 @@ class DeliveryTagsTest {
     DeliveryTags tags = out(1, 6);
 
     assertThat(tags.settle(List.of(1L, 2L, 4L, 6L)))
-        .isEqualTo(new Frames(2, true, List.of(4L, 6L)));
-    assertThat(tags.settle(List.of(5L))).isEqualTo(new Frames(0, false, List.of(5L)));
-    assertThat(tags.settle(List.of(3L))).isEqualTo(new Frames(3, false, List.of()));
+        .containsExactly(new Frame(2, true), new Frame(4, false), new Frame(6, false));
+    assertThat(tags.settle(List.of(5L))).containsExactly(new Frame(5, false));
+    assertThat(tags.settle(List.of(3L))).containsExactly(new Frame(3, false));
     assertThat(tags.size()).isZero();
   }
 
@@ -41,9 +41,9 @@ class DeliveryTagsTest {
     tags.settle(List.of(2L));
 
     assertThat(tags.remove(2)).isFalse();
-    assertThat(tags.settle(List.of(2L))).isEqualTo(new Frames(0, false, List.of()));
+    assertThat(tags.settle(List.of(2L))).isEmpty();
     // 1 and 3 are out; a frame for both may span 2, which the broker has forgotten.
-    assertThat(tags.settle(List.of(1L, 2L, 3L))).isEqualTo(new Frames(3, true, List.of()));
+    assertThat(tags.settle(List.of(1L, 2L, 3L))).containsExactly(new Frame(3, true));
   }
 
   /** Plays the broker: whatever the order of settlements, frames settle exactly what was meant. */
@@ -60,17 +60,12 @@ class DeliveryTagsTest {
       while (!order.isEmpty()) {
         List<Long> batch = order.subList(0, 1 + random.nextInt(order.size()));
 
-        Frames frames = tags.settle(batch);
-
-        if (frames.first() > 0) {
-          assertThat(atBroker).contains(frames.first());
-          if (frames.multiple()) {
-            atBroker.headSet(frames.first(), true).clear();
-          } else {
-            atBroker.remove(frames.first());
+        for (Frame frame : tags.settle(batch)) {
+          assertThat(atBroker.remove(frame.tag())).isTrue();
+          if (frame.multiple()) {
+            atBroker.headSet(frame.tag()).clear();
           }
         }
-        frames.singles().forEach(tag -> assertThat(atBroker.remove(tag)).isTrue());
         batch.forEach(meant::remove);
         batch.clear();
         assertThat(atBroker).isEqualTo(meant);
@@ -92,8 +87,8 @@ class DeliveryTagsTest {
     List.of(1L, 2L, 4L, 5L, 6L, 7L).forEach(gapped::add);
 
     assertThat(gapped.settle(List.of(1L, 2L, 4L, 5L)))
-        .isEqualTo(new DeliveryTags.Frames(2, true, List.of(4L, 5L)));
+        .containsExactly(new Frame(2, true), new Frame(4, false), new Frame(5, false));
     assertThat(gapped.settle(List.of(6L, 7L)))
-        .isEqualTo(new DeliveryTags.Frames(0, false, List.of(6L, 7L)));
+        .containsExactly(new Frame(6, false), new Frame(7, false));
   }
 }

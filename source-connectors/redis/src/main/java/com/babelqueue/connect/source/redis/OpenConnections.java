@@ -207,8 +207,7 @@ final class OpenConnections {
       }
       earlier = null;
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw BrokerException.outage("interrupted while reconnecting", e);
+      throw BrokerException.interrupted("reconnecting", e);
     }
   }
 

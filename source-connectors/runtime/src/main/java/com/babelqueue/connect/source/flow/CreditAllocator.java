@@ -42,7 +42,7 @@ public final class CreditAllocator<Q> {
   /** How long a turn is expected to bring a message. A receiver asks again within this time. */
   public static final Duration TURN = Duration.ofMillis(200);
 
-  /** From so many queues on, the first credit of each is not counted. */
+  /** See {@link #isMany}. */
   private static final int MANY = 10;
 
   /** What all queues together begin with, since any of them may be idle. */
@@ -451,7 +451,8 @@ public final class CreditAllocator<Q> {
     return terms.refill() == Refill.ON_SETTLEMENT;
   }
 
-  private boolean isMany() {
+  /** Whether there are so many queues that the first credit of each is not counted. */
+  public boolean isMany() {
     return windows.size() >= MANY;
   }
 

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.servicebus.ServiceBusBinding;
 import com.babelqueue.connect.broker.servicebus.internal.BodilessMessages;
 import com.babelqueue.connect.source.flow.ByteBudget;
 import com.babelqueue.connect.source.flow.PrefetchBuffer;
+import com.babelqueue.connect.source.flow.WakeupSignal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,8 +116,8 @@ final class Inbox {
     return changed.getAndSet(false);
   }
 
-  void wakeup() {
-    buffer.signal().wakeup();
+  WakeupSignal signal() {
+    return buffer.signal();
   }
 
   /**

@@ -1,10 +1,8 @@
 package com.babelqueue.connect.source.servicebus;
 
 import com.babelqueue.connect.source.SourceConfig;
-import com.babelqueue.connect.source.flow.ByteBudget;
 import com.babelqueue.connect.source.flow.CreditAllocator;
 import com.babelqueue.connect.source.flow.CreditAllocator.Grant;
-import com.babelqueue.connect.source.flow.CreditTerms;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,14 +13,12 @@ import java.util.Set;
  * what the engine has free. Owned by the engine's thread.
  */
 final class LinkWindows {
-  /** From so many links on, the first message of each takes no capacity from the others. */
-  private static final int MANY = 10;
 
   private final CreditAllocator<CreditedLink> allocator;
   private final Inbox inbox;
   private final long maxInFlightBytes;
 
-  /** What the SDK lets one link have in transit. A window also covers what waits in the inbox. */
+  /** What the SDK lets one link have in transit. */
   private final int mostAsked;
 
   private final Set<CreditedLink> links = new HashSet<>();
@@ -30,15 +26,12 @@ final class LinkWindows {
   /** Those that may have less credit than their window, in turn; idle links are not among them. */
   private final Set<CreditedLink> lacking = new LinkedHashSet<>();
 
-  LinkWindows(ServiceBusSourceConfig config, ByteBudget budget, Inbox inbox) {
+  LinkWindows(ServiceBusSourceConfig config, CreditAllocator<CreditedLink> allocator, Inbox inbox) {
     this.inbox = inbox;
     this.maxInFlightBytes = SourceConfig.MAX_IN_FLIGHT_BYTES.of(config);
     this.mostAsked = config.mostAsked();
-    this.allocator =
-        new CreditAllocator<>(
-            SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config),
-            budget,
-            CreditTerms.refilledOnRequest(2 * mostAsked));
+    this.allocator = allocator;
+    allocator.restart(List.of());
   }
 
   void add(CreditedLink link) {
@@ -50,10 +43,6 @@ final class LinkWindows {
     links.remove(link);
     lacking.remove(link);
     allocator.remove(link);
-  }
-
-  void isolate(boolean oneAtATime) {
-    allocator.isolate(oneAtATime);
   }
 
   /** Whether some link waits for its turn, so that {@link #grant} is due again soon. */
@@ -92,7 +81,7 @@ final class LinkWindows {
         allocator.ended(link);
       }
     }
-    fill(slots - Math.max(0, inbox.expected() - (links.size() < MANY ? 0 : links.size())), now);
+    fill(slots - Math.max(0, inbox.expected() - (allocator.isMany() ? links.size() : 0)), now);
   }
 
   private void fill(int free, long now) {

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.servicebus;
 
+import com.azure.messaging.servicebus.ServiceBusReceivedMessage;
 import com.azure.messaging.servicebus.ServiceBusReceiverAsyncClient;
 import com.azure.messaging.servicebus.models.DeadLetterOptions;
 import com.babelqueue.connect.broker.BrokerException;
@@ -16,7 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -60,11 +60,11 @@ final class ServiceBusSettlement {
   }
 
   List<Unsettled> complete(List<Delivery> deliveries) throws BrokerException {
-    return settle(deliveries, "completing", (client, locked) -> client.complete(locked.message()));
+    return settle(deliveries, "completing", ServiceBusReceiverAsyncClient::complete);
   }
 
   List<Unsettled> abandon(List<Delivery> deliveries) throws BrokerException {
-    return settle(deliveries, "abandoning", (client, locked) -> client.abandon(locked.message()));
+    return settle(deliveries, "abandoning", ServiceBusReceiverAsyncClient::abandon);
   }
 
   List<Unsettled> deadLetter(List<Delivery> deliveries, String reason, String description)
@@ -74,12 +74,10 @@ final class ServiceBusSettlement {
             .setDeadLetterReason(reason)
             .setDeadLetterErrorDescription(description);
     return settle(
-        deliveries,
-        "dead-lettering",
-        (client, locked) -> client.deadLetter(locked.message(), options));
+        deliveries, "dead-lettering", (client, message) -> client.deadLetter(message, options));
   }
 
-  /** Renews the locks of messages. A session's own is kept by {@link SessionSlot}. */
+  /** Renews the locks of messages. A session's own is kept by {@link SessionSource}. */
   List<Unsettled> renew(List<Delivery> deliveries) throws BrokerException {
     List<Unsettled> lost = new ArrayList<>();
     List<Delivery> single = new ArrayList<>();
@@ -96,17 +94,14 @@ final class ServiceBusSettlement {
       Map<Delivery, Outcome> outcomes =
           sendWhileThrottled(
               single,
-              (client, locked) -> client.renewMessageLock(locked.message()).then(),
+              (client, message) -> client.renewMessageLock(message).then(),
               THROTTLED_RENEWALS);
       lost.addAll(gather(single, outcomes, "renewing the lock of"));
     }
     return lost;
   }
 
-  private List<Unsettled> settle(
-      List<Delivery> deliveries,
-      String verb,
-      BiFunction<ServiceBusReceiverAsyncClient, LockedMessage, Mono<Void>> call)
+  private List<Unsettled> settle(List<Delivery> deliveries, String verb, Call call)
       throws BrokerException {
     return gather(deliveries, sendWhileThrottled(deliveries, call, THROTTLED_SETTLEMENTS), verb);
   }
@@ -117,10 +112,7 @@ final class ServiceBusSettlement {
    * others can follow.
    */
   private Map<Delivery, Outcome> sendWhileThrottled(
-      List<Delivery> deliveries,
-      BiFunction<ServiceBusReceiverAsyncClient, LockedMessage, Mono<Void>> call,
-      int repeats)
-      throws BrokerException {
+      List<Delivery> deliveries, Call call, int repeats) throws BrokerException {
     Map<Delivery, Outcome> outcomes = send(deliveries, call, false);
     for (int i = 0; i < repeats; i++) {
       List<Delivery> throttled =
@@ -131,7 +123,7 @@ final class ServiceBusSettlement {
       try {
         Thread.sleep(THROTTLED_PAUSE.toMillis());
       } catch (InterruptedException e) {
-        throw interrupted(e);
+        throw BrokerException.interrupted("settlement", e);
       }
       for (List<Delivery> part :
           List.of(throttled.subList(0, 1), throttled.subList(1, throttled.size()))) {
@@ -149,10 +141,7 @@ final class ServiceBusSettlement {
    * @param again whether the links of the messages were told before; the SDK takes no second word
    *     there, so it goes to the entity's management node
    */
-  private Map<Delivery, Outcome> send(
-      List<Delivery> deliveries,
-      BiFunction<ServiceBusReceiverAsyncClient, LockedMessage, Mono<Void>> call,
-      boolean again)
+  private Map<Delivery, Outcome> send(List<Delivery> deliveries, Call call, boolean again)
       throws BrokerException {
     Map<Delivery, Outcome> outcomes = new ConcurrentHashMap<>();
     await(calls(deliveries, call, outcomes, again), limit);
@@ -166,10 +155,7 @@ final class ServiceBusSettlement {
   }
 
   private CompletableFuture<Void> calls(
-      List<Delivery> deliveries,
-      BiFunction<ServiceBusReceiverAsyncClient, LockedMessage, Mono<Void>> call,
-      Map<Delivery, Outcome> outcomes,
-      boolean again) {
+      List<Delivery> deliveries, Call call, Map<Delivery, Outcome> outcomes, boolean again) {
     return Flux.fromIterable(deliveries)
         .flatMap(
             delivery ->
@@ -185,17 +171,14 @@ final class ServiceBusSettlement {
         .toFuture();
   }
 
-  private Mono<Void> one(
-      Delivery delivery,
-      BiFunction<ServiceBusReceiverAsyncClient, LockedMessage, Mono<Void>> call,
-      boolean again) {
+  private Mono<Void> one(Delivery delivery, Call call, boolean again) {
     LockedMessage locked = LockedMessage.of(delivery);
     if (locked.ofSession()) {
       return locked.stream().isOpen()
-          ? call.apply(clientOf(locked, again), locked)
+          ? call.make(clientOf(locked, again), locked.message())
           : Mono.error(new SessionOverException());
     }
-    Mono<Void> attempt = Mono.defer(() -> call.apply(clientOf(locked, again), locked));
+    Mono<Void> attempt = Mono.defer(() -> call.make(clientOf(locked, again), locked.message()));
     return attempt.onErrorResume(
         cause ->
             ServiceBusFailures.ofMessage(cause).isEmpty()
@@ -216,7 +199,7 @@ final class ServiceBusSettlement {
       all.cancel(true);
     } catch (InterruptedException e) {
       all.cancel(true);
-      throw interrupted(e);
+      throw BrokerException.interrupted("settlement", e);
     } catch (ExecutionException e) {
       throw new IllegalStateException("a settlement call failed unexpectedly", e.getCause());
     }
@@ -224,11 +207,6 @@ final class ServiceBusSettlement {
 
   private static boolean isThrottled(@Nullable Outcome outcome) {
     return outcome != null && ServiceBusFailures.isThrottling(outcome.failure());
-  }
-
-  private static BrokerException interrupted(InterruptedException cause) {
-    Thread.currentThread().interrupt();
-    return BrokerException.outage("settlement was interrupted", cause);
   }
 
   /**
@@ -266,6 +244,11 @@ final class ServiceBusSettlement {
       throw outage;
     }
     return unsettled;
+  }
+
+  @FunctionalInterface
+  private interface Call {
+    Mono<Void> make(ServiceBusReceiverAsyncClient client, ServiceBusReceivedMessage message);
   }
 
   /**

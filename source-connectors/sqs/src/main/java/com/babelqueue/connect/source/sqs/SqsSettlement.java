@@ -178,8 +178,7 @@ final class SqsSettlement implements AutoCloseable {
       try {
         Thread.sleep(ThreadLocalRandom.current().nextLong(THROTTLED_MILLIS));
       } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw BrokerException.outage("settlement was interrupted", e);
+        throw BrokerException.interrupted("settlement", e);
       }
     }
   }
@@ -207,8 +206,7 @@ final class SqsSettlement implements AutoCloseable {
       return pool.invokeAll(
           calls, callLimit.multipliedBy(rounds).toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw BrokerException.outage("settlement was interrupted", e);
+      throw BrokerException.interrupted("settlement", e);
     }
   }
 

@@ -1,0 +1,116 @@
+package com.babelqueue.connect.source;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.source.flow.CreditAllocator;
+import com.babelqueue.connect.source.flow.CreditTerms;
+import com.babelqueue.connect.source.flow.WakeupSignal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The base of receivers whose broker pushes messages within the credit that it was given. It keeps
+ * the present {@link Session} and the flow control, which outlives sessions as the recovery from an
+ * overflow has to. Threads as {@link Receiver} says.
+ *
+ * @param <C> the broker's own settings
+ * @param <Q> what gets credit: a queue, or a link to one
+ * @param <S> what lives as long as a connection
+ */
+public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushReceiver.Session>
+    extends QueueReceiver<C> {
+  /** Owned by the engine's thread, or guarded by this where settlements use it on another. */
+  protected final CreditAllocator<Q> credit;
+
+  /** Null while closed; written by the engine's thread, read by any. */
+  private volatile @Nullable S session;
+
+  /** Owned by the engine's thread. */
+  private long epoch;
+
+  protected PushReceiver(C config, CreditTerms terms) {
+    super(config);
+    this.credit = CreditAllocator.of(config, terms);
+  }
+
+  /** Connects, in the new {@link #epoch}, and gives no credit yet. */
+  protected abstract S connect() throws BrokerException;
+
+  /** Checks that every queue can be read. The session is closed if this fails. */
+  protected abstract void check(S opened) throws BrokerException, InterruptedException;
+
+  /** The present session; an outage while closed. */
+  protected final S session() throws BrokerException {
+    return Receiver.connected(session);
+  }
+
+  @Override
+  public final void open() throws BrokerException {
+    epoch++;
+    S opened = connect();
+    session = opened;
+    try {
+      check(opened);
+    } catch (InterruptedException e) {
+      close();
+      throw BrokerException.interrupted("connecting", e);
+    } catch (BrokerException | RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  /** Each connection is an epoch of its own, by default. */
+  @Override
+  public long epoch() {
+    return epoch;
+  }
+
+  @Override
+  public final void wakeup() {
+    S open = session;
+    if (open != null) {
+      open.signal().wakeup();
+    }
+  }
+
+  @Override
+  public final synchronized void isolate(boolean oneAtATime) {
+    credit.isolate(oneAtATime);
+  }
+
+  @Override
+  public final boolean needsReconnect() {
+    S open = session;
+    return open != null && credit.budget().hasOverflowed() && open.mayRequeueOverflow();
+  }
+
+  @Override
+  public final long takeRequeued() {
+    return credit.budget().takeRequeued();
+  }
+
+  @Override
+  public final synchronized void close() {
+    S open = session;
+    session = null;
+    if (open != null) {
+      open.close();
+    }
+  }
+
+  /** One connection, from its opening to its end. */
+  public interface Session {
+    /** Where the engine's thread waits for messages. Any thread. */
+    WakeupSignal signal();
+
+    /**
+     * Whether a reconnect may now requeue what an overflow has refused. At once by default, which
+     * is right where requeuing costs no delivery: the messages that were kept go back too.
+     */
+    default boolean mayRequeueOverflow() {
+      return true;
+    }
+
+    /** Ends the connection, which leaves what is unsettled to the broker. Never throws. */
+    void close();
+  }
+}

@@ -1,0 +1,202 @@
+package com.babelqueue.connect.source.servicebus;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.servicebus.DeliveryLimits;
+import com.babelqueue.connect.broker.servicebus.EntityPath;
+import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
+import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.source.PushReceiver;
+import com.babelqueue.connect.source.flow.CreditAllocator;
+import com.babelqueue.connect.source.flow.WakeupSignal;
+import com.babelqueue.connect.source.servicebus.Inbox.Arrival;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/**
+ * One connection with the links to all entities: opens them while there is demand, and takes what
+ * they bring. Owned by the engine's thread, but for {@link #calls} and {@link #signal}.
+ */
+final class EntityLinks implements PushReceiver.Session {
+  /** The SDK closes a link in the background, and does not say when the broker has heard of it. */
+  private static final Duration LINK_CLOSING = Duration.ofSeconds(1);
+
+  /** So often all entities are checked while none of their links begins or ends. */
+  private static final Duration ROUND = Duration.ofMillis(50);
+
+  private static final long CLOSE_MILLIS = 2_000;
+  private static final EscapingLogger LOG = EscapingLogger.of(EntityLinks.class);
+
+  private final ServiceBusSourceConfig config;
+  private final LongSupplier ticker;
+  private final SettlementClients settlementClients;
+  private final ServiceBusSettlement calls;
+  private final Inbox inbox;
+  private final LinkWindows windows;
+  private final List<EntitySource> sources = new ArrayList<>();
+
+  /** Ticker value at which all entities were checked. */
+  private long advancedAt;
+
+  EntityLinks(
+      ServiceBusSourceConfig config,
+      CreditAllocator<CreditedLink> credit,
+      DeliveryLimits limits,
+      Clock clock,
+      LongSupplier ticker)
+      throws BrokerException {
+    ServiceBusClients clients = ServiceBusClients.of(config.settings());
+    this.config = config;
+    this.ticker = ticker;
+    this.settlementClients =
+        new SettlementClients(config, config.entities(), clients, ticker.getAsLong());
+    this.calls = new ServiceBusSettlement(config, settlementClients);
+    this.inbox = new Inbox(credit.budget(), config.largestMessage(), limits, ticker);
+    this.windows = new LinkWindows(config, credit, inbox);
+    int prefetch = credit.isIsolated() ? 0 : ServiceBusSourceConfig.PREFETCH.of(config);
+    for (EntityPath entity : config.entities()) {
+      if (config.sessionsEnabled()) {
+        sources.add(
+            new SessionSource(
+                entity, config, clients.sessions(entity, prefetch), inbox, windows, clock, ticker));
+      } else {
+        EntityPause pause = new EntityPause(entity, config.failures(), ticker);
+        QueueSource queue =
+            new QueueSource(
+                entity, () -> clients.receiver(entity, prefetch), inbox, windows, pause, ticker);
+        windows.add(queue);
+        sources.add(queue);
+      }
+    }
+  }
+
+  /** See {@link SettlementClients#check}. */
+  void check() throws BrokerException, InterruptedException {
+    settlementClients.check();
+  }
+
+  /** See {@link SettlementClients#listen}. */
+  void listen(boolean received) throws BrokerException, InterruptedException {
+    settlementClients.listen(received, ticker.getAsLong());
+  }
+
+  ServiceBusSettlement calls() {
+    return calls;
+  }
+
+  LinkWindows windows() {
+    return windows;
+  }
+
+  @Override
+  public WakeupSignal signal() {
+    return inbox.signal();
+  }
+
+  /** Gives credit for so much, and waits for the first message. */
+  List<Arrival> take(int maxMessages, long maxBytes, Duration wait)
+      throws BrokerException, InterruptedException {
+    long end = ticker.getAsLong() + wait.toNanos();
+    long left;
+    do {
+      long now = ticker.getAsLong();
+      boolean changed = inbox.takeChange();
+      left = end - now;
+      if (inbox.hasOverflowed()) {
+        suspendSources();
+        left = Math.min(left, ROUND.toNanos());
+      } else {
+        advance(changed, now);
+        windows.grant(maxMessages, maxBytes, now);
+        left = windows.hasWaiting() ? Math.min(left, CreditAllocator.TURN.toNanos()) : left;
+      }
+    } while (inbox.await(Duration.ofNanos(left)) && left > 0);
+    return inbox.take(maxMessages, maxBytes);
+  }
+
+  /** Not with each call, so that a thousand idle queues cost a busy one no time. */
+  private void advance(boolean changed, long now) throws BrokerException {
+    if (changed || now - advancedAt >= ROUND.toNanos()) {
+      advancedAt = now;
+      for (EntitySource source : sources) {
+        source.advance();
+      }
+    }
+  }
+
+  /** Takes back unused credit, as far as nothing is in transit. */
+  void suspend() throws BrokerException {
+    suspendSources();
+    try {
+      inbox.awaitQuiet(MessageStream.QUIET, MessageStream.QUIET);
+    } catch (InterruptedException e) {
+      throw BrokerException.interrupted("suspending", e);
+    }
+    sources.forEach(EntitySource::closeWhenQuiet);
+  }
+
+  private void suspendSources() {
+    sources.forEach(EntitySource::suspend);
+    advancedAt = ticker.getAsLong() - ROUND.toNanos();
+  }
+
+  /** Takes all that has arrived, without giving credit. */
+  List<Arrival> takeLate() {
+    sources.forEach(EntitySource::closeWhenQuiet);
+    return inbox.take(Integer.MAX_VALUE, Long.MAX_VALUE);
+  }
+
+  /** Not while messages may be in transit: they would stay locked, and come behind later ones. */
+  @Override
+  public boolean mayRequeueOverflow() {
+    return inbox.isEmpty() && (config.sessionsEnabled() || !inbox.hasCreditOut());
+  }
+
+  /**
+   * Ends all credit. What is in transit is waited for, since it would stay locked until its lock
+   * expires.
+   *
+   * @return the locks of the messages that an overflow has refused
+   */
+  List<LockedMessage> drain(Duration wait) throws BrokerException, InterruptedException {
+    inbox.awaitQuiet(MessageStream.QUIET, wait);
+    boolean hadCredit = inbox.hasCreditOut();
+    sources.forEach(EntitySource::drain);
+    // What is abandoned sooner may be sent to a link that is being closed, and stay locked.
+    if (!config.sessionsEnabled() && (hadCredit || inbox.hasOverflowed())) {
+      Thread.sleep((inbox.hasOverflowed() ? LINK_CLOSING : MessageStream.QUIET).toMillis());
+    }
+    return inbox.takeRefused();
+  }
+
+  /** Closing waits for the broker's responses; where there is no broker, not for long. */
+  @Override
+  public void close() {
+    inbox.close();
+    Thread closer =
+        LogContext.thread(
+            this::closeClients,
+            "servicebus-close-" + config.connectorName() + "-" + config.taskId());
+    closer.start();
+    try {
+      closer.join(CLOSE_MILLIS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    if (closer.isAlive()) {
+      LOG.debug("{} still waits for the broker and is left to end by itself", closer.getName());
+    }
+  }
+
+  private void closeClients() {
+    try {
+      sources.forEach(EntitySource::close);
+      settlementClients.close();
+    } catch (RuntimeException e) {
+      LOG.debug("A client could not be closed in order", e);
+    }
+  }
+}
