@@ -20,8 +20,6 @@ final class DeliveryReader {
   /** Java objects around a message: roughly what the client and a Delivery take. */
   private static final int FIXED_OVERHEAD = 1_024;
 
-  private static final int HEADER_OVERHEAD = 64;
-
   private final long epoch;
   private final DeliveryLimits limits;
   private final ArtemisPrefetch prefetch;
@@ -53,14 +51,15 @@ final class DeliveryReader {
 
   private void read(Message message, DeliveryBuilder reading) {
     List<NativeHeader> metadata = ArtemisMetadata.of(message);
-    Object count = value(metadata, AttemptsRule.ARTEMIS_JMS.countHeader());
-    boolean redelivered = Boolean.TRUE.equals(value(metadata, ArtemisMetadata.REDELIVERED));
+    Object count = NativeHeader.valueOf(metadata, AttemptsRule.ARTEMIS_JMS.countHeader());
+    boolean redelivered =
+        Boolean.TRUE.equals(NativeHeader.valueOf(metadata, ArtemisMetadata.REDELIVERED));
     reading
-        .messageId((String) value(metadata, ArtemisMetadata.MESSAGE_ID))
+        .messageId((String) NativeHeader.valueOf(metadata, ArtemisMetadata.MESSAGE_ID))
         .senderIdentity(identity(metadata))
         .redelivered(redelivered)
         .metadata(metadata)
-        .group((String) value(metadata, ArtemisMetadata.GROUP_ID))
+        .group((String) NativeHeader.valueOf(metadata, ArtemisMetadata.GROUP_ID))
         .attemptsField(count)
         .deliveryCount(count instanceof Integer deliveries ? deliveries : 0);
     ArtemisBody body = ArtemisBody.of(message);
@@ -84,38 +83,16 @@ final class DeliveryReader {
         .headers(headers)
         .typedHeaders(ArtemisHeaders.typed(message))
         .properties((tooLarge ? properties : body.describe(properties)).build())
-        .versionField(value(headers, ArtemisBinding.VERSION_PROPERTY))
-        .overhead(overhead(body, headers));
+        .versionField(NativeHeader.valueOf(headers, ArtemisBinding.VERSION_PROPERTY))
+        // The client keeps its own copy of the body until the message is settled.
+        .overhead(FIXED_OVERHEAD + body.receivedSize() + NativeHeader.sizeOf(headers));
   }
 
   /** Senders choose the id, and may give the same one again, but not in the same millisecond. */
   private static @Nullable String identity(List<NativeHeader> metadata) {
-    return value(metadata, ArtemisMetadata.MESSAGE_ID) instanceof String id
-            && value(metadata, ArtemisMetadata.TIMESTAMP) instanceof Instant sent
+    return NativeHeader.valueOf(metadata, ArtemisMetadata.MESSAGE_ID) instanceof String id
+            && NativeHeader.valueOf(metadata, ArtemisMetadata.TIMESTAMP) instanceof Instant sent
         ? id + "@" + sent.toEpochMilli()
         : null;
-  }
-
-  /** The client keeps its own copy of the body until the message is settled. */
-  private static int overhead(ArtemisBody body, List<NativeHeader> headers) {
-    int bytes = FIXED_OVERHEAD + body.receivedSize();
-    for (NativeHeader header : headers) {
-      bytes += HEADER_OVERHEAD + header.name().length();
-      if (header.value() instanceof String text) {
-        bytes += text.length();
-      } else if (header.value() instanceof byte[] raw) {
-        bytes += raw.length;
-      }
-    }
-    return bytes;
-  }
-
-  private static @Nullable Object value(List<NativeHeader> headers, String name) {
-    for (NativeHeader header : headers) {
-      if (header.name().equals(name)) {
-        return header.value();
-      }
-    }
-    return null;
   }
 }

@@ -1,6 +1,5 @@
 package com.babelqueue.connect.source.pulsar;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.pulsar.EncryptionKeys;
@@ -176,18 +175,10 @@ record DeliveryReader(long largestMessage, boolean forwards) {
         .attemptsField(redeliveries)
         .deliveryCount(redeliveries + 1)
         .redelivered(redeliveries > 0)
-        .overhead(size(headers));
+        .overhead(NativeHeader.sizeOf(headers));
     byte[] binaryKey = PulsarBinding.binaryKey(message);
     if (binaryKey != null) {
       reading.groupBytes(binaryKey);
     }
-  }
-
-  private static int size(List<NativeHeader> headers) {
-    int size = 0;
-    for (NativeHeader header : headers) {
-      size += header.name().length() + String.valueOf(header.value()).getBytes(UTF_8).length;
-    }
-    return size;
   }
 }

@@ -70,16 +70,6 @@ final class QueueConsumer extends DefaultConsumer {
       String queue,
       long epoch,
       PrefetchBuffer<Delivery> buffer,
-      @Nullable Object streamOffset) {
-    this(channel, queue, epoch, buffer, streamOffset, DeliveryLimit.NONE);
-  }
-
-  /** The same for a queue that may have a delivery limit. */
-  QueueConsumer(
-      Channel channel,
-      String queue,
-      long epoch,
-      PrefetchBuffer<Delivery> buffer,
       @Nullable Object streamOffset,
       DeliveryLimit limit) {
     super(channel);
@@ -153,10 +143,10 @@ final class QueueConsumer extends DefaultConsumer {
               reading
                   .headers(headers)
                   .metadata(RabbitMqMetadata.of(envelope, described, consumerTag))
-                  .versionField(value(headers, RabbitMqBinding.VERSION_HEADER))
-                  .attemptsField(value(headers, RabbitMqBinding.ATTEMPTS_HEADER))
+                  .versionField(NativeHeader.valueOf(headers, RabbitMqBinding.VERSION_HEADER))
+                  .attemptsField(NativeHeader.valueOf(headers, RabbitMqBinding.ATTEMPTS_HEADER))
                   .deliveryCount(deliveryCount(envelope, headers))
-                  .overhead(FIXED_OVERHEAD + weight(headers));
+                  .overhead(FIXED_OVERHEAD + NativeHeader.sizeOf(headers));
             });
     if (firstPosition == null) {
       firstPosition = delivery.position();
@@ -233,48 +223,11 @@ final class QueueConsumer extends DefaultConsumer {
    */
   private int deliveryCount(Envelope envelope, List<NativeHeader> headers) {
     if (envelope.isRedeliver()
-        && value(headers, DELIVERY_COUNT_HEADER) instanceof Number failures
+        && NativeHeader.valueOf(headers, DELIVERY_COUNT_HEADER) instanceof Number failures
         && failures.longValue() >= 0
         && failures.longValue() < Integer.MAX_VALUE) {
       return failures.intValue() + 1;
     }
     return limit.count() > 0 && !envelope.isRedeliver() ? 1 : 0;
-  }
-
-  private static @Nullable Object value(List<NativeHeader> headers, String name) {
-    for (NativeHeader header : headers) {
-      if (header.name().equals(name)) {
-        return header.value();
-      }
-    }
-    return null;
-  }
-
-  private static int weight(List<NativeHeader> headers) {
-    int bytes = 0;
-    for (NativeHeader header : headers) {
-      bytes += weight(header.name()) + weight(header.value());
-    }
-    return bytes;
-  }
-
-  private static int weight(@Nullable Object value) {
-    int slot = Long.BYTES;
-    if (value instanceof String text) {
-      return slot + text.length();
-    }
-    if (value instanceof byte[] raw) {
-      return slot + raw.length;
-    }
-    if (value instanceof List<?> list) {
-      return slot + list.stream().mapToInt(QueueConsumer::weight).sum();
-    }
-    if (value instanceof Map<?, ?> table) {
-      return slot
-          + table.entrySet().stream()
-              .mapToInt(entry -> weight(entry.getKey()) + weight(entry.getValue()))
-              .sum();
-    }
-    return slot;
   }
 }

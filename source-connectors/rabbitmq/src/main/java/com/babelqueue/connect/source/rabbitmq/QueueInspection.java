@@ -169,7 +169,7 @@ final class QueueInspection {
   private static boolean gives(Channel channel, String stream, Object offset)
       throws IOException, BrokerException, InterruptedException {
     PrefetchBuffer<Delivery> given = new PrefetchBuffer<>(new ByteBudget(0));
-    new QueueConsumer(channel, stream, 0, given, offset).begin();
+    new QueueConsumer(channel, stream, 0, given, offset, DeliveryLimit.NONE).begin();
     given.await(ANSWER);
     given.signal().check();
     return given.size() > 0;

@@ -164,7 +164,8 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
         queue = queues.get(i);
         config.declaration().apply(fresh, queue, RabbitMqSourceConfig.QUEUES.key(), failures);
         fresh.basicQos((credit + i) / queues.size());
-        consumers.add(new QueueConsumer(fresh, queue, epoch(), pushed, from(queue, now)));
+        consumers.add(
+            new QueueConsumer(fresh, queue, epoch(), pushed, from(queue, now), DeliveryLimit.NONE));
         consumers.get(i).begin();
       }
       begun = begun == null ? (Long) now : begun;

@@ -52,7 +52,7 @@ final class DeliveryFactory {
         .group(ServiceBusBinding.group(message))
         .versionField(ServiceBusBinding.versionField(message))
         .attemptsField(deliveryCount)
-        .overhead(headers.stream().mapToInt(DeliveryFactory::size).sum());
+        .overhead(NativeHeader.sizeOf(headers));
   }
 
   /** Senders choose the message id. A queue that is made anew counts from 1 again. */
@@ -60,12 +60,5 @@ final class DeliveryFactory {
     return message.getEnqueuedTime() == null
         ? null
         : message.getSequenceNumber() + "@" + message.getEnqueuedTime().toInstant().toEpochMilli();
-  }
-
-  private static int size(NativeHeader header) {
-    if (header.value() instanceof byte[] bytes) {
-      return header.name().length() + bytes.length;
-    }
-    return header.name().length() + String.valueOf(header.value()).length();
   }
 }

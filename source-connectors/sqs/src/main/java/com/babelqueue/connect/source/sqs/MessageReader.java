@@ -69,18 +69,6 @@ final class MessageReader {
         .group(SqsBinding.group(message))
         .versionField(SqsBinding.versionField(message))
         .attemptsField(SqsBinding.attemptsField(message))
-        .overhead(message.receiptHandle().length() + size(headers));
-  }
-
-  private static int size(List<NativeHeader> headers) {
-    int size = 0;
-    for (NativeHeader header : headers) {
-      int value =
-          header.value() instanceof byte[] bytes
-              ? bytes.length
-              : header.value() instanceof String text ? text.length() : 0;
-      size += header.name().length() + value;
-    }
-    return size;
+        .overhead(message.receiptHandle().length() + NativeHeader.sizeOf(headers));
   }
 }
