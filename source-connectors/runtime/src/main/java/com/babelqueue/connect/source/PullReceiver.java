@@ -145,7 +145,10 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
     return handOver(credit.take(maxMessages, maxBytes, wait));
   }
 
-  /** Each pull is answered, or fails. */
+  @Override
+public long takeRequeued() { return budget.takeRequeued(); }
+
+/** Each pull is answered, or fails. */
   @Override
   public final boolean mayBeStalled() {
     return false;

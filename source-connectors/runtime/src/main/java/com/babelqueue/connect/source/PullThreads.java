@@ -183,7 +183,7 @@ final class PullThreads {
     }
   }
 
-  /** Has queues credit from that were empty and are not any more. */
+  /** Polls the empty queues together, and resumes the pulls of those that have messages again. */
   private void watch() throws BrokerException, InterruptedException {
     Set<String> idle = new LinkedHashSet<>();
     while (credit.acquireForEmptyQueue(0) != PullCredit.CLOSED) {

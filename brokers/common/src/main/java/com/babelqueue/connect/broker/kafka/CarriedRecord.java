@@ -133,10 +133,7 @@ public final class CarriedRecord {
     return this;
   }
 
-  /** The same record with another value. */
-  public CarriedRecord withValue(byte[] changed) {
-    return new CarriedRecord(key, changed, headers);
-  }
+
 
   /**
    * The record to write, with the time of the write as its timestamp (RTY-6, KFK-9) and its

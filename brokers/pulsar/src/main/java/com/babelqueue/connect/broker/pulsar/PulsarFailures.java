@@ -39,14 +39,7 @@ public final class PulsarFailures {
     proven = true;
   }
 
-  /**
-   * Judges a handshake that failed before the client was asked.
-   *
-   * @return the same, or an outage once the settings have been seen to work
-   */
-  BrokerException ofHandshake(BrokerException failure) {
-    return proven ? BrokerException.outage(failure.getMessage(), failure) : failure;
-  }
+
 
   /**
    * Judges a failed call.

@@ -120,7 +120,7 @@ public final class SourceEngine {
   }
 
   /**
-   * Does what is due, and receives if Connect polls and there is backpressure.
+   * Does what is due, and receives if Connect polls and there is capacity.
    *
    * @return how long the caller may wait before the next step; zero when there may be more to do
    */

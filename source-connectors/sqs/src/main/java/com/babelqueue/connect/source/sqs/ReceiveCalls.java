@@ -1,4 +1,5 @@
 package com.babelqueue.connect.source.sqs;
+import com.babelqueue.connect.source.flow.ByteBudget;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
@@ -70,13 +71,13 @@ final class ReceiveCalls implements AutoCloseable {
   private final Map<String, Slowdown> slowed = new ConcurrentHashMap<>();
 
   /**
-   * @param allowance the bytes that the task may hold in addition to {@code max.in.flight.bytes}
+   * 
    * @param named the queues that no pattern has matched
    */
   ReceiveCalls(
       SqsSourceConfig config,
       SqsClients clients,
-      long allowance,
+      ByteBudget shared,
       AdaptiveTimeout timeout,
       UnreadResponses unread,
       Set<String> named,
@@ -85,7 +86,7 @@ final class ReceiveCalls implements AutoCloseable {
     this.clients = clients;
     this.longPolls = new LongPolls(clients, config);
     this.waits = new PollWaits(SqsSourceConfig.WAIT.of(config));
-    this.budget = new ResponseBudget(SqsSourceConfig.MAX_IN_FLIGHT_BYTES.of(config), allowance);
+    this.budget = new ResponseBudget(SqsSourceConfig.MAX_IN_FLIGHT_BYTES.of(config), shared.limit());
     this.timeout = timeout;
     this.unread = unread;
     this.named = named;

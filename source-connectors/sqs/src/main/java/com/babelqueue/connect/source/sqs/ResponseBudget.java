@@ -13,8 +13,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Leaves responses of SQS unread while the task holds as many bytes as it may (SOURCE-3). When
  * large messages follow small ones, dozens of receive calls are in flight, and each may bring ten
- * MiB; a thousand idle queues may each bring a large message at once. {@link ByteBudget} would
- * refuse those, which costs each a receive; a response can wait instead. Thread-safe.
+ * MiB; a thousand idle queues may each bring a large message at once. {@link ByteBudget} would refuse those, and an unread response cannot be requeued: its messages stay invisible until their timeout. So it waits instead. Thread-safe.
  */
 final class ResponseBudget {
   /**
@@ -80,8 +79,7 @@ final class ResponseBudget {
   }
 
   /**
-   * The capacity for the response to one call, until it is read. Its fields are guarded by the
-   * capacity.
+   * The bytes of the response to one call, until it is read. Guarded by its budget.
    */
   final class Reservation implements AutoCloseable {
     private final long patienceNanos;

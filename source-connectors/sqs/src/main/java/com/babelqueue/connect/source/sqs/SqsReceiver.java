@@ -59,7 +59,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
   private volatile Session session;
 
   private final AdaptiveTimeout timeout = new AdaptiveTimeout(SqsSettings.MOST_TIMEOUTS);
-  private final UnreadResponses unread = new UnreadResponses();
+  private final UnreadResponses unread = new UnreadResponses(budget());
   private final LongSupplier ticker;
 
   /** The queues that the settings name; those that a pattern matches come later. */
@@ -93,7 +93,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
               queues,
               Collections.min(
                   queues.values().stream().map(ResolvedQueue::visibilityTimeout).toList()),
-              new ReceiveCalls(config, clients, budget().limit(), timeout, unread, named, ticker),
+              new ReceiveCalls(config, clients, budget(), timeout, unread, named, ticker),
               new SqsSettlement(clients, config, named));
     } catch (BrokerException | RuntimeException e) {
       clients.close();
@@ -237,10 +237,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
     return lost;
   }
 
-  @Override
-  public long takeRequeued() {
-    return unread.takeRequeued();
-  }
+
 
   /**
    * What lives between a connect and a disconnect.

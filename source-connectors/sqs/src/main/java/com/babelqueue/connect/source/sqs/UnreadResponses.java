@@ -1,4 +1,5 @@
 package com.babelqueue.connect.source.sqs;
+import com.babelqueue.connect.source.flow.ByteBudget;
 
 import com.babelqueue.connect.source.Delivery;
 import java.util.ArrayList;
@@ -19,8 +20,9 @@ final class UnreadResponses {
   /** By queue name; guarded by this. */
   private final Map<String, OfQueue> queues = new HashMap<>();
 
-  /** Guarded by this. */
-  private long requeued;
+private final ByteBudget budget;
+
+UnreadResponses(ByteBudget budget) { this.budget = budget; }
 
   /** Notes a response that has to wait, and so may never be read. */
   synchronized void add(Response response) {
@@ -61,7 +63,8 @@ final class UnreadResponses {
       return;
     }
     long again = deliveries.stream().filter(delivery -> delivery.deliveryCount() > 1).count();
-    requeued += again;
+    // Counted as they come again: nobody knows how many an unread response holds.
+budget.requeued(again);
     boolean allVisible =
         ofQueue.responses.stream().allMatch(response -> begun - response.visibleBy > 0);
     ofQueue.others = again > 0 || !allVisible ? 0 : ofQueue.others + deliveries.size();
@@ -70,14 +73,7 @@ final class UnreadResponses {
     }
   }
 
-  /**
-   * How many have come again since the last call; nobody knows how many an unread response holds.
-   */
-  synchronized long takeRequeued() {
-    long count = requeued;
-    requeued = 0;
-    return count;
-  }
+
 
   /** A response whose messages become visible between two ticker values. */
   static final class Response {
