@@ -132,6 +132,11 @@ final class SourceFlow {
       contract.stage().rest().put("quiet", settings);
       broker.send("quiet", List.of(Envelopes.of(1)));
       reader.read(1, LIMIT);
+      // The broker shows an acknowledgement before its response reaches the task.
+      Await.until(
+          "the task has settled it",
+          LIMIT,
+          () -> TaskCounters.of("quiet").get(contract.stage().worker(), "Settled").equals(1L));
       contract.awaitEmpty("quiet");
       int known = contract.stage().worker().warnings().size();
 
@@ -146,12 +151,6 @@ final class SourceFlow {
       reader.read(2, LIMIT);
 
       List<String> warnings = contract.stage().worker().warnings();
-      // The broker shows an acknowledgement before its response reaches the task. If the outage
-      // took that response, the task rightly says so first.
-      if (warnings.size() > known
-          && warnings.get(known).contains("1 of 1 messages could not be settled")) {
-        known++;
-      }
       assertThat(warnings.subList(known, warnings.size()))
           .singleElement()
           .asString()

@@ -112,6 +112,8 @@ public final class ConnectWorkerProcess implements RunningWorker {
     line.add("-Xmx" + maxHeap);
     // What the log configuration silences of a test's own clients counts where it is a connector's.
     line.add("-Dclients=INHERITED");
+    // Its JMX agent would name the machine's host name, which need not resolve.
+    line.add("-Djava.rmi.server.hostname=127.0.0.1");
     line.addAll(options);
     line.addAll(List.of(ConnectWorkerMain.class.getName(), file.toString()));
     return line;

@@ -1,5 +1,8 @@
 package com.babelqueue.connect.harness;
 
+import com.sun.tools.attach.AttachNotSupportedException;
+import com.sun.tools.attach.VirtualMachine;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 import java.util.TreeMap;
@@ -7,8 +10,11 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 import javax.management.openmbean.CompositeData;
 import javax.management.openmbean.TabularData;
+import javax.management.remote.JMXConnector;
+import javax.management.remote.JMXConnectorFactory;
+import javax.management.remote.JMXServiceURL;
 
-/** Reads what a source task in this JVM's worker shows over JMX. Any thread. */
+/** Reads what a source task shows over JMX. Any thread. */
 public final class TaskCounters {
   private final ObjectName task;
 
@@ -16,7 +22,9 @@ public final class TaskCounters {
     this.task = task;
   }
 
-  /** The counters of a connector's only task. */
+  /**
+   * The counters of a connector's only task, in this JVM's worker unless a method takes another.
+   */
   public static TaskCounters of(String connector) {
     try {
       return new TaskCounters(
@@ -32,6 +40,26 @@ public final class TaskCounters {
       return ManagementFactory.getPlatformMBeanServer().getAttribute(task, attribute);
     } catch (JMException e) {
       throw new IllegalStateException(task + " shows no " + attribute, e);
+    }
+  }
+
+  /** An attribute of the task in a worker's own process. */
+  @SuppressWarnings("BanJNDI") // The address is that of the test's own child process.
+  public Object get(ConnectWorkerProcess worker, String attribute) {
+    try (JMXConnector jmx = JMXConnectorFactory.connect(localAgentOf(worker))) {
+      return jmx.getMBeanServerConnection().getAttribute(task, attribute);
+    } catch (IOException | JMException | AttachNotSupportedException e) {
+      throw new IllegalStateException(task + " shows no " + attribute, e);
+    }
+  }
+
+  private static JMXServiceURL localAgentOf(ConnectWorkerProcess worker)
+      throws IOException, AttachNotSupportedException {
+    VirtualMachine attached = VirtualMachine.attach(Long.toString(worker.pid()));
+    try {
+      return new JMXServiceURL(attached.startLocalManagementAgent());
+    } finally {
+      attached.detach();
     }
   }
 
