@@ -2,6 +2,7 @@ package com.babelqueue.connect.receivers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TestBroker;
@@ -22,8 +23,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * What the engine relies on in every {@link Receiver} of a queue, against its real broker and
- * without Kafka. What only one broker promises is tested in that broker's module.
+ * What the engine relies on in every {@link Receiver}, against its real broker and without Kafka.
+ * What only one broker promises is tested in that broker's module.
  */
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -90,6 +91,7 @@ public abstract class ReceiverContract {
 
   @Test
   void takesNothingBeforeTheFirstReceive() throws Exception {
+    assumeAQueue();
     broker.send(queue, numbers(0, 5));
 
     open(queue, 20);
@@ -99,6 +101,7 @@ public abstract class ReceiverContract {
 
   @Test
   void aStopSettlesWhatWasAcceptedAndRequeuesTheRest() throws Exception {
+    assumeAQueue();
     broker.send(queue, numbers(0, 12));
     open(queue, 20);
     List<Delivery> open = receive(8, 8);
@@ -120,6 +123,7 @@ public abstract class ReceiverContract {
   /** The engine reconnects like this after an overflow, a long silence or a change of queues. */
   @Test
   void aReleasedMessageComesAgainAlsoAfterAReconnect() throws Exception {
+    assumeAQueue();
     open(queue, 20);
     assertThat(receiver.drain(WAIT)).isEmpty();
     receiver.close();
@@ -187,6 +191,11 @@ public abstract class ReceiverContract {
       broker.send(busy, numbers(0, 40));
       assertBodies(receiveAndAccept(40, 12), numbers(0, 40));
     }
+  }
+
+  private void assumeAQueue() {
+    assumeFalse(
+        broker.keepsMessages(), "a stream keeps its messages, so none is taken or requeued");
   }
 
   private void open(String queues, int maxInFlight) throws Exception {

@@ -146,9 +146,11 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
   }
 
   @Override
-public long takeRequeued() { return budget.takeRequeued(); }
+  public long takeRequeued() {
+    return budget.takeRequeued();
+  }
 
-/** Each pull is answered, or fails. */
+  /** Each pull is answered, or fails. */
   @Override
   public final boolean mayBeStalled() {
     return false;

@@ -133,8 +133,6 @@ public final class CarriedRecord {
     return this;
   }
 
-
-
   /**
    * The record to write, with the time of the write as its timestamp (RTY-6, KFK-9) and its
    * partition by key.

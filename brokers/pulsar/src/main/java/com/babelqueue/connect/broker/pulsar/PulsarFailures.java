@@ -39,8 +39,6 @@ public final class PulsarFailures {
     proven = true;
   }
 
-
-
   /**
    * Judges a failed call.
    *

@@ -5,6 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectFixture;
+import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.TaskCounters;
 import com.babelqueue.connect.harness.TopicReader;
 import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 import java.util.ArrayList;
@@ -18,7 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Chunks, binary keys and null values, with the plugin jar in a worker. */
+/** Chunks, binary keys, null values and rejections, with the plugin jar in a worker. */
 class PulsarMessagesIT {
   private static final String LAST = "last";
 
@@ -82,6 +85,27 @@ class PulsarMessagesIT {
     fixture.broker().message("nulls").key("empty").value(new byte[0]).send();
 
     assertThat(forward("nulls")).map(ConsumerRecord::value).containsExactly(null, new byte[0]);
+  }
+
+  @Test
+  void aRejectedMessageStaysUntilItsCopyIsStoredAndOthersGoOn() throws Exception {
+    PulsarTestBroker broker = fixture.broker();
+    broker.createQueue("rejects");
+    broker.createQueue("rejects.dlq");
+    broker.admin().terminate("rejects.dlq");
+    broker.send("rejects", List.of("no envelope"));
+    fixture.connectSource("rejects", "poison.policy", "reject");
+    TaskCounters counters = TaskCounters.of("rejects");
+
+    Await.until("it has failed twice", LIMIT, () -> (Long) counters.get("SettlementFailures") >= 2);
+    broker.send("rejects", List.of(Envelopes.of(1)));
+    assertThat(fixture.records("rejects", 1)).map(Envelopes::number).containsExactly(1);
+    Await.until("only it is left", LIMIT, () -> broker.unsettled("rejects") == 1);
+
+    broker.admin().delete("rejects.dlq");
+    fixture.awaitEmpty("rejects");
+    assertThat(broker.unsettled("rejects.dlq")).isPositive();
+    fixture.rest().delete("rejects");
   }
 
   /** The records of all that the topic holds now. */

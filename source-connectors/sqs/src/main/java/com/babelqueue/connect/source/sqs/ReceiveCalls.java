@@ -1,5 +1,4 @@
 package com.babelqueue.connect.source.sqs;
-import com.babelqueue.connect.source.flow.ByteBudget;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
@@ -10,6 +9,7 @@ import com.babelqueue.connect.broker.sqs.SqsFailures;
 import com.babelqueue.connect.broker.sqs.internal.ResponseGate;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.flow.ByteBudget;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -71,7 +71,6 @@ final class ReceiveCalls implements AutoCloseable {
   private final Map<String, Slowdown> slowed = new ConcurrentHashMap<>();
 
   /**
-   * 
    * @param named the queues that no pattern has matched
    */
   ReceiveCalls(
@@ -86,7 +85,8 @@ final class ReceiveCalls implements AutoCloseable {
     this.clients = clients;
     this.longPolls = new LongPolls(clients, config);
     this.waits = new PollWaits(SqsSourceConfig.WAIT.of(config));
-    this.budget = new ResponseBudget(SqsSourceConfig.MAX_IN_FLIGHT_BYTES.of(config), shared.limit());
+    this.budget =
+        new ResponseBudget(SqsSourceConfig.MAX_IN_FLIGHT_BYTES.of(config), shared.limit());
     this.timeout = timeout;
     this.unread = unread;
     this.named = named;

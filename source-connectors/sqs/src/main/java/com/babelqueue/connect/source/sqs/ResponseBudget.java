@@ -13,7 +13,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Leaves responses of SQS unread while the task holds as many bytes as it may (SOURCE-3). When
  * large messages follow small ones, dozens of receive calls are in flight, and each may bring ten
- * MiB; a thousand idle queues may each bring a large message at once. {@link ByteBudget} would refuse those, and an unread response cannot be requeued: its messages stay invisible until their timeout. So it waits instead. Thread-safe.
+ * MiB; a thousand idle queues may each bring a large message at once. {@link ByteBudget} would
+ * refuse those, and an unread response cannot be requeued: its messages stay invisible until their
+ * timeout. So it waits instead. Thread-safe.
  */
 final class ResponseBudget {
   /**
@@ -78,9 +80,7 @@ final class ResponseBudget {
     return held - (bytes > SMALL ? 0 : allowance) < maxBytes;
   }
 
-  /**
-   * The bytes of the response to one call, until it is read. Guarded by its budget.
-   */
+  /** The bytes of the response to one call, until it is read. Guarded by its budget. */
   final class Reservation implements AutoCloseable {
     private final long patienceNanos;
     private CompletableFuture<Void> turn = new CompletableFuture<>();

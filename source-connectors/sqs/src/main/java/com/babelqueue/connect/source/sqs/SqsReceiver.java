@@ -237,8 +237,6 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
     return lost;
   }
 
-
-
   /**
    * What lives between a connect and a disconnect.
    *

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.sqs;
-import com.babelqueue.connect.source.flow.ByteBudget;
 
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.flow.ByteBudget;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,9 +20,11 @@ final class UnreadResponses {
   /** By queue name; guarded by this. */
   private final Map<String, OfQueue> queues = new HashMap<>();
 
-private final ByteBudget budget;
+  private final ByteBudget budget;
 
-UnreadResponses(ByteBudget budget) { this.budget = budget; }
+  UnreadResponses(ByteBudget budget) {
+    this.budget = budget;
+  }
 
   /** Notes a response that has to wait, and so may never be read. */
   synchronized void add(Response response) {
@@ -64,7 +66,7 @@ UnreadResponses(ByteBudget budget) { this.budget = budget; }
     }
     long again = deliveries.stream().filter(delivery -> delivery.deliveryCount() > 1).count();
     // Counted as they come again: nobody knows how many an unread response holds.
-budget.requeued(again);
+    budget.requeued(again);
     boolean allVisible =
         ofQueue.responses.stream().allMatch(response -> begun - response.visibleBy > 0);
     ofQueue.others = again > 0 || !allVisible ? 0 : ofQueue.others + deliveries.size();
@@ -72,8 +74,6 @@ budget.requeued(again);
       queues.remove(queue);
     }
   }
-
-
 
   /** A response whose messages become visible between two ticker values. */
   static final class Response {

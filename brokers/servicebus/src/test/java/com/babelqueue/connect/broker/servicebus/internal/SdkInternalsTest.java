@@ -9,6 +9,7 @@ import com.azure.core.amqp.implementation.ReceiversPumpingScheduler;
 import com.azure.messaging.servicebus.ServiceBusClientBuilder;
 import com.azure.messaging.servicebus.implementation.ServiceBusReactorReceiver;
 import java.io.InputStream;
+import java.lang.reflect.Constructor;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.apache.qpid.proton.message.Message;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -81,6 +83,24 @@ class SdkInternalsTest {
       assertThat(new String(code.readAllBytes(), ISO_8859_1))
           .contains(SdkInternals.WITHOUT_SESSION);
     }
+  }
+
+  @Test
+  @SuppressWarnings("unchecked")
+  void aLinkStillBuffersAsManyMessagesAsWeAskFor() throws Exception {
+    Class<?> type =
+        Class.forName("com.azure.core.amqp.implementation.handler.ReceiverDeliveryHandler");
+    Constructor<?> constructor = type.getDeclaredConstructors()[0];
+    constructor.setAccessible(true);
+    Object link = constructor.newInstance("queue", "link", null, null, true, null);
+    Sinks.Many<Message> buffer =
+        (Sinks.Many<Message>) new PrivateField(type, "messages", Sinks.Many.class).get(link);
+
+    assertThat(
+            Stream.generate(Proton::message)
+                .limit(SdkInternals.LINK_BUFFER)
+                .map(buffer::tryEmitNext))
+        .containsOnly(Sinks.EmitResult.OK);
   }
 
   @Test

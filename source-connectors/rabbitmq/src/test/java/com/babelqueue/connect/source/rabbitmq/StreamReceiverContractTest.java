@@ -1,0 +1,20 @@
+package com.babelqueue.connect.source.rabbitmq;
+
+import com.babelqueue.connect.harness.TestBroker;
+import com.babelqueue.connect.receivers.ReceiverContract;
+import com.babelqueue.connect.source.Receiver;
+import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqStreamBroker;
+import java.util.Map;
+
+class StreamReceiverContractTest extends ReceiverContract {
+  @Override
+  protected TestBroker startBroker() {
+    return RabbitMqStreamBroker.start();
+  }
+
+  @Override
+  protected Receiver receiver(Map<String, String> settings) {
+    return new StreamReceiver(
+        new RabbitMqSourceConfig(settings), queues -> Map.of(), System::nanoTime);
+  }
+}
