@@ -1,6 +1,5 @@
 package com.babelqueue.connect.source.pulsar;
 
-
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.pulsar.EncryptionKeys;
 import com.babelqueue.connect.broker.pulsar.PulsarBinding;
