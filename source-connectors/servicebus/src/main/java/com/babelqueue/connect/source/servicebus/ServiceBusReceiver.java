@@ -35,8 +35,6 @@ import java.util.stream.Collectors;
  *
  * <p><b>Set aside.</b> Scheduled and deferred messages are not delivered to a link, so they stay
  * where they are until they are due or asked for by whoever deferred them.
- *
- * <p>It is no {@code PullReceiver}, for the SDK pushes: see {@link MessageStream}.
  */
 final class ServiceBusReceiver
     extends PushReceiver<ServiceBusSourceConfig, CreditedLink, EntityLinks> {
