@@ -161,6 +161,7 @@ final class ReceiveCalls implements AutoCloseable {
 
   @Override
   public void close() {
+    budget.close();
     longPolls.close();
   }
 
@@ -227,6 +228,12 @@ final class ReceiveCalls implements AutoCloseable {
 
     /** Completes when a response of so many bytes may be read. */
     private CompletableFuture<Void> arriving(long length) {
+      if (waited != null) {
+        // This is a retry: the connection of the response that waited has ended. It stays on record
+        // as unread.
+        waited = null;
+        warnOfUnreadResponse();
+      }
       long now = ticker.getAsLong();
       boolean mayWait =
           !reservedAhead && !hasOneReceive() && unread.nanosToVisible(queue.name(), now) > 0;

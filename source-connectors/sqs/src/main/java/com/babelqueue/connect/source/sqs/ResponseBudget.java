@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.flow.ByteBudget;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -54,6 +55,11 @@ final class ResponseBudget {
   /** These are deleted, requeued, or left to their visibility timeout. */
   void settled(List<Delivery> deliveries) {
     free(bytes(deliveries));
+  }
+
+  /** Gives up the responses that wait, since their connection ends. */
+  synchronized void close() {
+    List.copyOf(waiting).forEach(Reservation::giveUp);
   }
 
   private static long bytes(List<Delivery> deliveries) {
@@ -122,12 +128,14 @@ final class ResponseBudget {
      * Asks for capacity for a response.
      *
      * @param mayWait false for one that has to be read, however much is held
-     * @return completes when it may be read; never where this is closed before
+     * @return completes when it may be read, and fails when that will not happen
      */
     CompletableFuture<Void> request(long bytes, boolean mayWait) {
       synchronized (ResponseBudget.this) {
-        // The SDK has given up an earlier attempt of the call.
-        abandoned |= waiting.remove(this);
+        // The SDK has given up any earlier attempt of the call, and this response is a new one.
+        giveUp();
+        abandoned = false;
+        reserve(ahead ? reserved : 0);
         if (!mayWait || bytes <= EMPTY || hasCapacityFor(bytes)) {
           reserve(Math.max(reserved, bytes));
           return CompletableFuture.completedFuture(null);
@@ -144,6 +152,13 @@ final class ResponseBudget {
       abandoned |= System.nanoTime() - waitingSince > patienceNanos;
       reserve(wanted);
       return turn;
+    }
+
+    private void giveUp() {
+      if (waiting.remove(this)) {
+        abandoned = true;
+        turn.completeExceptionally(new IOException("the response is left unread"));
+      }
     }
 
     private void reserve(long bytes) {
@@ -164,7 +179,7 @@ final class ResponseBudget {
     public void close() {
       long freed;
       synchronized (ResponseBudget.this) {
-        abandoned |= waiting.remove(this);
+        giveUp();
         reservedAhead -= ahead ? 1 : 0;
         ahead = false;
         freed = reserved;

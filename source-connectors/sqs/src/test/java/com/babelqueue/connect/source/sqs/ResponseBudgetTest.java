@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,5 +30,27 @@ class ResponseBudgetTest {
     assertThat(turn).isDone();
     assertThat(first.wasAbandoned()).isFalse();
     assertThat(second.wasAbandoned()).isEqualTo(givenUp);
+  }
+
+  @Test
+  void aRetryDoesNotWaitForTheBytesOfItsOwnFirstAttempt() {
+    ResponseBudget.Reservation call =
+        new ResponseBudget(1, 4 << 20).new Reservation(Duration.ofHours(1));
+
+    assertThat(call.request(10 << 20, true)).isDone();
+    assertThat(call.request(10 << 20, true)).isCompleted();
+  }
+
+  @Test
+  void theResponseToARetryIsReadAlthoughTheFirstWasGivenUp() {
+    ResponseBudget budget = new ResponseBudget(1, 4 << 20);
+    assertThat(budget.new Reservation(Duration.ofHours(1)).request(10 << 20, true)).isDone();
+    ResponseBudget.Reservation call = budget.new Reservation(Duration.ofHours(1));
+    CompletableFuture<Void> first = call.request(1 << 20, true);
+
+    assertThat(call.request(1 << 10, false)).isCompleted();
+
+    assertThat(first).isCompletedExceptionally();
+    assertThat(call.wasAbandoned()).isFalse();
   }
 }

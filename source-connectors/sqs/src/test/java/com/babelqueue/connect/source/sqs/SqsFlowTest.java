@@ -4,9 +4,11 @@ import static com.babelqueue.connect.source.sqs.OpenReceiver.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.testbroker.sqs.SqsGateway;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
+import io.netty.buffer.PooledByteBufAllocator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,11 +49,50 @@ class SqsFlowTest {
     }
   }
 
+  /** A server or a proxy may end a connection whose response waits, and the SDK then asks again. */
+  @Test
+  void aResponseThatIsLostWhileItWaitsIsReportedAndCounted() throws Exception {
+    broker.createQueue("full", 600);
+    broker.createQueue("cut", 15);
+    broker.createQueue("small", 600);
+    IntStream.range(0, 18).forEach(i -> broker.send("full", List.of(LARGE)));
+    SqsGateway gateway = broker.gateway();
+    try (LogCapture log = LogCapture.of("Queue cut has sent more than");
+        OpenReceiver receiver =
+            OpenReceiver.of(
+                broker,
+                "full,cut,small",
+                "sqs.endpoint",
+                gateway.endpoint(),
+                "max.in.flight.bytes",
+                "1048576",
+                "sqs.wait.seconds",
+                "1",
+                "sqs.request.timeout.ms",
+                "120000")) {
+      List<Delivery> held = receiver.receiveAll(18);
+      gateway.cutNext("\\\"\\\"");
+      // Escaped, it is too large for the allowance that small responses have.
+      broker.send("cut", List.of("\"".repeat(200_000)));
+      Await.until("its response is cut off", LIMIT, () -> gateway.cuts() == 1);
+      // One thread reads all long polls, so it has seen the other response by then.
+      broker.send("small", List.of("small"));
+      held.addAll(receiver.receiveAll(1));
+
+      receiver.get().accept(held);
+
+      assertThat(receiver.receiveAll(1)).extracting(Delivery::deliveryCount).containsExactly(2);
+      assertThat(receiver.get().takeRequeued()).isOne();
+      assertThat(log.lines()).isNotEmpty();
+    }
+  }
+
   /**
    * Left unread, the empty response to a long poll would keep its queue from being polled again.
    */
   @Test
   void anIdleQueueIsStillPolledWhileOthersHaveUsedUpTheLimit() throws Exception {
+    long pinned = PooledByteBufAllocator.DEFAULT.pinnedDirectMemory();
     List<String> full = IntStream.range(0, 40).mapToObj(i -> "full-" + i).toList();
     full.forEach(queue -> broker.createQueue(queue, 600));
     full.forEach(queue -> broker.send(queue, List.of(LARGE)));
@@ -78,12 +119,16 @@ class SqsFlowTest {
 
       Await.until("it is polled on", LIMIT, () -> gateway.receives("idle") > before + 3);
     }
+    Await.until(
+        "the unread responses have left no buffer behind",
+        LIMIT,
+        () -> PooledByteBufAllocator.DEFAULT.pinnedDirectMemory() <= pinned);
   }
 
   @Test
   void aMessageFannedOutToIdleQueuesStaysWithinTheLimit() throws Exception {
-    List<String> queues = IntStream.range(0, 160).mapToObj(i -> "idle-" + i).toList();
-    queues.forEach(queue -> broker.createQueue(queue, 600));
+    List<String> queues = IntStream.range(0, 80).mapToObj(i -> "idle-" + i).toList();
+    queues.forEach(queue -> broker.createQueue(queue, 3_600));
     try (OpenReceiver receiver =
         OpenReceiver.of(
             broker,
@@ -105,7 +150,7 @@ class SqsFlowTest {
           LIMIT,
           () -> {
             List<Delivery> next = receiver.get().late();
-            assertThat(next.size()).as("32 MiB and one answer").isLessThanOrEqualTo(141);
+            assertThat(next.size()).as("twice 4 MiB and one response").isLessThanOrEqualTo(36);
             receiver.get().accept(next);
             all.addAll(next);
             return all.size() == queues.size();

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.reactivestreams.Publisher;
+import software.amazon.awssdk.core.async.SdkPublisher;
 import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttribute;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
@@ -23,7 +24,7 @@ public interface ResponseGate {
   /**
    * Called once for each attempt whose response has a {@code Content-Length}. Must not block.
    *
-   * @return completes when a body of so many bytes may be read
+   * @return completes when a body of so many bytes may be read, and fails when it is given up
    */
   CompletableFuture<?> admit(long length);
 
@@ -48,8 +49,21 @@ public interface ResponseGate {
       CompletableFuture<?> admitted = gate.admit(call.httpResponse());
       return Optional.of(
           reader -> {
-            Future<?> unused = admitted.thenRun(() -> content.subscribe(reader));
+            Future<?> unused =
+                admitted.whenComplete(
+                    (any, givenUp) -> {
+                      if (givenUp == null) {
+                        content.subscribe(reader);
+                      } else {
+                        discard(content);
+                      }
+                    });
           });
+    }
+
+    /** Only a subscription, cancelled at once, frees the buffers that Netty has filled already. */
+    private static void discard(Publisher<ByteBuffer> content) {
+      Future<?> unused = SdkPublisher.adapt(content).limit(0).subscribe(part -> {});
     }
   }
 }

@@ -19,6 +19,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,6 +28,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
@@ -67,6 +70,11 @@ public final class SqsGateway {
 
   /** By what is in a body; written by the test's thread. */
   private volatile Map<String, Duration> lateness = Map.of();
+
+  /** What the next response to cut off contains; null for none. */
+  private final AtomicReference<String> toCut = new AtomicReference<>();
+
+  private final AtomicInteger cuts = new AtomicInteger();
 
   /** Of each answer; written by the test's thread. */
   private volatile int bytesPerSecond = Integer.MAX_VALUE;
@@ -144,6 +152,16 @@ public final class SqsGateway {
     bytesPerSecond = bytes;
   }
 
+  /** Ends the connection in the middle of the next response that contains a text. */
+  public void cutNext(String text) {
+    toCut.set(text);
+  }
+
+  /** How many responses it has cut off. */
+  public int cuts() {
+    return cuts.get();
+  }
+
   /** The limits of AWS that it enforces. */
   public SqsQuotas quotas() {
     return quotas;
@@ -181,6 +199,12 @@ public final class SqsGateway {
       exchange.getResponseHeaders().add("Content-Type", "application/x-amz-json-1.0");
       byte[] body = answer.body().getBytes(UTF_8);
       exchange.sendResponseHeaders(answer.status(), body.length);
+      String text = toCut.get();
+      if (text != null && answer.body().contains(text) && toCut.compareAndSet(text, null)) {
+        write(exchange.getResponseBody(), Arrays.copyOf(body, Math.min(body.length / 2, 4 * PART)));
+        cuts.incrementAndGet();
+        throw new IOException("the response is cut off");
+      }
       write(exchange.getResponseBody(), body);
     }
   }

@@ -52,6 +52,8 @@ record SqsServer(InetSocketAddress address, String description, Runnable stop) {
     // Each queue that is polled has a connection, and it would take 1,024.
     System.setProperty("pekko.http.server.max-connections", "10000");
     System.setProperty("pekko.http.server.backlog", "2000");
+    // After a minute it would drop a response that waits unread while a slow machine fills queues.
+    System.setProperty("pekko.http.server.idle-timeout", "10 minutes");
     SQSRestServer server =
         SQSRestServerBuilder.withInterface("127.0.0.1")
             .withDynamicPort()
