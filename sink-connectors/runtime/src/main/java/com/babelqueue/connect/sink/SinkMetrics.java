@@ -25,7 +25,6 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   public final TopicCounters deadLettered = new TopicCounters();
   public final TopicCounters deduplicated = new TopicCounters();
   public final LongAdder idempotencyStoreFailures = new LongAdder();
-
   public final AtomicLong inFlightMessages = new AtomicLong();
   public final AtomicLong inFlightBytes = new AtomicLong();
 

@@ -43,7 +43,6 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
 
   private final ArtemisSourceConfig config;
   private final int slots;
-
   private final boolean classic;
   private final long epoch;
   private final ArtemisFailures failures;

@@ -60,7 +60,6 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
 
   private final LongSupplier ticker;
   private final PulsarClients clients;
-
   private final int settlementBatch;
 
   /** What was returned and is not settled. */
@@ -85,7 +84,6 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
     this.clients = config.clients();
     this.reader = config.reader();
     this.pins = new ChunkPins(config);
-
     this.settlementBatch =
         Math.min(SETTLEMENT_BATCH, Math.max(1, SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config) / 4));
   }
@@ -224,7 +222,6 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
     session().pause();
     // Before a reconnect, new consumers would only offer what is unsettled to others.
     if (!unsettled.isEmpty() && !needsReconnect() && session().mayGetMore(unsettled.size())) {
-
       session().renewSubscriptions();
     }
     leaveIfIdle();

@@ -94,7 +94,6 @@ final class PulsarSession implements PushReceiver.Session {
     this.pins = pins;
     this.ticker = ticker;
     this.config = config;
-
     this.clients = clients;
     this.client = client;
     this.deadLetters = new DeadLetterProducers(client, config.deadLetters());
