@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What the engine relies on in every {@link Receiver}, against its real broker and without Kafka.
@@ -155,6 +160,38 @@ public abstract class ReceiverContract {
     awaitEmpty();
   }
 
+  /**
+   * Exactly-once forgets a message once its acknowledgement is confirmed (SOURCE-10). A receiver
+   * may get its confirmations in ways that take turns, so the loss hits two calls in a row.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void anAcknowledgementThatIsLostWithItsConnectionIsNotConfirmed(int confirmedBefore)
+      throws Exception {
+    assumeAQueue();
+    broker.send(queue, numbers(0, confirmedBefore + 1));
+    try (TcpProxy proxy = TcpProxy.to(broker.address())) {
+      Map<String, String> settings = settings(queue, proxy.address());
+      settings.put("exactly.once.support", "required");
+      open(settings);
+      receiveAndAccept(confirmedBefore, 1);
+      List<Delivery> last = receive(1, 1);
+
+      proxy.refuse();
+      proxy.cutAfterBytes(1);
+
+      assertThat(isConfirmed(last)).as("confirmed although the broker never got it").isFalse();
+    }
+  }
+
+  private boolean isConfirmed(List<Delivery> deliveries) {
+    try {
+      return receiver.accept(deliveries).isEmpty();
+    } catch (BrokerException e) {
+      return false;
+    }
+  }
+
   @Test
   void aWakeupEndsTheNextWait() throws Exception {
     open(queue, 20);
@@ -199,12 +236,21 @@ public abstract class ReceiverContract {
   }
 
   private void open(String queues, int maxInFlight) throws Exception {
-    Map<String, String> settings = broker.source(queues, broker.address());
-    settings.put("name", queue);
-    settings.put("kafka.topic", "orders");
+    Map<String, String> settings = settings(queues, broker.address());
     settings.put("max.in.flight.messages", Integer.toString(maxInFlight));
+    open(settings);
+  }
+
+  private void open(Map<String, String> settings) throws Exception {
     receiver = receiver(settings);
     receiver.open();
+  }
+
+  private Map<String, String> settings(String queues, InetSocketAddress at) throws Exception {
+    Map<String, String> settings = broker.source(queues, at);
+    settings.put("name", queue);
+    settings.put("kafka.topic", "orders");
+    return settings;
   }
 
   /** Receives exactly so many, at most {@code max} in a call. */

@@ -120,7 +120,8 @@ public interface Receiver extends AutoCloseable {
   }
 
   /**
-   * Tells the broker that the deliveries are done for good.
+   * Tells the broker that the deliveries are done for good. With exactly-once it returns only once
+   * the broker has confirmed that, since the offset then stops naming them.
    *
    * @param deliveries of this epoch, in the order in which they were received
    * @return those that the broker refused to settle, with its reason; empty when all went well

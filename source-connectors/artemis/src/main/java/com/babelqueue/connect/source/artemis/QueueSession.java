@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.apache.qpid.jms.JmsConnection;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One connection with its sessions, from its opening to its loss: consumers come and go with the
@@ -52,9 +51,6 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
 
   private final List<Session> sessions = new ArrayList<>();
   private final QueueConsumers consumers;
-
-  /** Exists for the sake of the answers to its opening and its end; null while it does not. */
-  private @Nullable Session question;
 
   /** Messages taken and not settled. */
   private int unsettled;
@@ -200,14 +196,13 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     }
   }
 
-  /** Settlements are not answered, but the broker does everything on a connection in its order. */
+  /**
+   * Settlements are not answered, but the broker does everything on a connection in its order, so
+   * the answer to a new session confirms them. Closing one does not: the client returns normally
+   * from that when the connection is lost.
+   */
   private void awaitAnswer() throws JMSException {
-    if (question == null) {
-      question = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
-    } else {
-      question.close();
-      question = null;
-    }
+    connection.createSession(false, Session.AUTO_ACKNOWLEDGE).close();
   }
 
   @Override
