@@ -102,22 +102,28 @@ final class ProcessingList {
   }
 
   /**
-   * Sees that the user may receive and settle messages: the first is moved to where it is, and none
-   * is removed.
+   * Sees that the user may receive and settle messages, without touching one. The server checks
+   * permissions before syntax, so the move is malformed: a real one would copy and send the first
+   * message, however large.
    *
    * @throws BrokerException naming the setting at fault
    */
   void requireRights() throws BrokerException {
     Pipeline pipeline = new Pipeline(connection);
-    Response<byte[]> move = pipeline.lmove(queue, queue, ListDirection.LEFT, ListDirection.LEFT);
+    Response<Object> move =
+        pipeline.sendCommand(
+            new CommandArguments(Command.LMOVE)
+                .addObjects(queue, queue, ListDirection.LEFT, "NOWHERE"));
     Response<Long> remove =
         pipeline.lrem(processing, 1, UUID.randomUUID().toString().getBytes(UTF_8));
     sync(pipeline);
     try {
       move.get();
     } catch (JedisDataException e) {
-      if (!RedisFailures.cannotMove(e)) {
-        throw failed("receiving from queue " + lists.queue(), e);
+      BrokerException judged = failed("receiving from queue " + lists.queue(), e);
+      boolean malformed = judged.isRetriable() && String.valueOf(e.getMessage()).startsWith("ERR");
+      if (!malformed && !RedisFailures.cannotMove(e)) {
+        throw judged;
       }
     }
     require(remove, lists.processing(), RedisSourceConfig.PROCESSING_LIST.key());

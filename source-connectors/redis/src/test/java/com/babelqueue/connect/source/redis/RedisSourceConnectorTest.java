@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.Stage;
 import com.babelqueue.connect.harness.ConfigErrors;
+import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,21 @@ class RedisSourceConnectorTest {
             errors("redis.queues", "rights", "redis.username", command, "redis.password", "secret"))
         .containsOnlyKeys("redis.username");
     assertThat(broker.list("rights")).containsExactly("1", "2", "3");
+  }
+
+  /** Copying a large one would block the server for longer than validation waits. */
+  @Test
+  void validationFetchesNoMessage() {
+    int size = 1024 * 1024;
+    broker.createQueue("large");
+    broker.send("large", List.of("x".repeat(size)));
+    try (TcpProxy proxy = TcpProxy.to(broker.address())) {
+      proxy.cutAfterBytes(size / 2);
+
+      assertThat(
+              errors("redis.queues", "large", "redis.host.and.ports", "127.0.0.1:" + proxy.port()))
+          .isEmpty();
+    }
   }
 
   @Test
