@@ -85,7 +85,6 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
         some -> {
           try (BoundedConnection connection =
               connections.open(some.get(0).queue(), Duration.ZERO)) {
-            connection.limit(0);
             for (QueueLists lists : some) {
               if (config.readsStreams()) {
                 requireRights(connection, connections.failures(), config, lists);
