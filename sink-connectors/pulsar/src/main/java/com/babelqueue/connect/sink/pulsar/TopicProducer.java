@@ -184,6 +184,11 @@ final class TopicProducer {
       send.retry("an earlier message of topic " + topic + " failed");
       return;
     }
+    // The client ends batches by their bodies alone, so it would let large headers share one.
+    boolean alone = batched && isLarge(send.message());
+    if (alone) {
+      flush();
+    }
     CompletableFuture<MessageId> answer =
         PulsarMessages.send(Objects.requireNonNull(producer), send, key.isNamed())
             .whenComplete(
@@ -195,6 +200,9 @@ final class TopicProducer {
                   }
                 });
     answered = CompletableFuture.allOf(answered, answer);
+    if (alone) {
+      flush();
+    }
   }
 
   /**
@@ -247,9 +255,11 @@ final class TopicProducer {
   }
 
   private boolean mayHaveHadCompany(OutboundMessage message) {
-    return batched
-        && !PulsarProjection.isDelay(message.delay())
-        && message.body().length < PulsarSinkConfig.BATCH_BYTES;
+    return batched && !PulsarProjection.isDelay(message.delay()) && !isLarge(message);
+  }
+
+  private static boolean isLarge(OutboundMessage message) {
+    return message.size() >= PulsarSinkConfig.BATCH_BYTES;
   }
 
   private void unbatch(Send send, SendRefusal refusal) {

@@ -209,6 +209,34 @@ class PulsarSenderTest extends SenderFixture {
     assertThat(losses).isEmpty();
   }
 
+  /** A message that was refused with it would be tried again behind later ones. */
+  @Test
+  void aMessageWithLargeHeadersSharesNoBatch() throws Exception {
+    open(Map.of());
+    SendProbe large = probe(1, new NativeHeader("pad", "x".repeat(broker.maxMessageBytes())));
+
+    send(probe(0), large, probe(2));
+
+    assertRejected(large, "too_large");
+    assertThat(bodies(take(2))).containsExactly(Envelopes.of(0), Envelopes.of(2));
+  }
+
+  @Test
+  void messagesWhoseHeadersAreTooLargeOnlyTogetherAllArrive() throws Exception {
+    open(Map.of());
+    NativeHeader header = new NativeHeader("pad", "x".repeat(broker.maxMessageBytes() / 3));
+    SendProbe[] first = {probe(0, header), probe(1, header), probe(2, header), probe(3, header)};
+
+    send(first);
+    for (int i = 0; i < first.length; i++) {
+      if (first[i].outcome(LIMIT).kind() == SendProbe.Kind.RETRY) {
+        deliver(probe(i, header));
+      }
+    }
+
+    assertThat(bodies(take(4))).containsExactlyInAnyOrderElementsOf(Envelopes.range(0, 4));
+  }
+
   private static String padded(int number, String pad) {
     return Envelopes.of(number).replace("ğ", pad);
   }
