@@ -91,12 +91,15 @@ public final class ArtemisProjection {
 
   /**
    * A STOMP consumer reads the producer's content type, not AMQP's field. If a setting or a
-   * conversion has given the message another, the old one no longer describes the body.
+   * conversion has given the message another, the old one no longer describes the body. The
+   * exception is {@code application/octet-stream}, which Qpid JMS and this sink add to any bytes.
    */
   private static void updateStompContentType(MessageSections message, MessageProperties properties)
       throws JMSException {
     String type = properties.text(MessageProperty.CONTENT_TYPE);
-    if (type != null && message.property(PropertyNames.STOMP_CONTENT_TYPE) != null) {
+    if (type != null
+        && !JmsTypes.OCTET_STREAM.toString().equals(type)
+        && message.property(PropertyNames.STOMP_CONTENT_TYPE) != null) {
       message.setProperty(PropertyNames.STOMP_CONTENT_TYPE, type);
     }
   }

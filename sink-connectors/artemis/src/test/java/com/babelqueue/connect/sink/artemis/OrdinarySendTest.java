@@ -129,6 +129,7 @@ class OrdinarySendTest extends SenderFixture {
   @CsvSource({
     "application/xml,,application/xml",
     "application/xml,application/json,application/json",
+    "image/png,application/octet-stream,image/png",
     ",application/json,"
   })
   void theContentTypeOfAStompProducerFollowsANewOne(String ofProducer, String type, String sent)
