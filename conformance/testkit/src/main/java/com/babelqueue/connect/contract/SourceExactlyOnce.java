@@ -209,6 +209,7 @@ final class SourceExactlyOnce {
     try (TopicReader reader = contract.exactlyOnceStage().kafka().committedReader(AGAIN)) {
       broker.send(AGAIN, List.of(Envelopes.of(0)));
       reader.read(1, Stage.LIMIT);
+      awaitOffset(AGAIN);
       Await.until(
           "its content means nothing any more", Stage.LIMIT, () -> !isNamedByItsContent(AGAIN));
 
@@ -244,7 +245,7 @@ final class SourceExactlyOnce {
     try (TopicReader reader = stage.kafka().committedReader(name)) {
       broker.send(name, NativeMessage.of(body, Map.of("sender", "first")));
       reader.read(1, Stage.LIMIT);
-      Await.until("its offset is stored", Stage.LIMIT, () -> !stage.rest().offsets(name).isEmpty());
+      awaitOffset(name);
       assumeTrue(isNamedByItsContent(name), "this broker numbers its messages");
       Await.until("it is acknowledged", Stage.LIMIT, () -> broker.unsettled(name) == 0);
 
@@ -263,6 +264,14 @@ final class SourceExactlyOnce {
     } finally {
       stage.rest().delete(name);
     }
+  }
+
+  /** Connect lists a connector's first offset only some time after its record can be read. */
+  private void awaitOffset(String connector) {
+    Await.until(
+        "its offset is stored",
+        Stage.LIMIT,
+        () -> !contract.exactlyOnceStage().rest().offsets(connector).isEmpty());
   }
 
   private boolean isNamedByItsContent(String connector) {
