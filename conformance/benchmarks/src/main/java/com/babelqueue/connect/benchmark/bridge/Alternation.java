@@ -24,13 +24,11 @@ record Alternation(List<Move> subject, List<Move> reference) {
       throws Exception {
     List<Move> a = new ArrayList<>();
     List<Move> b = new ArrayList<>();
-    for (int i = 0; i < rounds; i++) {
-      if (i % 2 == 0) {
-        a.add(run(subject, name + "-a" + i, messages));
-        b.add(run(reference, name + "-b" + i, messages));
+    for (int turn = 0; turn < 2 * rounds; turn++) {
+      if (sideAt(turn, 2) == 0) {
+        a.add(run(subject, name + "-a" + a.size(), messages));
       } else {
-        b.add(run(reference, name + "-b" + i, messages));
-        a.add(run(subject, name + "-a" + i, messages));
+        b.add(run(reference, name + "-b" + b.size(), messages));
       }
     }
     return new Alternation(a, b);
