@@ -27,7 +27,8 @@ public final class ConnectWorkerProcess implements RunningWorker {
       List.of(
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
-          "-XX:CompileThresholdScaling=4",
+          "-XX:CompileThresholdScaling=0.4",
+          "-XX:C1MaxInlineSize=10",
           "-XX:MetaspaceSize=256m");
 
   /** For a quicker start. CI has the bytecode of the plugin jars verified. */
