@@ -13,7 +13,7 @@
   <name>BabelQueue Connect: Redis sink</name>
 
   <properties>
-    <!-- More where the build has nothing else to do: .ci/without-servers. -->
+    <!-- More in CI, where other modules wait for these tests: .ci/run and .ci/without-servers. -->
     <redis.forks>1</redis.forks>
     <forkCount>${redis.forks}</forkCount>
   </properties>
