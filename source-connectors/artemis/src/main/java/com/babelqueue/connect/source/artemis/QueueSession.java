@@ -49,6 +49,9 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
   private final CreditAllocator<String> credit;
   private final JmsConnection connection;
 
+  /** The client's limit for closing the connection, in ms; none unless it is positive. */
+  private final long closeTimeout;
+
   private final List<Session> sessions = new ArrayList<>();
   private final QueueConsumers consumers;
 
@@ -92,6 +95,12 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
             ticker);
     this.connection = connections.open(factory -> factory.setPrefetchPolicy(prefetch), signals);
     this.classic = ArtemisConnections.isClassic(connection);
+    this.closeTimeout = connection.getCloseTimeout();
+    if (closeTimeout > 0) {
+      // The client has the same limit for closing a consumer, whose answer comes behind all that is
+      // on its way for the prefetch. Giving up on it would cost the connection, and duplicates.
+      connection.setCloseTimeout(Math.max(closeTimeout, connection.getRequestTimeout()));
+    }
   }
 
   /** Checks every queue, without receiving anything. Comes before all other calls. */
@@ -217,6 +226,7 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
 
   @Override
   public void close() {
+    connection.setCloseTimeout(closeTimeout);
     ArtemisConnections.close(connection);
     credit.budget().reset();
   }

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.source.Delivery;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -89,6 +90,22 @@ class ArtemisReceiverOutageTest extends ReceiverFixture {
                     proxy.port(), broker.address().getHostString(), broker.address().getPort())));
 
     assertThat(bodies(receive(2))).isEqualTo(numbers(1, 2));
+  }
+
+  /** The answer comes behind whatever the broker has sent for the prefetch. */
+  @Test
+  void aLateAnswerToASuspensionIsNoOutage() throws Exception {
+    sendNumbers(30);
+    open(Map.of("artemis.uri", "amqp://127.0.0.1:" + proxy.port()));
+    // While a message is unsettled, the client puts the close off.
+    receiver.accept(receive(10));
+
+    proxy.delayAnswers(Duration.ofMillis(2_500));
+    receiver.suspend();
+    proxy.delayAnswers(Duration.ZERO);
+
+    awaitUnsettled(20);
+    assertThat(bodies(receive(20))).containsExactlyInAnyOrderElementsOf(numbers(11, 30));
   }
 
   @Test
