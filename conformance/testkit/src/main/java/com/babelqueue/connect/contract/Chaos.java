@@ -186,11 +186,19 @@ final class Chaos implements AutoCloseable {
   }
 
   private void strike(Fault fault, Flow flow, Limits limits) throws Exception {
+    if (fault == Fault.FREEZE) {
+      // These count as uncommitted too: a sink that resumes can send them before it learns that it
+      // has lost its partitions.
+      stage.worker().freeze();
+      feed(flow, messages.next());
+    }
     long repeats = limits.mayRepeat(fault);
     long ordinaryRepeats = ordinary.mayRepeat(fault);
     switch (fault) {
       case KILL -> stage.worker().kill();
-      case FREEZE -> stage.worker().freeze();
+      case FREEZE -> {
+        // It has struck above.
+      }
       case CUT -> proxy.cutAfterBytes(random.nextInt(100_000));
       case REFUSE -> {
         proxy.refuse();
@@ -210,7 +218,9 @@ final class Chaos implements AutoCloseable {
     mayRepeat += repeats;
     mayRepeatOrdinary += ordinaryRepeats;
     struck.merge(fault, 1, Integer::sum);
-    feed(flow, messages.next());
+    if (fault != Fault.FREEZE) {
+      feed(flow, messages.next());
+    }
     long healed = System.nanoTime() + Duration.ofMillis(random.nextInt(6_000)).toNanos();
     while (System.nanoTime() - healed < 0) {
       collect(flow.arrived());
