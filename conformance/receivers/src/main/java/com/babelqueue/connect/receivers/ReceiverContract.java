@@ -2,6 +2,7 @@ package com.babelqueue.connect.receivers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.babelqueue.connect.broker.BrokerException;
@@ -55,6 +56,11 @@ public abstract class ReceiverContract {
 
   /** A receiver that is not open yet. */
   protected abstract Receiver receiver(Map<String, String> settings);
+
+  /** Settings for a test that waits until locks expire; none by default. */
+  protected Map<String, String> shortLocks() {
+    return Map.of();
+  }
 
   @BeforeAll
   void start() throws Exception {
@@ -182,6 +188,35 @@ public abstract class ReceiverContract {
       proxy.cutAfterBytes(1);
 
       assertThat(isConfirmed(last)).as("confirmed although the broker never got it").isFalse();
+    }
+  }
+
+  /** The engine forgets a message whose settlement has failed, and counts on the broker. */
+  @Test
+  void aMessageComesAgainWhenItsRejectionOrRequeueIsLostWithTheConnection() throws Exception {
+    assumeAQueue();
+    broker.send(queue, numbers(0, 2));
+    try (TcpProxy proxy = TcpProxy.to(broker.address())) {
+      Map<String, String> settings = settings(queue, proxy.address());
+      settings.putAll(shortLocks());
+      open(settings);
+      List<Delivery> lost = receive(2, 2);
+      List<Delivery> rejected = lost.subList(0, 1);
+
+      proxy.refuse();
+      proxy.cutAfterBytes(1);
+      catchThrowableOfType(BrokerException.class, () -> receiver.reject(rejected, "poison"));
+      catchThrowableOfType(BrokerException.class, () -> receiver.release(lost.subList(1, 2)));
+      receiver.close();
+      proxy.cutAfterBytes(Long.MAX_VALUE);
+      proxy.accept();
+      receiver.open();
+      if (receiver.keepsUnrejected()) {
+        receiver.release(rejected);
+      }
+
+      assertThat(bodies(receiveAndAccept(2, 2))).containsExactlyInAnyOrder("0", "1");
+      awaitEmpty();
     }
   }
 

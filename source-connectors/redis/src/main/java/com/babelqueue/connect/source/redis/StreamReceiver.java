@@ -91,8 +91,11 @@ final class StreamReceiver extends RedisReceiver {
 
   @Override
   protected void handedOver(List<Delivery> deliveries) {
-    byQueue(deliveries)
-        .forEach((queue, share) -> stream(queue).received().set(ids(share), Stage.TAKEN));
+    mark(byQueue(deliveries), Stage.TAKEN);
+  }
+
+  private void mark(Map<String, List<Delivery>> shares, Stage stage) {
+    shares.forEach((queue, share) -> stream(queue).received().set(ids(share), stage));
   }
 
   @Override
@@ -103,25 +106,28 @@ final class StreamReceiver extends RedisReceiver {
   @Override
   public List<Unsettled> accept(List<Delivery> deliveries) throws BrokerException {
     Map<String, List<Delivery>> shares = byQueue(deliveries);
-    shares.forEach((queue, share) -> stream(queue).received().set(ids(share), Stage.DONE));
+    mark(shares, Stage.DONE);
     tell(shares, (stream, share) -> stream.acknowledge(ids(share)));
     shares.forEach((queue, share) -> stream(queue).received().settled(ids(share)));
     return List.of();
   }
 
-  /** Copies them as they are, and only then lets go of them. */
+  /**
+   * Copies them as they are, and only then acknowledges them. The engine forgets them even if the
+   * copy fails, so until then they count as returned and the next connection receives them again.
+   */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {
-    tell(
-        byQueue(deliveries),
-        (stream, share) -> share.stream().map(one -> stream.bury(entry(one))).toList());
+    Map<String, List<Delivery>> shares = byQueue(deliveries);
+    mark(shares, Stage.RETURNED);
+    tell(shares, (stream, share) -> share.stream().map(one -> stream.bury(entry(one))).toList());
     return accept(deliveries);
   }
 
   @Override
   public List<Unsettled> release(List<Delivery> deliveries) throws BrokerException {
     Map<String, List<Delivery>> shares = byQueue(deliveries);
-    shares.forEach((queue, share) -> stream(queue).received().set(ids(share), Stage.RETURNED));
+    mark(shares, Stage.RETURNED);
     tell(shares, (stream, share) -> stream.handBack(ids(share)));
     return List.of();
   }

@@ -16,4 +16,9 @@ class SqsReceiverContractTest extends ReceiverContract {
   protected Receiver receiver(Map<String, String> settings) {
     return new SqsReceiver(new SqsSourceConfig(settings), System::nanoTime);
   }
+
+  @Override
+  protected Map<String, String> shortLocks() {
+    return Map.of("sqs.visibility.timeout.seconds", "10");
+  }
 }
