@@ -8,6 +8,7 @@ import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.LogWarnings;
 import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.source.assignment.QueueSearch;
+import com.babelqueue.connect.source.engine.EngineWalk;
 import com.babelqueue.connect.source.engine.SourceMetrics;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,6 +58,37 @@ class QueueSearchTest {
     listing.queues = List.of();
     awaitRead();
     assertThat(metrics.getConnected()).as("the broker works").isOne();
+  }
+
+  /** On SQS and Redis a message can be settled over any connection, so none comes again. */
+  @Test
+  void aQueueThatIsGoneTakesNoAcknowledgementOfAnotherWithIt() throws Exception {
+    listing.queues = List.of("q-gone", "q-stays");
+    start("q-*");
+    Await.until("they are found", LIMIT, search::hasChanged);
+    TestTicker ticker = new TestTicker();
+    ScriptedBroker broker = new ScriptedBroker(ticker).withSettlementBatch(10);
+    broker.keepEpoch();
+    EngineWalk walk = new EngineWalk(ticker, broker, search);
+    broker.nameEnd = "-gone";
+    broker.send(TestEnvelopes.numbered(0));
+    assertThat(walk.poll()).hasSize(1);
+    broker.nameEnd = "-stays";
+    broker.send(TestEnvelopes.numbered(1));
+    walk.acknowledge(walk.poll());
+    broker.whileReceiving(
+        () -> {
+          throw BrokerException.outage("queue q-gone does not exist", null);
+        });
+    walk.poll();
+    assertThat(broker.settled).as("it waits for its batch to fill").isEmpty();
+
+    broker.whileReceiving(() -> {});
+    listing.queues = List.of("q-stays");
+    Await.until("one is missed", LIMIT, search::hasChanged);
+    walk.settleDue();
+
+    assertThat(broker.settled).containsExactly(TestEnvelopes.numbered(1));
   }
 
   @Test

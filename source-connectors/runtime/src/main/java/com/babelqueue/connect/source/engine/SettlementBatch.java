@@ -7,6 +7,7 @@ import com.babelqueue.connect.source.Receiver.Unsettled;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,9 @@ final class SettlementBatch {
   private final long due;
   private final List<InFlightMessage> messages = new ArrayList<>();
 
+  /** Set by the thread that makes the call, or by the engine's when it takes the batch back. */
+  private final AtomicBoolean claimed = new AtomicBoolean();
+
   /** What the broker would not settle, or that the call failed; written by who makes it. */
   private List<Unsettled> unsettled = List.of();
 
@@ -67,6 +71,10 @@ final class SettlementBatch {
     return kind;
   }
 
+  String part() {
+    return part;
+  }
+
   /** Ticker value at which it has waited long enough for more. */
   long due() {
     return due;
@@ -75,6 +83,11 @@ final class SettlementBatch {
   /** In the order in which they were decided. */
   List<InFlightMessage> messages() {
     return messages;
+  }
+
+  /** Whether the caller is the first to ask, and so has the batch to itself. */
+  boolean claim() {
+    return claimed.compareAndSet(false, true);
   }
 
   /** Makes the call and keeps its outcome. */

@@ -10,6 +10,7 @@ import com.babelqueue.connect.source.engine.SettlementBatch.Kind;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -77,8 +78,8 @@ final class Settlements {
    */
   private boolean steady;
 
-  /** Calls that have begun, and are neither answered nor given up. */
-  private final Map<SettlementBatch, FutureTask<?>> calls = new HashMap<>();
+  /** Calls that are with the threads, and are neither answered nor given up; the oldest first. */
+  private final Map<SettlementBatch, FutureTask<?>> calls = new LinkedHashMap<>();
 
   /** Filled by whichever thread made the call. */
   private final BlockingQueue<SettlementBatch> answered = new LinkedBlockingQueue<>();
@@ -270,6 +271,9 @@ final class Settlements {
   }
 
   private void call(SettlementBatch batch, Thread engine) {
+    if (!batch.claim()) {
+      return;
+    }
     batch.settle(receiver);
     answered.add(batch);
     if (Thread.currentThread() != engine) {
@@ -307,14 +311,28 @@ final class Settlements {
     while (!calls.isEmpty()) {
       SettlementBatch batch = answered.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
       if (batch == null) {
-        calls.values().forEach(call -> call.cancel(true));
-        BrokerException noAnswer =
-            BrokerException.outage("the broker did not answer in time", null);
-        calls.keySet().forEach(silent -> note(silent, noAnswer));
+        calls.forEach(this::giveUp);
         calls.clear();
       } else if (calls.remove(batch) != null) {
         note(batch, batch.failure());
       }
+    }
+  }
+
+  /**
+   * A call that still waited for its thread is made over the next connection. Its receiver has not
+   * heard of it, and might keep the messages from being delivered again for ever.
+   */
+  private void giveUp(SettlementBatch batch, FutureTask<?> call) {
+    if (batch.claim()) {
+      for (InFlightMessage message : batch.messages()) {
+        inFlight.reopen(message);
+        add(batch.kind(), batch.part(), Duration.ZERO, message);
+      }
+      growing.remove(batch.key());
+    } else {
+      call.cancel(true);
+      note(batch, BrokerException.outage("the broker did not answer in time", null));
     }
   }
 
@@ -380,11 +398,12 @@ final class Settlements {
     };
   }
 
-  /** Forgets what waits, because its session is over. */
-  void clear() {
-    waiting.clear();
-    growing.clear();
-    decided = 0;
+  /** Forgets messages that were given up. Others may outlive a connection, and go on waiting. */
+  void dropClosed() {
+    waiting.forEach(batch -> batch.messages().removeIf(message -> !message.isOpen()));
+    waiting.removeIf(batch -> batch.messages().isEmpty());
+    growing.values().retainAll(waiting);
+    decided = waiting.stream().mapToInt(batch -> batch.messages().size()).sum();
   }
 
   /**

@@ -296,8 +296,8 @@ public final class SourceEngine {
     if (stale.isEmpty()) {
       return;
     }
-    settlements.clear();
     stale.forEach(inFlight::close);
+    settlements.dropClosed();
     deduplication.dropClosed();
     LOG.debug(
         "Task {} gives up {} messages of the lost session; the broker delivers them again",

@@ -11,6 +11,7 @@ import com.babelqueue.connect.source.TestEnvelopes;
 import com.babelqueue.connect.source.TestSourceConfig;
 import com.babelqueue.connect.source.TestTicker;
 import com.babelqueue.connect.source.TickingClock;
+import com.babelqueue.connect.source.assignment.QueueSearch;
 import com.babelqueue.connect.source.mapping.RecordMapper;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import java.nio.charset.StandardCharsets;
@@ -52,24 +53,31 @@ public final class EngineWalk {
   boolean answersAtOnce;
 
   public EngineWalk(TestTicker ticker, ScriptedBroker broker, String... settings) {
-    this(ticker, broker, null, null, settings);
+    this(ticker, broker, null, null, null, settings);
+  }
+
+  /** With the queues that a wildcard matches. */
+  public EngineWalk(
+      TestTicker ticker, ScriptedBroker broker, QueueSearch search, String... settings) {
+    this(ticker, broker, search, null, null, settings);
   }
 
   /** With exactly once, over offsets that outlive the walk. */
   public EngineWalk(
       TestTicker ticker, ScriptedBroker broker, OffsetStorageReader stored, String... settings) {
-    this(ticker, broker, null, stored, settings);
+    this(ticker, broker, null, null, stored, settings);
   }
 
   /** With idempotency, over a store that outlives the walk. */
   public EngineWalk(
       TestTicker ticker, ScriptedBroker broker, ScriptedStore store, String... settings) {
-    this(ticker, broker, new Deduplicator<>(store), null, settings);
+    this(ticker, broker, null, new Deduplicator<>(store), null, settings);
   }
 
   private EngineWalk(
       TestTicker ticker,
       ScriptedBroker broker,
+      QueueSearch search,
       Deduplicator<InFlightMessage> deduplicator,
       OffsetStorageReader stored,
       String... settings) {
@@ -91,7 +99,7 @@ public final class EngineWalk {
     this.engine =
         new SourceEngine(
             config,
-            null,
+            search,
             broker,
             new RecordMapper(config, BINDING, null, clock),
             handoff,

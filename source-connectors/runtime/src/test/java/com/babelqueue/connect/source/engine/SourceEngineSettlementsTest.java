@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.source.ScriptedBroker;
@@ -119,17 +120,45 @@ class SourceEngineSettlementsTest {
     broker.sendMany(1);
     walk.acknowledge(walk.poll());
     walk.settleDue();
-    Runnable call = walk.settlers.take();
-
     broker.loseSession();
-    walk.poll();
+    // Within the call, so that the engine finds it begun and unanswered.
+    broker.whileSettling(() -> assertThatCode(walk::poll).doesNotThrowAnyException());
+
+    walk.answer(1);
+    Thread.interrupted();
     assertThat(walk.metrics.getSettlementFailures()).as("no answer").isEqualTo(1);
-    call.run();
     ticker.advance(Duration.ofSeconds(1));
 
     assertThat(walk.poll()).as("the broker delivers again").hasSize(1);
     assertThat(walk.metrics.getSettlementFailures()).isEqualTo(1);
     assertThat(walk.metrics.getInFlightMessages()).isEqualTo(1);
+  }
+
+  /** Redis would keep the message for this task, which would never hear of it again. */
+  @Test
+  void aCallThatHadNotBegunAtAReconnectIsMadeAfterIt() throws Exception {
+    EngineWalk walk = new EngineWalk(ticker, broker);
+    broker.keepEpoch();
+    broker.sendMany(1);
+    List<SourceRecord> records = walk.poll();
+    walk.acknowledge(records);
+    walk.settleDue();
+    broker.whileReceiving(
+        () -> {
+          throw BrokerException.outage("the connection is lost", null);
+        });
+    walk.poll();
+    broker.whileReceiving(() -> {});
+
+    walk.pass(Duration.ofSeconds(1), Duration.ofMillis(100));
+    answerAll(walk);
+
+    assertThat(broker.opens).isEqualTo(2);
+    assertThat(broker.settled).isEqualTo(EngineWalk.bodies(records));
+    assertThat(broker.acceptCalls).isEqualTo(1);
+    assertThat(walk.metrics.getSettlementFailures()).isZero();
+    assertThat(walk.metrics.getInFlightMessages()).isZero();
+    assertThat(walk.metrics.getInFlightBytes()).isZero();
   }
 
   @Test
