@@ -30,9 +30,17 @@ public final class Moto {
   /**
    * moto has no lock around a receive or a delete, so parallel calls could get the same message or
    * bring a deleted one back. With this interval Python switches threads only where one blocks.
+   *
+   * <p>For each message that it takes or delivers, moto reads its clock several times for every
+   * message in the queue. With its own slow clock, calls outlast their locks on a busy machine.
    */
   private static final String SERVER =
-      "import sys, moto.server; sys.setswitchinterval(60); moto.server.main()";
+      """
+      import sys, time, moto.server, moto.sqs.models
+      sys.setswitchinterval(60)
+      moto.sqs.models.unix_time_millis = lambda: time.time() * 1000
+      moto.server.main()
+      """;
 
   private Moto() {}
 
