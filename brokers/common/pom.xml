@@ -12,6 +12,11 @@
   <artifactId>babelqueue-connect-broker-common</artifactId>
   <name>BabelQueue Connect: what brokers share</name>
 
+  <properties>
+    <!-- The connectors' modules wait for these tests, and little else can run meanwhile. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.babelqueue</groupId>
