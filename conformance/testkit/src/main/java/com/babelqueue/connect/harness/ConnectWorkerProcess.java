@@ -79,6 +79,10 @@ public final class ConnectWorkerProcess implements RunningWorker {
    */
   public static ConnectWorkerProcess start(WorkerSettings settings, String maxHeap) {
     List<String> options = new ArrayList<>(FRUGAL);
+    String more = System.getProperty("test.jvm.option", "");
+    if (!more.isEmpty()) {
+      options.add(more);
+    }
     if (!Boolean.getBoolean("variants")) {
       options.addAll(UNVERIFIED);
     }
