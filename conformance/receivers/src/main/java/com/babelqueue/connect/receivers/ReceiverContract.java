@@ -2,7 +2,6 @@ package com.babelqueue.connect.receivers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.babelqueue.connect.broker.BrokerException;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -187,7 +187,9 @@ public abstract class ReceiverContract {
       proxy.refuse();
       proxy.cutAfterBytes(1);
 
-      assertThat(isConfirmed(last)).as("confirmed although the broker never got it").isFalse();
+      assertThat(isConfirmed(() -> receiver.accept(last)))
+          .as("confirmed although the broker never got it")
+          .isFalse();
     }
   }
 
@@ -205,8 +207,8 @@ public abstract class ReceiverContract {
 
       proxy.refuse();
       proxy.cutAfterBytes(1);
-      catchThrowableOfType(BrokerException.class, () -> receiver.reject(rejected, "poison"));
-      catchThrowableOfType(BrokerException.class, () -> receiver.release(lost.subList(1, 2)));
+      isConfirmed(() -> receiver.reject(rejected, "poison"));
+      isConfirmed(() -> receiver.release(lost.subList(1, 2)));
       receiver.close();
       proxy.cutAfterBytes(Long.MAX_VALUE);
       proxy.accept();
@@ -220,9 +222,10 @@ public abstract class ReceiverContract {
     }
   }
 
-  private boolean isConfirmed(List<Delivery> deliveries) {
+  private static boolean isConfirmed(Callable<List<Receiver.Unsettled>> settlement)
+      throws Exception {
     try {
-      return receiver.accept(deliveries).isEmpty();
+      return settlement.call().isEmpty();
     } catch (BrokerException e) {
       return false;
     }
