@@ -269,9 +269,11 @@ class SecuredSetupIT {
   }
 
   private void startWorker(Path file) throws Exception {
-    Connect<?> worker =
-        new ConnectDistributed()
-            .startConnect(Utils.propsToStringMap(Utils.loadProps(file.toString())));
+    Map<String, String> settings = Utils.propsToStringMap(Utils.loadProps(file.toString()));
+    // A worker that cannot log in again within one heartbeat gives up its tasks for five minutes.
+    settings.put("heartbeat.interval.ms", "30000");
+    settings.put("session.timeout.ms", "120000");
+    Connect<?> worker = new ConnectDistributed().startConnect(settings);
     started.add(worker::stop);
     FutureCallback<Collection<String>> ready = new FutureCallback<>();
     worker.herder().connectors(ready);
