@@ -58,7 +58,8 @@ class RabbitMqSenderOutageTest extends SenderFixture {
     try (TcpProxy proxy = TcpProxy.to("127.0.0.1", broker.address().getPort())) {
       open(Map.of("rabbitmq.uri", "amqp://127.0.0.1:" + proxy.port(), "send.timeout.ms", "500"));
       proxy.stall();
-      byte[] large = Envelopes.of(0).replace("ğ", "x".repeat(32 * MIB)).getBytes(UTF_8);
+      // More than the proxy's 16 MiB and the sockets' buffers, which Linux lets grow to 36 MiB.
+      byte[] large = Envelopes.of(0).replace("ğ", "x".repeat(64 * MIB)).getBytes(UTF_8);
 
       assertThatThrownBy(() -> send(SendProbe.of(queue, large, List.of())))
           .isInstanceOfSatisfying(BrokerException.class, e -> assertThat(e.isRetriable()).isTrue());
