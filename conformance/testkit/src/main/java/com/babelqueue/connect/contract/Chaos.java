@@ -265,6 +265,13 @@ final class Chaos implements AutoCloseable {
     }
   }
 
+  /** Skips the run on a {@link Variant} in its short form, unless a length is asked for. */
+  static void assumeWanted(Class<?> contract) {
+    if (System.getProperty(MINUTES) == null) {
+      Takeover.assumeFullForm(contract);
+    }
+  }
+
   private void healLink() {
     proxy.accept();
     proxy.delayAnswers(Duration.ZERO);

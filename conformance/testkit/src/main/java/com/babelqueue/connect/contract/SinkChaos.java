@@ -27,6 +27,7 @@ final class SinkChaos {
   }
 
   void nothingIsLostInChaos() throws Exception {
+    Chaos.assumeWanted(contract.getClass());
     assumeTrue(
         Boolean.getBoolean("variants") || System.getProperty(Chaos.MINUTES) != null,
         "needs -Dvariants or -D" + Chaos.MINUTES);

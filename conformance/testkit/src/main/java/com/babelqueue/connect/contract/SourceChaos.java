@@ -35,6 +35,7 @@ final class SourceChaos {
   }
 
   void nothingIsLostInChaos() throws Exception {
+    Chaos.assumeWanted(contract.getClass());
     Stage stage = contract.stage();
     for (String name : List.of(Chaos.NAME, OrdinaryChaos.NAME)) {
       contract.createOrderedQueue(broker, name);

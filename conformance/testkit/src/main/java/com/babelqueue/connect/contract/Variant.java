@@ -16,8 +16,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @EnabledIfSystemProperty(named = "variants", matches = "true", disabledReason = "needs -Dvariants")
 public @interface Variant {
   /**
-   * Whether a contract with this mark always runs in full. Its short form has the chaos run, which
-   * kills and freezes a worker too, but replaces no frozen worker; {@code -Dvariants.all} does.
+   * Whether a contract with this mark always runs in full. Its short form still kills a worker and
+   * cuts connections, but leaves the longest tests to {@code -Dvariants.all}.
    */
   boolean inFull() default false;
 }
