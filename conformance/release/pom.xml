@@ -92,7 +92,7 @@
         <spotless.check.skip>${skipTests}</spotless.check.skip>
         <stock.last3>3.9.2</stock.last3>
         <!-- These tests run last and mostly wait, so they need not take turns. -->
-        <forkCount>4</forkCount>
+        <forkCount>3</forkCount>
         <stock.folder>${project.build.directory}/stock-kafka</stock.folder>
       </properties>
       <build>

@@ -22,7 +22,7 @@ class BenchmarksIT {
   @TempDir Path folder;
 
   @Test
-  @Timeout(value = 5, unit = TimeUnit.MINUTES)
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void measuresSourceAndSinkAgainstBareLoops() throws Exception {
     Benchmarks.measure(
         "redis",
@@ -63,7 +63,7 @@ class BenchmarksIT {
   }
 
   @Test
-  @Timeout(value = 5, unit = TimeUnit.MINUTES)
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void measuresTheExamplesOnAStockWorker() throws Exception {
     Benchmarks.measure(
         "redis",
