@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.redis;
 import static com.babelqueue.connect.source.Receiver.connected;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.redis.RedisFailures;
 import com.babelqueue.connect.broker.redis.StreamEntry;
 import com.babelqueue.connect.broker.redis.internal.BoundedConnection;
 import com.babelqueue.connect.source.Delivery;
@@ -10,6 +11,7 @@ import com.babelqueue.connect.source.redis.ReceivedEntries.Stage;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,9 +19,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
+import redis.clients.jedis.Connection;
+import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
@@ -113,15 +118,46 @@ final class StreamReceiver extends RedisReceiver {
   }
 
   /**
-   * Copies them as they are, and only then acknowledges them. The engine forgets them even if the
-   * copy fails, so until then they count as returned and the next connection receives them again.
+   * Copies them as they are, and only then acknowledges them. A server without room for a copy is
+   * no outage, since reading on may be what makes room.
    */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {
     Map<String, List<Delivery>> shares = byQueue(deliveries);
-    mark(shares, Stage.RETURNED);
-    tell(shares, (stream, share) -> share.stream().map(one -> stream.bury(entry(one))).toList());
-    return accept(deliveries);
+    Iterator<@Nullable Object> replies =
+        tell(
+                shares,
+                (stream, share) -> share.stream().map(one -> stream.bury(entry(one))).toList(),
+                StreamReceiver::replyOrLackOfRoom)
+            .iterator();
+    List<Delivery> copied = new ArrayList<>();
+    List<Unsettled> refused = new ArrayList<>();
+    for (Delivery one : shares.values().stream().flatMap(List::stream).toList()) {
+      if (replies.next() instanceof JedisDataException refusal) {
+        refused.add(new Unsettled(one, RedisFailures.text(refusal)));
+      } else {
+        copied.add(one);
+      }
+    }
+    accept(copied);
+    return refused;
+  }
+
+  private static @Nullable Object replyOrLackOfRoom(Connection connection) {
+    try {
+      return connection.getOne();
+    } catch (JedisDataException e) {
+      if (RedisFailures.cannotMove(e)) {
+        return e;
+      }
+      throw e;
+    }
+  }
+
+  /** An entry that was not copied stays pending, and no pull finds it until it is released. */
+  @Override
+  public boolean keepsUnrejected() {
+    return true;
   }
 
   @Override
@@ -144,10 +180,18 @@ final class StreamReceiver extends RedisReceiver {
     return List.of();
   }
 
-  /** Sends the commands for all queues before it reads the first answer. */
   private void tell(
       Map<String, List<Delivery>> shares,
       BiFunction<StreamPull, List<Delivery>, List<CommandArguments>> telling)
+      throws BrokerException {
+    tell(shares, telling, Connection::getOne);
+  }
+
+  /** Sends the commands for all queues before it reads the first reply; returns the replies. */
+  private List<@Nullable Object> tell(
+      Map<String, List<Delivery>> shares,
+      BiFunction<StreamPull, List<Delivery>, List<CommandArguments>> telling,
+      Function<Connection, @Nullable Object> reading)
       throws BrokerException {
     OpenConnections current = connected(open);
     synchronized (settling) {
@@ -157,11 +201,12 @@ final class StreamReceiver extends RedisReceiver {
             (queue, share) -> {
               for (CommandArguments command : telling.apply(stream(queue), share)) {
                 current.settling(queue).sendCommand(command);
-                asked.add(current.settling(queue)::getOne);
+                asked.add(() -> reading.apply(current.settling(queue)));
               }
             });
-        Replies.read(asked);
+        List<@Nullable Object> replies = Replies.read(asked);
         current.verifyMaster();
+        return replies;
       } catch (JedisException e) {
         throw noted(current.failed("settling messages", e));
       }

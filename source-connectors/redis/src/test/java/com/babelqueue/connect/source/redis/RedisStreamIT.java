@@ -88,6 +88,37 @@ class RedisStreamIT {
     fixture.rest().delete(example.name());
   }
 
+  /** Reading may be what makes room, so an entry that waits for room must not stop it. */
+  @Test
+  void aRejectionOnAFullServerHoldsUpNobody() throws Exception {
+    String queue = "full";
+    List<Integer> good = IntStream.range(0, 200).boxed().toList();
+    redis.run(Command.XGROUP, "CREATE", queue, GROUP, "0", "MKSTREAM");
+    redis.run(Command.XADD, queue, "*", "body", "poison");
+    good.forEach(i -> redis.run(Command.XADD, queue, "*", "body", Envelopes.of(i)));
+    Map<String, String> settings = example().settings();
+    settings.put("name", queue);
+    settings.put("redis.queues", queue);
+    settings.put("kafka.topic", queue);
+    settings.put("message.format", "babelqueue");
+    settings.put("poison.policy", "reject");
+    settings.put("max.in.flight.messages", "10");
+
+    redis.run(Command.CONFIG, "SET", "maxmemory", "1");
+    try {
+      fixture.rest().put(queue, settings);
+      assertThat(fixture.records(queue, good.size())).extracting(Envelopes::number).isEqualTo(good);
+      assertThat(TaskCounters.of(queue).get("ConnectionsLost")).isEqualTo(0L);
+      assertThat(TaskCounters.of(queue).get("SettlementFailures")).isNotEqualTo(0L);
+    } finally {
+      redis.run(Command.CONFIG, "SET", "maxmemory", "0");
+    }
+
+    Await.until("it is rejected", LIMIT, () -> TaskCounters.of(queue).get("Rejected").equals(1L));
+    assertThat(redis.run(Command.XLEN, queue + ".dlq")).isEqualTo("1");
+    fixture.rest().delete(queue);
+  }
+
   private static void restartServer() {
     String before = redis.run(Command.INFO, "server").replaceAll("(?s).*run_id:(\\w+).*", "$1");
     try {
