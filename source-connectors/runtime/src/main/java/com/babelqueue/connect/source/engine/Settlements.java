@@ -329,6 +329,7 @@ final class Settlements {
         inFlight.reopen(message);
         add(batch.kind(), batch.part(), Duration.ZERO, message);
       }
+      // Later decisions begin a new batch, so that this one stays the size of one call.
       growing.remove(batch.key());
     } else {
       call.cancel(true);
@@ -345,11 +346,7 @@ final class Settlements {
   private boolean note(SettlementBatch batch, @Nullable BrokerException failure) {
     List<InFlightMessage> told = batch.messages();
     List<Unsettled> unsettled =
-        failure == null
-            ? batch.unsettled()
-            : told.stream()
-                .map(one -> new Unsettled(one.delivery(), failure.getMessage()))
-                .toList();
+        failure == null ? batch.unsettled() : unsettled(batch, failure.getMessage());
     Set<Delivery> refused = unsettled.stream().map(Unsettled::delivery).collect(Collectors.toSet());
     if (batch.kind() == Kind.REJECT && receiver.keepsUnrejected()) {
       told.stream().filter(one -> refused.contains(one.delivery())).forEach(this::holdAgain);
@@ -359,18 +356,31 @@ final class Settlements {
     if (batch.kind() == Kind.ACCEPT) {
       settled(told, refused);
     }
+    report(batch, unsettled);
+    return unsettled.size() < told.size();
+  }
+
+  /** Counts and logs what still waits when the task stops, since no call will follow. */
+  void reportWaiting() {
+    waiting.forEach(batch -> report(batch, unsettled(batch, "the task stopped first")));
+  }
+
+  private static List<Unsettled> unsettled(SettlementBatch batch, String reason) {
+    return batch.messages().stream().map(one -> new Unsettled(one.delivery(), reason)).toList();
+  }
+
+  private void report(SettlementBatch batch, List<Unsettled> unsettled) {
     if (!unsettled.isEmpty()) {
       metrics.settlementFailures.add(unsettled.size());
       warnings.warn(
           batch.kind().toString(),
           "{} of {} messages could not be {}, the broker will deliver them again, first {}: {}",
           unsettled.size(),
-          told.size(),
+          batch.messages().size(),
           batch.kind(),
           unsettled.get(0).delivery(),
           unsettled.get(0).reason());
     }
-    return unsettled.size() < told.size();
   }
 
   private void holdAgain(InFlightMessage message) {

@@ -189,6 +189,7 @@ public final class SourceEngine {
           name,
           e.getMessage());
     } finally {
+      settlements.reportWaiting();
       close();
     }
   }

@@ -134,6 +134,19 @@ class SourceEngineSettlementsTest {
     assertThat(walk.metrics.getInFlightMessages()).isEqualTo(1);
   }
 
+  @Test
+  void aCallThatHadNotBegunAtAStopCountsAsFailed() throws Exception {
+    EngineWalk walk = new EngineWalk(ticker, broker);
+    broker.sendMany(3);
+    walk.acknowledge(walk.poll());
+    walk.settleDue();
+
+    walk.engine.shutDown();
+
+    assertThat(broker.settled).isEmpty();
+    assertThat(walk.metrics.getSettlementFailures()).isEqualTo(3);
+  }
+
   /** Redis would keep the message for this task, which would never hear of it again. */
   @Test
   void aCallThatHadNotBegunAtAReconnectIsMadeAfterIt() throws Exception {
