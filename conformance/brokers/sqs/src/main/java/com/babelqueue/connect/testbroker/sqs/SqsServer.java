@@ -3,10 +3,16 @@ package com.babelqueue.connect.testbroker.sqs;
 import com.babelqueue.connect.harness.BrokerChoice;
 import com.babelqueue.connect.harness.BrokerChoice.Kind;
 import com.babelqueue.connect.harness.BrokerContainer;
+import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import org.elasticmq.LimitedValue;
+import org.elasticmq.Limits;
+import org.elasticmq.RangeLimit;
+import org.elasticmq.StrictSQSLimits$;
 import org.elasticmq.rest.sqs.SQSRestServer;
 import org.elasticmq.rest.sqs.SQSRestServerBuilder;
+import scala.collection.immutable.List;
 
 /**
  * A service that speaks SQS, and the ways to come by one.
@@ -58,6 +64,7 @@ record SqsServer(InetSocketAddress address, String description, Runnable stop) {
         SQSRestServerBuilder.withInterface("127.0.0.1")
             .withDynamicPort()
             .withAWSRegion(SqsTestBroker.REGION)
+            .withSQSLimits(strictLimits())
             .start();
     String version = SQSRestServer.class.getPackage().getImplementationVersion();
     return new SqsServer(
@@ -65,5 +72,26 @@ record SqsServer(InetSocketAddress address, String description, Runnable stop) {
             "127.0.0.1", server.waitUntilStarted().localAddress().getPort()),
         "ElasticMQ" + (version == null ? "" : " " + version) + " (embedded)",
         server::stopAndWait);
+  }
+
+  /**
+   * ElasticMQ's own limits, with the range of printable characters first. It tries the ranges in
+   * turn for each character of a body, which takes most of the time of a large message.
+   */
+  private static Limits strictLimits() {
+    Limits strict = StrictSQSLimits$.MODULE$;
+    var ranges =
+        ((LimitedValue<List<RangeLimit<Object>>>) strict.bodyValidCharactersLimit())
+            .value()
+            .partition(range -> range.isBetween((int) 'a'));
+    Object reordered = new LimitedValue<>(ranges._2().prependedAll(ranges._1()));
+    return (Limits)
+        Proxy.newProxyInstance(
+            Limits.class.getClassLoader(),
+            new Class<?>[] {Limits.class},
+            (proxy, method, arguments) ->
+                method.getName().equals("bodyValidCharactersLimit")
+                    ? reordered
+                    : method.invoke(strict, arguments));
   }
 }
