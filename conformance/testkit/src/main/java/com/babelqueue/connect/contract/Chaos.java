@@ -268,7 +268,7 @@ final class Chaos implements AutoCloseable {
   /** Skips the run on a {@link Variant} in its short form, unless a length is asked for. */
   static void assumeWanted(Class<?> contract) {
     if (System.getProperty(MINUTES) == null) {
-      Takeover.assumeFullForm(contract);
+      Variants.assumeFullForm(contract);
     }
   }
 

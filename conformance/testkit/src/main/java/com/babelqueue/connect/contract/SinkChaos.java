@@ -20,7 +20,7 @@ final class SinkChaos {
   }
 
   void nothingIsLostWhenAFrozenWorkerIsReplaced() throws Exception {
-    Takeover.assumeFullForm(contract.getClass());
+    Variants.assumeFullForm(contract.getClass());
     contract
         .takeOver(at -> contract.settings(Takeover.NAME, at))
         .assertAtLeastOnce(contract.keepsOrder());

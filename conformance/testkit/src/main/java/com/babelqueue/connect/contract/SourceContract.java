@@ -301,7 +301,7 @@ public abstract class SourceContract extends SourceTest {
   @Needs(EXACTLY_ONCE)
   @Order(WITH_TRANSACTIONS)
   void theSameMessageSentAgainOnPurposeArrivesAgain(@TempDir Path folder) throws Exception {
-    Takeover.assumeFullForm(getClass());
+    Variants.assumeFullForm(getClass());
     exactlyOnce().theSameMessageSentAgainOnPurposeArrivesAgain(folder);
   }
 

@@ -23,7 +23,7 @@ final class SourceTakeover {
   private final TestBroker broker;
 
   SourceTakeover(SourceContract contract) {
-    Takeover.assumeFullForm(contract.getClass());
+    Variants.assumeFullForm(contract.getClass());
     this.contract = contract;
     this.broker = contract.broker;
   }

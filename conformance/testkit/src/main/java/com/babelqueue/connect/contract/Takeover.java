@@ -2,7 +2,6 @@ package com.babelqueue.connect.contract;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConnectRest;
@@ -70,14 +69,6 @@ final class Takeover {
     this.stage = stage;
     this.proxy = proxy;
     this.flow = flow;
-  }
-
-  /** Skips the test where the contract is a {@link Variant} in its short form. */
-  static void assumeFullForm(Class<?> contract) {
-    Variant variant = contract.getAnnotation(Variant.class);
-    assumeTrue(
-        variant == null || variant.inFull() || Boolean.getBoolean("variants.all"),
-        "the broker's usual queue stands for this one; needs -Dvariants.all");
   }
 
   /** Runs the connector through one takeover for each hold, and deletes it. */
