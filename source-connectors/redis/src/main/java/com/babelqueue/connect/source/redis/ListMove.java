@@ -24,6 +24,9 @@ final class ListMove {
   /**
    * The push comes first, so that a refusal loses nothing. An element that was too large to be read
    * is known by its size; it is usually the oldest, and then LMOVE spares the replicas its bytes.
+   *
+   * <p>A move takes no memory, but a full server refuses it unless the script has written before.
+   * An LREM that finds nothing counts as that.
    */
   private static final byte[] SCRIPT =
       Fence.guarded(
@@ -31,6 +34,12 @@ final class ListMove {
           local found, head, side = {}, ARGV[3], ARGV[4]
           local push, pushedAt = 'RPUSH', -1
           if side == 'LEFT' then push, pushedAt = 'LPUSH', 1 end
+          local function add(...)
+            local reply = redis.pcall(...)
+            if not (failed(reply) and reply.err:find('OOM')) then return reply end
+            redis.pcall('LREM', KEYS[3], 1, 'no element of ' .. KEYS[1] .. ARGV[1])
+            return redis.pcall(...)
+          end
           for i = 5, #ARGV, 2 do
             local size, element = tonumber(ARGV[i]), ARGV[i + 1]
             local at, removed = 0, 0
@@ -41,11 +50,11 @@ final class ListMove {
               until not element or #element == size
             end
             if element and at == 1 then
-              local moved = redis.pcall('LMOVE', KEYS[2], KEYS[3], head, side)
+              local moved = add('LMOVE', KEYS[2], KEYS[3], head, side)
               if failed(moved) then return moved end
               removed = 1
             elseif element then
-              local pushed = redis.pcall(push, KEYS[3], element)
+              local pushed = add(push, KEYS[3], element)
               if failed(pushed) then return pushed end
               removed = redis.pcall('LREM', KEYS[2], ARGV[2], element)
               if removed ~= 1 then redis.call('LREM', KEYS[3], pushedAt, element) end

@@ -90,6 +90,29 @@ class OddServersTest {
     }
   }
 
+  /** Otherwise it would stay at the head of the queue, and keep the server full. */
+  @Test
+  void aFullServerTakesARejectedElement() throws Exception {
+    broker.createQueue("refused");
+    broker.send("refused", numbered(0, 4));
+    broker.send("refused.dlq", List.of("older"));
+
+    try (OpenReceiver receiver = OpenReceiver.of(broker, "refused", "poison.policy", "reject")) {
+      List<Delivery> moved = receiver.receive(4);
+      broker.send("refused", numbered(4, 8));
+      limitMemory("1");
+      assertThat(receiver.get().reject(moved.subList(0, 1), "poison")).isEmpty();
+      assertThat(receiver.get().accept(moved.subList(1, 4))).isEmpty();
+    }
+    try (OpenReceiver receiver = OpenReceiver.of(broker, "refused", "poison.policy", "reject")) {
+      List<Delivery> readInPlace = receiver.receive(1);
+      assertThat(receiver.get().reject(readInPlace, "poison")).isEmpty();
+
+      assertThat(broker.list("refused.dlq")).containsExactly("older", "body-0", "body-4");
+      assertThat(bodies(receiver.receive(1))).containsExactly("body-5");
+    }
+  }
+
   /** Those that follow small ones are asked for in the numbers of these. */
   @Test
   void largeElementsDoNotFillTheMemory() throws Exception {
