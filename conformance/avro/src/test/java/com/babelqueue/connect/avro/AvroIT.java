@@ -373,17 +373,25 @@ class AvroIT {
     records("tolerant.dlq", 1);
 
     registry.proxy().accept();
+    // This registry fails requests that overlap a registration, so those that retry go first.
+    awaitOrderAndDeadLetter("release");
+    awaitOrderAndDeadLetter("settle");
     worker.rest().restartTask("strict", 0);
-    worker.rest().restartTask("waiting", 0);
-    assertThat(dlq(0, "redrive", "tolerant.dlq", "--yes")).contains("Redrove 1");
+    awaitOrderAndDeadLetter("strict");
     for (String topic : queues) {
       ConsumerRecord<byte[], byte[]> record = records(topic, 1).get(0);
       assertThat(registry.read(record, registry.schemaOf(record)).get("id")).isEqualTo(1L);
-      assertThat(records(topic + ".dlq", 1).get(0).value()).endsWith("not json".getBytes(UTF_8));
     }
+    worker.rest().restartTask("waiting", 0);
+    assertThat(dlq(0, "redrive", "tolerant.dlq", "--yes")).contains("Redrove 1");
     for (String queue : List.of("waiting", "tolerant")) {
       assertThat(texts(queue, 1).get(0)).contains(ROW);
     }
+  }
+
+  private static void awaitOrderAndDeadLetter(String topic) {
+    records(topic, 1);
+    assertThat(records(topic + ".dlq", 1).get(0).value()).endsWith("not json".getBytes(UTF_8));
   }
 
   /** A topic of change events for a queue. */
@@ -536,7 +544,16 @@ class AvroIT {
 
   private static List<ConsumerRecord<byte[], byte[]>> records(String topic, int count) {
     try (TopicReader reader = kafka.reader(topic)) {
-      return reader.read(count, LIMIT);
+      List<ConsumerRecord<byte[], byte[]>> records = reader.read(count, LIMIT);
+      assertThat(records)
+          .as(
+              () ->
+                  "topic %s, with %s"
+                      .formatted(
+                          topic,
+                          worker.rest().connectors().stream().map(worker.rest()::status).toList()))
+          .hasSizeGreaterThanOrEqualTo(count);
+      return records;
     }
   }
 
