@@ -324,12 +324,12 @@ public abstract class SourceContract extends SourceTest {
   @Test
   @Needs(EXACTLY_ONCE)
   @Order(WITH_TRANSACTIONS)
-  void killsLoseNothingThatRepeats() throws Exception {
+  void killsLoseNothingThatRepeats(@TempDir Path folder) throws Exception {
     assumeTrue(
         !numbersMessages() || Boolean.getBoolean("exactlyonce.all"),
         "this broker numbers its messages; needs -Dexactlyonce.all");
     try (SourceRepeats repeats = repeats("kills")) {
-      repeats.killsLoseNothingThatRepeats();
+      repeats.killsLoseNothingThatRepeats(folder);
     }
   }
 

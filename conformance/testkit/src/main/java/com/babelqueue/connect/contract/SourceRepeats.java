@@ -86,13 +86,52 @@ final class SourceRepeats implements AutoCloseable {
     }
   }
 
-  void killsLoseNothingThatRepeats() throws Exception {
-    startWithRepeats(CRASHES);
-    for (int kill = 0; kill < CRASHES; kill++) {
-      awaitProgress();
-      stage.worker().kill();
-      stage.worker().restart();
+  /**
+   * Two more connectors meet the first kill at the first repeat of their backlogs, which they could
+   * not see coming: one has few bytes in flight, the other a small prefetch for each queue.
+   */
+  void killsLoseNothingThatRepeats(Path folder) throws Exception {
+    try (SourceRepeats few = new SourceRepeats(contract, name + "-few");
+        SourceRepeats many = new SourceRepeats(contract, name + "-many")) {
+      List<Path> gates = List.of(folder.resolve("few"), folder.resolve("many"));
+      String large = "a".repeat(2_000);
+      few.startUntilFirstRepeat(1, List.of(large, large, "b"), 1_024, gates.get(0));
+      many.startUntilFirstRepeat(12, List.of("a", "b", "a", "b", "c"), 1_000_000, gates.get(1));
+      startWithRepeats(CRASHES);
+      for (int kill = 0; kill < CRASHES; kill++) {
+        awaitProgress();
+        stage.worker().kill();
+        for (Path gate : gates) {
+          Files.deleteIfExists(gate);
+        }
+        stage.worker().restart();
+      }
+      for (SourceRepeats one : List.of(this, few, many)) {
+        one.checkAfterKills();
+      }
     }
+  }
+
+  private void startUntilFirstRepeat(int queueCount, List<String> bodies, int bytes, Path gate) throws Exception {
+    for (int i = 0; i < queueCount; i++) {
+      String queue = name + "-" + i;
+      createUsualQueue(queue);
+      stage.createTopic(queue);
+      OrdinaryTraffic traffic = new OrdinaryTraffic(i);
+      traffic.send(broker, queue, bodies, false);
+      queues.add(new Queue(queue, traffic.sent(), stage.kafka().committedReader(queue)));
+    }
+    Files.createFile(gate);
+    Map<String, String> more = ProducerGate.settingsForRepeats(gate);
+    more.put("message.format", "raw");
+    more.put("max.in.flight.messages", "1000");
+    more.put("max.in.flight.bytes", Integer.toString(bytes));
+    start(1, more);
+    Await.until("a repeat is held up", Stage.LIMIT, () -> Files.size(gate) > 0);
+    struck++;
+  }
+
+  private void checkAfterKills() throws Exception {
     for (Queue queue : finish()) {
       queue.check(
           contract.numbersMessages() ? OrdinaryTraffic::assertExact : OrdinaryTraffic::assertNoLoss,
@@ -194,12 +233,7 @@ final class SourceRepeats implements AutoCloseable {
     List<String> created = new ArrayList<>();
     String usual = name + "-" + kind;
     if (usual.matches(PICKED)) {
-      if (contract.alwaysTriesRepeats()) {
-        broker.createQueue(usual);
-      } else {
-        // Some variants keep no order by default.
-        contract.createOrderedQueue(broker, usual);
-      }
+      createUsualQueue(usual);
       created.add(usual);
     }
     String other = usual + "-classic";
@@ -208,6 +242,15 @@ final class SourceRepeats implements AutoCloseable {
     }
     created.forEach(stage::createTopic);
     return created;
+  }
+
+  private void createUsualQueue(String queue) throws Exception {
+    if (contract.alwaysTriesRepeats()) {
+      broker.createQueue(queue);
+    } else {
+      // Some variants keep no order by default.
+      contract.createOrderedQueue(broker, queue);
+    }
   }
 
   private Map<String, String> start(int faults, Map<String, String> more) {

@@ -5,7 +5,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.producer.ProducerInterceptor;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -17,9 +22,13 @@ import org.apache.kafka.clients.producer.RecordMetadata;
  */
 public final class ProducerGate implements ProducerInterceptor<byte[], byte[]> {
   private static final String FILE = "gate.file";
+  private static final String REPEATS_ONLY = "gate.repeats.only";
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
   private Path file;
+
+  /** The topics and values so far; null where every record is held up. */
+  private Set<List<Object>> sent;
 
   /** The settings that give a connector's producer this gate. */
   public static Map<String, String> settings(Path file) {
@@ -30,6 +39,13 @@ public final class ProducerGate implements ProducerInterceptor<byte[], byte[]> {
         file.toString());
   }
 
+  /** The same for a gate that holds up only a value which its topic has had before. */
+  public static Map<String, String> settingsForRepeats(Path file) {
+    Map<String, String> settings = new HashMap<>(settings(file));
+    settings.put("producer.override." + REPEATS_ONLY, "true");
+    return settings;
+  }
+
   /** The file that holds up the producer in one worker's process only. */
   public static Path of(Path file, long pid) {
     return file.resolveSibling(file.getFileName() + "." + pid);
@@ -38,10 +54,14 @@ public final class ProducerGate implements ProducerInterceptor<byte[], byte[]> {
   @Override
   public void configure(Map<String, ?> settings) {
     file = Path.of(settings.get(FILE).toString());
+    sent = settings.containsKey(REPEATS_ONLY) ? new HashSet<>() : null;
   }
 
   @Override
   public ProducerRecord<byte[], byte[]> onSend(ProducerRecord<byte[], byte[]> record) {
+    if (sent != null && sent.add(List.of(record.topic(), Arrays.toString(record.value())))) {
+      return record;
+    }
     pass(file, record);
     pass(of(file, ProcessHandle.current().pid()), record);
     return record;

@@ -155,6 +155,14 @@ public interface Receiver extends AutoCloseable {
   }
 
   /**
+   * Whether the broker may deliver another message of a queue before any is settled; makes no call.
+   * True by default. False tells exactly-once that a quiet queue may have a backlog.
+   */
+  default boolean hasCredit(String queue) {
+    return true;
+  }
+
+  /**
    * Whether the last {@link #open()} found a queue in an earlier state, as after a crash or a
    * failover. Acknowledged messages may then be redelivered without a flag. False by default.
    */

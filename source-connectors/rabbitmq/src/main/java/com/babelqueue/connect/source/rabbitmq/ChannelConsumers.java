@@ -109,6 +109,12 @@ final class ChannelConsumers {
     return !running.isEmpty();
   }
 
+  /** Whether the queue has a consumer whose window the engine's messages do not use up. */
+  boolean hasCredit(String queue) {
+    Running consumer = running.get(queue);
+    return consumer != null && consumer.unsettled < consumer.window;
+  }
+
   /** Whether the broker has got no credit for so long. */
   boolean gaveNoCreditFor(Duration time) {
     return System.nanoTime() - creditAt >= time.toNanos();

@@ -171,6 +171,11 @@ final class ChannelSession implements PushReceiver.Session {
     return taken;
   }
 
+  /** See {@link com.babelqueue.connect.source.Receiver#hasCredit}. */
+  boolean hasCredit(String queue) {
+    return consumers.hasCredit(queue);
+  }
+
   /**
    * Not before all that was kept is taken. The rest is requeued by closing the channels: only that
    * keeps its order with what is still in transit, and costs each message exactly one delivery.

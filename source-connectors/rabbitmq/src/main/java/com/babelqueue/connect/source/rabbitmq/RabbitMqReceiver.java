@@ -121,6 +121,11 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   }
 
   @Override
+  public boolean hasCredit(String queue) {
+    return last != null && last.hasCredit(queue);
+  }
+
+  @Override
   public int settlementBatch() {
     int most = config.isExactlyOnce() ? ANSWERED_BATCH : SETTLEMENT_BATCH;
     return Math.min(most, Math.max(1, allowed.safeCapacity() / 4));

@@ -108,6 +108,11 @@ final class InFlightMessages {
     return maxBytes - bytes;
   }
 
+  /** Whether the limits leave room for as much again as is in flight. */
+  boolean isMostlyFree() {
+    return !areMostlyTakenBy(count(), bytes);
+  }
+
   /** How many are not being settled yet. */
   int size() {
     return open.size();

@@ -149,6 +149,8 @@ public final class SourceEngine {
       handoff.wakeAt(settlements.missing());
       inFlight.now(ticker.getAsLong());
       boolean received = backpressure.receive(this::pause);
+      boolean hasCapacity = received && inFlight.isMostlyFree();
+      tracking.mayDeliver(queue -> hasCapacity && receiver.hasCredit(queue));
       if (received ? backpressure.isStalled() : isTimeToReconnect()) {
         endSession();
         connection.close();

@@ -68,10 +68,10 @@ public final class Transactions {
     long began = ticker.getAsLong();
     handoff.linger(max, linger(), LULL);
     handoff.gather(1, POLL_WAIT.minusNanos(ticker.getAsLong() - began), POLL_WAIT);
-    if (tracking.needsSample()) {
-      tracking.sampleTaken(handoff.gather(max, SAMPLE_WAIT, SAMPLE_LULL));
-    }
+    sample(max);
     List<SourceRecord> records = handoff.take(max, Duration.ZERO);
+    // A queue's first record may have come in between.
+    sample(max);
     if (records != null) {
       linger.transactionBegins(records.size());
     }
@@ -90,6 +90,12 @@ public final class Transactions {
       return new AbortedBatch(corrections, settings);
     }
     return records;
+  }
+
+  private void sample(int max) throws InterruptedException {
+    if (tracking.needsSample()) {
+      tracking.sampleTaken(handoff.gather(max, SAMPLE_WAIT, SAMPLE_LULL));
+    }
   }
 
   /** How long the next batch may wait to fill. */

@@ -103,6 +103,9 @@ public interface DeliveryTracking {
     return false;
   }
 
+  /** Takes which queues could deliver more now. The silence of any other says nothing. */
+  default void mayDeliver(Predicate<String> queue) {}
+
   /** Takes whether that wait ended because no more messages came. Task's thread. */
   default void sampleTaken(boolean drained) {}
 

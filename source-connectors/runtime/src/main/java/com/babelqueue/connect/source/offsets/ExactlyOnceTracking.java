@@ -255,6 +255,11 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   }
 
   @Override
+  public void mayDeliver(Predicate<String> queue) {
+    sampling.forEach(one -> one.mayDeliver(queue));
+  }
+
+  @Override
   public void sampleTaken(boolean drained) {
     sampling.forEach(queue -> queue.sampleTaken(drained));
   }
@@ -266,6 +271,7 @@ final class ExactlyOnceTracking implements DeliveryTracking {
 
   @Override
   public void connectionLost() {
+    mayDeliver(queue -> false);
     queues.values().forEach(QueueOffset::connectionLost);
   }
 

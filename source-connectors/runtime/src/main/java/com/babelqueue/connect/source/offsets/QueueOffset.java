@@ -44,6 +44,7 @@ final class QueueOffset {
   private static final StackWalker CALLERS =
       StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
+  private final String queue;
   private final Map<String, String> partition;
   private final long start;
   private final OffsetRules rules;
@@ -85,6 +86,7 @@ final class QueueOffset {
       Clock clock) {
     StoredOffset last = earlier.isEmpty() ? null : earlier.get(earlier.size() - 1);
     this.start = last == null ? 1 : last.start() + 1;
+    this.queue = queue;
     this.partition = StoredOffset.partition(queue, start);
     this.rules = rules;
     this.forgotten = forgotten;
@@ -231,6 +233,11 @@ final class QueueOffset {
   /** See {@link Repeats#needsSample}. */
   synchronized boolean needsSample() {
     return unnumbered.repeats().needsSample();
+  }
+
+  /** See {@link DeliveryTracking#mayDeliver}. */
+  synchronized void mayDeliver(Predicate<String> queues) {
+    unnumbered.repeats().mayDeliver(queues.test(queue));
   }
 
   /** See {@link Repeats#sampleTaken}. */

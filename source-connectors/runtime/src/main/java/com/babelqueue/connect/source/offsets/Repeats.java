@@ -36,7 +36,10 @@ final class Repeats implements Doubt.Trust {
   /** Whether some of those have come since the last {@link #sampleTaken}. */
   private boolean sampling;
 
-  /** Whether more messages waited when the sample was last found too small. */
+  /** Whether no limit of the task has kept a message from following the latest one. */
+  private boolean mayDeliver;
+
+  /** Whether more messages may have waited when the sample was last found too small. */
   private boolean backlog;
 
   Repeats(boolean mayDuplicate) {
@@ -66,6 +69,7 @@ final class Repeats implements Doubt.Trust {
     }
     sampled = Math.min(SAMPLE, sampled + 1);
     sampling = true;
+    mayDeliver = false;
     return equal != null;
   }
 
@@ -74,10 +78,18 @@ final class Repeats implements Doubt.Trust {
     return sampling && sampled < SAMPLE && !contentRepeats && !mayDuplicate;
   }
 
-  /** Takes whether that wait ended because no more came, so that the sample is all there is. */
+  /** Takes whether the queue could deliver another message now, if it had one. */
+  void mayDeliver(boolean may) {
+    mayDeliver = may;
+  }
+
+  /**
+   * Takes whether that wait ended because no more came. The sample is then all there is, unless no
+   * more could come.
+   */
   void sampleTaken(boolean drained) {
     sampling = false;
-    backlog = !drained;
+    backlog = !drained || !mayDeliver;
   }
 
   /** An equal message will no longer be noticed. */

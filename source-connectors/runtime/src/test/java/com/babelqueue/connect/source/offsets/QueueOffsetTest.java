@@ -25,7 +25,6 @@ import org.apache.kafka.connect.transforms.Filter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an offset names, and which deliveries are recognised by it; see also the random walks. */
 class QueueOffsetTest {
@@ -251,15 +250,17 @@ class QueueOffsetTest {
 
   /** A prefetch window of one hides the second message, which may be equal. */
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aFirstMessageWithoutAnIdIsNamedOnlyIfNoOtherWaits(boolean drained) {
+  @CsvSource({"true, true, DUPLICATE", "false, true, RUN", "true, false, RUN"})
+  void aFirstMessageWithoutAnIdIsNamedOnlyIfNoOtherWaits(
+      boolean drained, boolean hasCredit, Verdict verdict) {
     commit(deliverAlike(false));
     assertThat(offset.needsSample()).isTrue();
 
+    offset.mayDeliver(queue -> hasCredit);
     offset.sampleTaken(drained);
     restart();
 
-    assertThat(admit(deliverAlike(true))).isEqualTo(drained ? Verdict.DUPLICATE : Verdict.RUN);
+    assertThat(admit(deliverAlike(true))).isEqualTo(verdict);
   }
 
   /** The copy is received and not in Kafka when the second task ends, so it comes first. */
