@@ -19,17 +19,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out whether another server is at a broker's address, which its client reports as a timeout
  * or a closed connection. Only a response in another protocol counts: a silent port may be a busy
- * broker. Immutable; a check takes about a second for each address.
+ * broker. Immutable; a check takes up to two seconds for each address as a rule.
  *
  * @param setting the key that holds the addresses, which may be a secret and so are not shown
  * @param expected what the client speaks first, so {@code TLS} where it uses that
  */
 public record ProtocolCheck(
     String setting, List<InetSocketAddress> addresses, WireProtocol expected) {
-  private static final Duration LIMIT = Duration.ofSeconds(1);
+  /** How long a server has to accept a connection, and to respond. */
+  private static final int RESPONSE_MILLIS = 1_400;
 
   /** A broker that responds by then gets no request in another protocol. */
   private static final Duration HEAD_START = Duration.ofMillis(400);
+
+  /**
+   * Each request keeps its own time, so that a busy worker does not use that up before it has
+   * asked. This bounds what a socket's timeout does not, such as a name lookup.
+   */
+  private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
 
   /** For an http or https URL with a host. */
   public static ProtocolCheck ofUrl(String setting, String url) {
@@ -105,7 +112,7 @@ public record ProtocolCheck(
     Set<WireProtocol> others = EnumSet.complementOf(EnumSet.of(expected));
     others.forEach(other -> ask(address, other, responses));
     Set<WireProtocol> spoken = EnumSet.noneOf(WireProtocol.class);
-    long deadline = System.nanoTime() + LIMIT.toNanos();
+    long deadline = System.nanoTime() + LONGEST_WAIT.toNanos();
     int open = others.size() + (first == null ? 1 : 0);
     for (; open > 0 && !spoken.contains(expected); open--) {
       Optional<WireProtocol> next =
@@ -127,10 +134,10 @@ public record ProtocolCheck(
   }
 
   private static Optional<WireProtocol> response(InetSocketAddress address, WireProtocol protocol) {
-    int millis = (int) LIMIT.plus(HEAD_START).toMillis();
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      socket.connect(new InetSocketAddress(address.getHostString(), address.getPort()), millis);
-      socket.setSoTimeout(millis);
+      socket.connect(
+          new InetSocketAddress(address.getHostString(), address.getPort()), RESPONSE_MILLIS);
+      socket.setSoTimeout(RESPONSE_MILLIS);
       socket.getOutputStream().write(protocol.request(address));
       byte[] head = new byte[WireProtocol.HEAD_BYTES];
       for (int read = 0; read < head.length; read++) {
