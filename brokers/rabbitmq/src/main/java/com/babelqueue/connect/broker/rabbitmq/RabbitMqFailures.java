@@ -136,16 +136,26 @@ public final class RabbitMqFailures {
 
   /** The outage that the end of a consuming channel is, with what is known of its cause. */
   public BrokerException closed(ShutdownSignalException signal) {
-    BrokerException closed = inUse("the channel was closed", signal);
-    if (Refusal.in(signal).orElse(Refusal.NONE).code() != AMQP.INTERNAL_ERROR) {
-      return closed;
+    return receiving("the channel was closed", signal);
+  }
+
+  /** Like {@link #inUse}, on a channel that has had a consumer. */
+  public BrokerException receiving(String doing, Throwable failure) {
+    return withDeliveryHint(inUse(doing, failure));
+  }
+
+  /** A delivery may end the connection at any moment, so any call can be the one that notices. */
+  public static BrokerException withDeliveryHint(BrokerException judged) {
+    if (!judged.isRetriable()
+        || Refusal.in(judged).orElse(Refusal.NONE).code() != AMQP.INTERNAL_ERROR) {
+      return judged;
     }
     return BrokerException.outage(
-        closed.getMessage()
+        judged.getMessage()
             + ". RabbitMQ's log has the cause; if this repeats, it may be a message that was"
             + " published over AMQP 1.0 with a uuid or char property, which RabbitMQ cannot"
             + " deliver over AMQP 0-9-1",
-        signal);
+        judged.getCause());
   }
 
   /**

@@ -13,6 +13,7 @@ import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -97,6 +98,17 @@ class RabbitMqFailuresTest {
             "INTERNAL_ERROR - Feature `transient_nonexcl_queues` is deprecated.",
             "rabbitmq.queue.durable"),
         Arguments.of(541, "INTERNAL_ERROR", OUTAGE));
+  }
+
+  @Test
+  void anyCallOfAConsumerNamesTheMessagesThatEndAConnection() {
+    Exception crash = new ExecutionException(closedConnection(541, "INTERNAL_ERROR"));
+
+    assertThat(byAddress.receiving("cannot acknowledge", crash))
+        .hasMessageStartingWith("cannot acknowledge: INTERNAL_ERROR")
+        .hasMessageContaining("uuid or char");
+    assertThat(byAddress.receiving("cannot acknowledge", closedConnection(320, "FORCED")))
+        .hasMessage("cannot acknowledge: FORCED");
   }
 
   @ParameterizedTest

@@ -234,7 +234,8 @@ final class ChannelConsumers {
         one.consumer.begin(one.tag);
       }
     } catch (IOException | ShutdownSignalException e) {
-      throw failures.queue(one.queue(), RabbitMqSourceConfig.QUEUES.key(), e);
+      throw RabbitMqFailures.withDeliveryHint(
+          failures.queue(one.queue(), RabbitMqSourceConfig.QUEUES.key(), e));
     }
   }
 
@@ -261,7 +262,7 @@ final class ChannelConsumers {
       CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
           .get(RESPONSE_WAIT.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      throw failures.inUse("cannot acknowledge", e);
+      throw failures.receiving("cannot acknowledge", e);
     } catch (InterruptedException e) {
       throw BrokerException.interrupted("acknowledging", e);
     }
@@ -302,7 +303,7 @@ final class ChannelConsumers {
     try {
       one.consumer.end();
     } catch (IOException | ShutdownSignalException e) {
-      throw failures.inUse("cannot stop consuming queue " + one.queue(), e);
+      throw failures.receiving("cannot stop consuming queue " + one.queue(), e);
     }
   }
 

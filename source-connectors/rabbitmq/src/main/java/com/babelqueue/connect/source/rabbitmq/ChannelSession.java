@@ -220,7 +220,7 @@ final class ChannelSession implements PushReceiver.Session {
     try {
       return queues.size() == 1 && channels.all().get(0).messageCount(queues.get(0)) == 0;
     } catch (IOException | ShutdownSignalException e) {
-      throw failures.inUse("cannot count the messages of queue " + queues.get(0), e);
+      throw failures.receiving("cannot count the messages of queue " + queues.get(0), e);
     }
   }
 
@@ -271,7 +271,7 @@ final class ChannelSession implements PushReceiver.Session {
     try {
       redeliveries.takeAll(channels, Math.max(1, credit.safeCapacity()), wait);
     } catch (IOException | ShutdownSignalException e) {
-      throw failures.inUse("cannot requeue messages in their order", e);
+      throw failures.receiving("cannot requeue messages in their order", e);
     }
   }
 
@@ -290,7 +290,7 @@ final class ChannelSession implements PushReceiver.Session {
         consumers.awaitBroker(accepted.keySet());
       }
     } catch (IOException | ShutdownSignalException e) {
-      throw failures.inUse("cannot acknowledge", e);
+      throw failures.receiving("cannot acknowledge", e);
     }
   }
 
@@ -306,7 +306,7 @@ final class ChannelSession implements PushReceiver.Session {
         }
       }
     } catch (IOException | ShutdownSignalException e) {
-      throw failures.inUse("cannot reject", e);
+      throw failures.receiving("cannot reject", e);
     }
   }
 
@@ -327,7 +327,7 @@ final class ChannelSession implements PushReceiver.Session {
         Redeliveries.of(connection).requeue(on.getKey(), tagsOn(on.getKey()), on.getValue());
       }
     } catch (IOException | ShutdownSignalException e) {
-      throw failures.inUse("cannot give back", e);
+      throw failures.receiving("cannot give back", e);
     }
   }
 

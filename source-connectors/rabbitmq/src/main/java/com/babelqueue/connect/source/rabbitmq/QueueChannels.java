@@ -148,7 +148,7 @@ final class QueueChannels {
             channel.close();
             return channel;
           } catch (IOException | TimeoutException | ShutdownSignalException e) {
-            throw failures.inUse("cannot close a channel", e);
+            throw failures.receiving("cannot close a channel", e);
           }
         });
   }

@@ -185,7 +185,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
       channel.basicQos(window);
       consumer.begin();
     } catch (IOException | ShutdownSignalException e) {
-      throw failures.stream(consumer.queue(), setting, e);
+      throw RabbitMqFailures.withDeliveryHint(failures.stream(consumer.queue(), setting, e));
     }
   }
 
@@ -239,7 +239,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
         on.getKey().basicAck(QueueConsumer.tagOf(last), true);
       }
     } catch (IOException | ShutdownSignalException e) {
-      throw connections.failures().inUse("cannot ask for more", e);
+      throw connections.failures().receiving("cannot ask for more", e);
     }
   }
 
