@@ -112,7 +112,8 @@ final class SourceRepeats implements AutoCloseable {
     }
   }
 
-  private void startUntilFirstRepeat(int queueCount, List<String> bodies, int bytes, Path gate) throws Exception {
+  private void startUntilFirstRepeat(int queueCount, List<String> bodies, int bytes, Path gate)
+      throws Exception {
     for (int i = 0; i < queueCount; i++) {
       String queue = name + "-" + i;
       createUsualQueue(queue);

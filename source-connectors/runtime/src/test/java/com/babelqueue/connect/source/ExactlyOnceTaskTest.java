@@ -118,6 +118,28 @@ class ExactlyOnceTaskTest {
         });
   }
 
+  /** Where it takes all the capacity, an equal message may wait behind it unseen. */
+  @ParameterizedTest
+  @CsvSource({"1000000,true", "1024,false"})
+  void aLoneMessageWithoutAnIdIsNamedOnlyIfAnotherCouldHaveCome(String bytes, boolean named)
+      throws Exception {
+    broker.numberNothing();
+    broker.sendOdd("a".repeat(2_000), delivery -> delivery.messageId(null));
+    task.initialize(worker(Map.of()));
+    task.start(
+        TestSourceConfig.settings(
+            "exactly.once.support",
+            "required",
+            "message.format",
+            "raw",
+            "max.in.flight.bytes",
+            bytes));
+
+    String messages = (String) task.pollSome().get(0).sourceOffset().get("messages");
+
+    assertThat(!messages.isEmpty()).isEqualTo(named);
+  }
+
   @Test
   void exactlyOnceFailsOnAWorkerWithoutTransactions() throws Exception {
     broker.sendMany(3);

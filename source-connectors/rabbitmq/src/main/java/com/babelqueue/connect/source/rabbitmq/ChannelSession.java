@@ -173,7 +173,7 @@ final class ChannelSession implements PushReceiver.Session {
 
   /** See {@link com.babelqueue.connect.source.Receiver#hasCredit}. */
   boolean hasCredit(String queue) {
-    return consumers.hasCredit(queue);
+    return consumers.hasCredit(queue) && !buffer.hasRefused();
   }
 
   /**

@@ -103,7 +103,7 @@ public interface DeliveryTracking {
     return false;
   }
 
-  /** Takes which queues could deliver more now. The silence of any other says nothing. */
+  /** Takes, after each receive, which queues could deliver more. Only their silence counts. */
   default void mayDeliver(Predicate<String> queue) {}
 
   /** Takes whether that wait ended because no more messages came. Task's thread. */

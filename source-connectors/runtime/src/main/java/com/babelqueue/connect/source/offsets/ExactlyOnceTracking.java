@@ -250,7 +250,12 @@ final class ExactlyOnceTracking implements DeliveryTracking {
 
   @Override
   public boolean needsSample() {
-    sampling.removeIf(queue -> !queue.needsSample());
+    for (QueueOffset queue : List.copyOf(sampling)) {
+      // Asked again, since the engine may have added a message just before the removal.
+      if (!queue.needsSample() && sampling.remove(queue) && queue.needsSample()) {
+        sampling.add(queue);
+      }
+    }
     return !sampling.isEmpty();
   }
 

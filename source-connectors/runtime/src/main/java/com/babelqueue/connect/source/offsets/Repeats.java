@@ -22,6 +22,9 @@ final class Repeats implements Doubt.Trust {
    */
   private static final int SAMPLE = 8;
 
+  /** The first may be the one that brought the latest message, or that gave the credit. */
+  private static final int FREE_RECEIVES = 2;
+
   private final boolean mayDuplicate;
 
   /** By identity, the latest message that has a record and is not forgotten. */
@@ -36,8 +39,8 @@ final class Repeats implements Doubt.Trust {
   /** Whether some of those have come since the last {@link #sampleTaken}. */
   private boolean sampling;
 
-  /** Whether no limit of the task has kept a message from following the latest one. */
-  private boolean mayDeliver;
+  /** How many receives in a row have left the queue free to deliver, since its latest message. */
+  private int freeReceives;
 
   /** Whether more messages may have waited when the sample was last found too small. */
   private boolean backlog;
@@ -69,7 +72,7 @@ final class Repeats implements Doubt.Trust {
     }
     sampled = Math.min(SAMPLE, sampled + 1);
     sampling = true;
-    mayDeliver = false;
+    freeReceives = 0;
     return equal != null;
   }
 
@@ -78,9 +81,9 @@ final class Repeats implements Doubt.Trust {
     return sampling && sampled < SAMPLE && !contentRepeats && !mayDuplicate;
   }
 
-  /** Takes whether the queue could deliver another message now, if it had one. */
+  /** Takes, after each receive, whether the queue could deliver another message if it had one. */
   void mayDeliver(boolean may) {
-    mayDeliver = may;
+    freeReceives = may ? Math.min(FREE_RECEIVES, freeReceives + 1) : 0;
   }
 
   /**
@@ -89,7 +92,7 @@ final class Repeats implements Doubt.Trust {
    */
   void sampleTaken(boolean drained) {
     sampling = false;
-    backlog = !drained || !mayDeliver;
+    backlog = !drained || freeReceives < FREE_RECEIVES;
   }
 
   /** An equal message will no longer be noticed. */

@@ -250,13 +250,17 @@ class QueueOffsetTest {
 
   /** A prefetch window of one hides the second message, which may be equal. */
   @ParameterizedTest
-  @CsvSource({"true, true, DUPLICATE", "false, true, RUN", "true, false, RUN"})
+  @CsvSource({"true, 2, DUPLICATE", "false, 2, RUN", "true, 0, RUN", "true, 1, RUN"})
   void aFirstMessageWithoutAnIdIsNamedOnlyIfNoOtherWaits(
-      boolean drained, boolean hasCredit, Verdict verdict) {
+      boolean drained, int receivesWithCredit, Verdict verdict) {
     commit(deliverAlike(false));
     assertThat(offset.needsSample()).isTrue();
 
-    offset.mayDeliver(queue -> hasCredit);
+    offset.mayDeliver(queue -> true);
+    offset.mayDeliver(queue -> false);
+    for (int i = 0; i < receivesWithCredit; i++) {
+      offset.mayDeliver(queue -> true);
+    }
     offset.sampleTaken(drained);
     restart();
 
