@@ -63,7 +63,8 @@ final class LeastRightsRun {
           .containsExactly(Envelopes.of(1));
     }
     Await.until(
-        "the broker keeps what was rejected", Stage.LIMIT, () -> broker.ready(rejected) == 1);
+        "the broker keeps what was rejected", Stage.LIMIT, () -> broker.ready(rejected) > 0);
+    assertThat(broker.ready(rejected)).as("rejected messages").isEqualTo(1);
     contract.rest().delete(SINK);
     contract.rest().delete(BACK);
   }

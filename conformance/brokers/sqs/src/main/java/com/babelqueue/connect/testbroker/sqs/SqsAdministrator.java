@@ -21,12 +21,15 @@ record SqsAdministrator(SqsTestBroker broker, SqsGateway shared) implements Admi
     return "Amazon SQS";
   }
 
-  /** What is received once and not deleted within two seconds counts as rejected. */
+  /**
+   * What is received once and not deleted within twenty seconds counts as rejected. A new task on a
+   * busy machine takes several for its first message.
+   */
   @Override
   public String createQueue(String name) {
     String rejected = name + "-rejected";
     broker.createQueue(rejected);
-    broker.createQueue(name, 2, rejected, 1);
+    broker.createQueue(name, 20, rejected, 1);
     return rejected;
   }
 
