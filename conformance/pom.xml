@@ -31,6 +31,7 @@
         </property>
       </activation>
       <modules>
+        <module>costs</module>
         <module>testkit</module>
         <module>receivers</module>
         <module>suite</module>

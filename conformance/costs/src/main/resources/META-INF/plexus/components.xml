@@ -1,0 +1,9 @@
+<component-set>
+  <components>
+    <component>
+      <role>org.apache.maven.eventspy.EventSpy</role>
+      <role-hint>step-costs</role-hint>
+      <implementation>com.babelqueue.connect.costs.StepCosts</implementation>
+    </component>
+  </components>
+</component-set>
