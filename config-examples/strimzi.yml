@@ -21,18 +21,18 @@ spec:
   build:
     output:
       type: docker
-      image: registry.example.com/babelqueue-connect:1.1.0
+      image: registry.example.com/babelqueue-connect:1.2.0
       pushSecret: registry-credentials
     plugins:
       # The archive of one connector each: all of them in one plugin would share a class path, which they cannot.
       - name: sqs-source
         artifacts:
           - type: zip
-            url: https://github.com/babelqueue/babelqueue-kafka-connect/releases/download/v1.1.0/babelqueue-kafka-connect-sqs-source-1.1.0.zip
+            url: https://github.com/babelqueue/babelqueue-kafka-connect/releases/download/v1.2.0/babelqueue-kafka-connect-sqs-source-1.2.0.zip
       - name: rabbitmq-sink
         artifacts:
           - type: zip
-            url: https://github.com/babelqueue/babelqueue-kafka-connect/releases/download/v1.1.0/babelqueue-kafka-connect-rabbitmq-sink-1.1.0.zip
+            url: https://github.com/babelqueue/babelqueue-kafka-connect/releases/download/v1.2.0/babelqueue-kafka-connect-rabbitmq-sink-1.2.0.zip
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaConnector

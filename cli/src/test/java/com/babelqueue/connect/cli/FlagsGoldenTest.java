@@ -34,6 +34,7 @@ class FlagsGoldenTest {
     }
     spec.positionalParameters().forEach(one -> words.addAll(describe("$" + one.index(), one)));
     golden.assertStillHas("flags of " + spec.qualifiedName(), words);
+    golden.assertStillHas("1.1.0 flags of " + spec.qualifiedName(), words);
     // One more would break every script.
     golden.assertUnchanged(
         "required by " + spec.qualifiedName(),

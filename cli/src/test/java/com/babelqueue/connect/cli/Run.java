@@ -33,6 +33,7 @@ record Run(int exit, byte[] bytes, String err) {
     Set<String> fields = new TreeSet<>();
     addFields("", json(), fields);
     golden.assertStillHas("fields of " + what, fields);
+    golden.assertStillHas("1.1.0 fields of " + what, fields);
     return this;
   }
 
