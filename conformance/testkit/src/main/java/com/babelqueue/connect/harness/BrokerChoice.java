@@ -1,7 +1,9 @@
 package com.babelqueue.connect.harness;
 
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -10,7 +12,7 @@ import org.junit.jupiter.api.Assumptions;
 
 /**
  * Chooses the broker that a test runs against: an address given by system property, else a server
- * binary of this machine, else Docker, else an embedded one. The system property {@value #PROPERTY}
+ * binary of this machine, else an embedded one, else Docker. The system property {@value #PROPERTY}
  * with the name of a {@link Kind} in lower case allows that kind only; with {@code none}, tests
  * that need a broker or Kafka are skipped.
  *
@@ -26,14 +28,15 @@ public final class BrokerChoice<B> {
     ADDRESS,
     /** A server binary of this machine, started as a child process. */
     BINARY,
-    /** A {@link BrokerContainer}. */
-    DOCKER,
     /** A broker that a test dependency brings along. */
-    EMBEDDED
+    EMBEDDED,
+    /** A {@link BrokerContainer}. */
+    DOCKER
   }
 
   private final String broker;
   private final Map<Kind, Supplier<Optional<B>>> offers = new EnumMap<>(Kind.class);
+  private final List<Kind> order = new ArrayList<>(List.of(Kind.values()));
 
   /** Offers nothing yet; the broker's name is for messages. */
   public BrokerChoice(String broker) {
@@ -51,6 +54,13 @@ public final class BrokerChoice<B> {
     return this;
   }
 
+  /** Takes a container before the embedded broker, which is only a stand-in for this one. */
+  public BrokerChoice<B> preferringContainer() {
+    order.remove(Kind.EMBEDDED);
+    order.add(Kind.EMBEDDED);
+    return this;
+  }
+
   /**
    * Starts the first broker of the order that this machine offers.
    *
@@ -59,10 +69,9 @@ public final class BrokerChoice<B> {
   public B start() {
     assumeBrokers();
     String wanted = System.getProperty(PROPERTY, "");
-    for (Map.Entry<Kind, Supplier<Optional<B>>> offer : offers.entrySet()) {
-      String kind = offer.getKey().name().toLowerCase(Locale.ROOT);
-      if (wanted.isBlank() || wanted.equals(kind)) {
-        Optional<B> started = launch(offer.getKey(), offer.getValue());
+    for (Kind kind : order) {
+      if (wanted.isBlank() || wanted.equals(kind.name().toLowerCase(Locale.ROOT))) {
+        Optional<B> started = launch(kind, offers.getOrDefault(kind, Optional::empty));
         if (started.isPresent()) {
           return started.get();
         }

@@ -38,6 +38,19 @@ class BrokerChoiceTest {
   }
 
   @Test
+  void takesAContainerOnlyOnRequestOrInPlaceOfAStandIn() {
+    BrokerChoice<String> choice =
+        toy(Optional.empty()).offer(BrokerChoice.Kind.DOCKER, () -> Optional.of("docker"));
+    assertThat(choice.start()).isEqualTo("embedded");
+
+    System.setProperty(BrokerChoice.PROPERTY, "docker");
+    assertThat(choice.start()).isEqualTo("docker");
+
+    System.clearProperty(BrokerChoice.PROPERTY);
+    assertThat(choice.preferringContainer().start()).isEqualTo("docker");
+  }
+
+  @Test
   void aPropertyAllowsOneKindOnly() {
     System.setProperty(BrokerChoice.PROPERTY, "embedded");
     assertThat(toy(Optional.of("binary")).start()).isEqualTo("embedded");

@@ -60,6 +60,7 @@ record RabbitMqServer(
                 BrokerContainer.start(IMAGE, IMAGE_PORT)
                     .map(docker -> plain(docker.host(), docker.port(), "container", docker::close)))
         .offer(Kind.EMBEDDED, () -> Optional.of(standIn.get()))
+        .preferringContainer()
         .start();
   }
 

@@ -115,6 +115,8 @@ public final class ServiceBusTestBroker implements TestBroker {
         .offer(Kind.ADDRESS, () -> BrokerChoice.given(ADDRESS_PROPERTY).map(MicrosoftEmulator::at))
         .offer(Kind.DOCKER, MicrosoftContainers::start)
         .offer(Kind.EMBEDDED, () -> Optional.of(ServiceBusEmulator.start(tier)))
+        // There is a container only for whoever has accepted its licence.
+        .preferringContainer()
         .start();
   }
 
