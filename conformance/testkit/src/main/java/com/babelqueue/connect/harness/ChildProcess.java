@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -116,7 +117,7 @@ public final class ChildProcess {
       process.destroyForcibly();
       exits(KILL_LIMIT);
     }
-    forgetHook();
+    ended();
   }
 
   private static boolean ends(ProcessHandle child, Duration limit) {
@@ -140,7 +141,7 @@ public final class ChildProcess {
   public void kill() {
     process.destroyForcibly();
     boolean gone = exits(KILL_LIMIT);
-    forgetHook();
+    ended();
     if (!gone) {
       throw new HarnessException(name + " (pid " + pid() + ") survived SIGKILL");
     }
@@ -178,10 +179,14 @@ public final class ChildProcess {
 
   /** Returns all lines that the process printed, and others before it into the same file. */
   List<String> output() {
+    return lines(output);
+  }
+
+  static List<String> lines(Path output) {
     try {
       return new String(Files.readAllBytes(output), StandardCharsets.UTF_8).lines().toList();
     } catch (IOException e) {
-      return List.of("(output of " + name + " is not readable: " + e + ")");
+      return List.of("(" + output + " is not readable: " + e + ")");
     }
   }
 
@@ -195,6 +200,7 @@ public final class ChildProcess {
   }
 
   private void destroyTree() {
+    keepOutput();
     List<ProcessHandle> children = descendants();
     if (frozen) {
       // It would not act on SIGTERM.
@@ -205,7 +211,26 @@ public final class ChildProcess {
     children.forEach(ProcessHandle::destroy);
   }
 
-  private void forgetHook() {
+  /** The output would go with the process's directory, and explains most failures. */
+  private void keepOutput() {
+    String logs = System.getProperty("babelqueue.logs");
+    if (logs != null && Files.isRegularFile(output)) {
+      try {
+        Path kept =
+            Files.createDirectories(Path.of(logs))
+                .resolve(output.getParent().getFileName() + "-" + output.getFileName() + ".log");
+        if (!Files.exists(kept)) {
+          System.out.println("[log] " + kept);
+        }
+        Files.copy(output, kept, StandardCopyOption.REPLACE_EXISTING);
+      } catch (IOException e) {
+        System.out.println("[log] the output of " + name + " could not be kept: " + e);
+      }
+    }
+  }
+
+  private void ended() {
+    keepOutput();
     try {
       Runtime.getRuntime().removeShutdownHook(endWithJvm);
     } catch (IllegalStateException e) {

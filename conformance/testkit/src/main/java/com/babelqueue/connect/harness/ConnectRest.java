@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
@@ -34,6 +35,9 @@ public final class ConnectRest {
       HttpClient.newBuilder().connectTimeout(Duration.ofMinutes(1)).build();
   private static final Duration REQUEST_LIMIT = Duration.ofMinutes(2);
   private static final Duration CHANGE_LIMIT = Duration.ofMinutes(2);
+
+  /** The current test's connectors. Written by its threads, read by that of {@link FailedTasks}. */
+  static final Map<String, ConnectRest> MUST_RUN = new ConcurrentHashMap<>();
 
   private final URI base;
 
@@ -89,6 +93,12 @@ public final class ConnectRest {
   /** Creates a connector or changes its configuration. */
   public void put(String name, Map<String, String> config) {
     change("PUT", connector(name) + "/config", JSON.valueToTree(completed(config)));
+    MUST_RUN.put(name, this);
+  }
+
+  /** Keeps a failure of this connector from ending the test, until it is {@link #put} again. */
+  public void mayFail(String name) {
+    MUST_RUN.remove(name);
   }
 
   /**
@@ -106,6 +116,7 @@ public final class ConnectRest {
 
   /** Deletes a connector; its offsets stay in the worker's topic. */
   public void delete(String name) {
+    mayFail(name);
     change("DELETE", connector(name), null);
   }
 
@@ -159,7 +170,19 @@ public final class ConnectRest {
 
   /** Returns the state of a connector; a connector just created may still be unknown (404). */
   public ConnectorStatus status(String name) {
-    JsonNode answer = get(connector(name) + "/status");
+    return statusOf(get(connector(name) + "/status"));
+  }
+
+  /** Returns the state of each connector, by its name. */
+  public Map<String, ConnectorStatus> statuses() {
+    Map<String, ConnectorStatus> all = new TreeMap<>();
+    get("/connectors?expand=status")
+        .properties()
+        .forEach(one -> all.put(one.getKey(), statusOf(one.getValue().path("status"))));
+    return all;
+  }
+
+  private static ConnectorStatus statusOf(JsonNode answer) {
     List<ConnectorStatus.Task> tasks = new ArrayList<>();
     for (JsonNode task : answer.path("tasks")) {
       tasks.add(
@@ -222,6 +245,7 @@ public final class ConnectRest {
    * @return the stack trace that the worker reports
    */
   public String awaitTaskFailed(String name, Duration limit) {
+    mayFail(name);
     return Await.value(
         "connector " + name + " or a task of it has failed", limit, () -> status(name).failure());
   }
