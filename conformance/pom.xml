@@ -42,6 +42,7 @@
         <module>brokers/redis</module>
         <module>brokers/servicebus</module>
         <module>brokers/sqs</module>
+        <module>deployment</module>
         <module>interop</module>
         <module>avro</module>
         <module>compatibility</module>

@@ -14,6 +14,10 @@
 
   <properties>
     <release.folder>${project.build.directory}/release</release.folder>
+    <stock.last3>3.9.2</stock.last3>
+    <!-- These tests run last and mostly wait, so they need not take turns. -->
+    <forkCount>3</forkCount>
+    <stock.folder>${project.build.directory}/stock-kafka</stock.folder>
   </properties>
 
   <dependencies>
@@ -44,10 +48,136 @@
 
   <build>
     <plugins>
-      <!-- Also without -Prelease, where the tests skip, so that the table of what did not run has them. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>release</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${release.skip}</skip>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>com.babelqueue.connect.release.Release</argument>
+                <argument>${repository.root}</argument>
+                <argument>${release.folder}</argument>
+                <argument>${project.version}</argument>
+                <argument>${project.build.outputTimestamp}</argument>
+                <argument>${project.repository}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <!-- Stock Kafka, as its makers publish it, has other versions of everything than this build; so it is
+               put together by a Maven of its own. -->
+          <execution>
+            <id>stock-kafka-oldest</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${release.tests.skip}</skip>
+              <executable>${maven.home}/bin/mvn</executable>
+              <arguments>
+                <argument>-B</argument>
+                <argument>-q</argument>
+                <argument>-Dmaven.repo.local=${settings.localRepository}</argument>
+                <argument>-f</argument>
+                <argument>${project.basedir}/stock-kafka/pom.xml</argument>
+                <argument>-Dkafka.version=${kafka.oldest.version}</argument>
+                <argument>-DoutputDirectory=${stock.folder}/${kafka.oldest.version}</argument>
+                <argument>dependency:copy-dependencies</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>stock-kafka-last3</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${release.tests.skip}</skip>
+              <executable>${maven.home}/bin/mvn</executable>
+              <arguments>
+                <argument>-B</argument>
+                <argument>-q</argument>
+                <argument>-Dmaven.repo.local=${settings.localRepository}</argument>
+                <argument>-f</argument>
+                <argument>${project.basedir}/stock-kafka/pom.xml</argument>
+                <argument>-Dkafka.version=${stock.last3}</argument>
+                <argument>-DoutputDirectory=${stock.folder}/${stock.last3}</argument>
+                <argument>dependency:copy-dependencies</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>stock-kafka-newest</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${release.tests.skip}</skip>
+              <executable>${maven.home}/bin/mvn</executable>
+              <arguments>
+                <argument>-B</argument>
+                <argument>-q</argument>
+                <argument>-Dmaven.repo.local=${settings.localRepository}</argument>
+                <argument>-f</argument>
+                <argument>${project.basedir}/stock-kafka/pom.xml</argument>
+                <argument>-Dkafka.version=${kafka.version}</argument>
+                <argument>-DoutputDirectory=${stock.folder}/${kafka.version}</argument>
+                <argument>dependency:copy-dependencies</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>jmx-exporter</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${release.tests.skip}</skip>
+              <stripVersion>true</stripVersion>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.prometheus.jmx</groupId>
+                  <artifactId>jmx_prometheus_javaagent</artifactId>
+                  <version>1.0.1</version>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <skipITs>${release.tests.skip}</skipITs>
+          <systemPropertyVariables>
+            <babelqueue.release>${release.folder}</babelqueue.release>
+            <babelqueue.version>${project.version}</babelqueue.version>
+            <babelqueue.stock.kafka>${stock.folder}</babelqueue.stock.kafka>
+            <babelqueue.jmx.exporter>${project.build.directory}/jmx_prometheus_javaagent.jar</babelqueue.jmx.exporter>
+          </systemPropertyVariables>
+        </configuration>
       </plugin>
     </plugins>
   </build>
@@ -90,144 +220,7 @@
       <properties>
         <maven.test.skip>${skipTests}</maven.test.skip>
         <spotless.check.skip>${skipTests}</spotless.check.skip>
-        <stock.last3>3.9.2</stock.last3>
-        <!-- These tests run last and mostly wait, so they need not take turns. -->
-        <forkCount>3</forkCount>
-        <stock.folder>${project.build.directory}/stock-kafka</stock.folder>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>release</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${java.home}/bin/java</executable>
-                  <arguments>
-                    <argument>-XX:+UseSerialGC</argument>
-                    <argument>-classpath</argument>
-                    <classpath/>
-                    <argument>com.babelqueue.connect.release.Release</argument>
-                    <argument>${repository.root}</argument>
-                    <argument>${release.folder}</argument>
-                    <argument>${project.version}</argument>
-                    <argument>${project.build.outputTimestamp}</argument>
-                    <argument>${project.repository}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-              <!-- Stock Kafka, as its makers publish it, has other versions of everything than this build; so it is
-                   put together by a Maven of its own. -->
-              <execution>
-                <id>stock-kafka-oldest</id>
-                <phase>pre-integration-test</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <skip>${skipTests}</skip>
-                  <executable>${maven.home}/bin/mvn</executable>
-                  <arguments>
-                    <argument>-B</argument>
-                    <argument>-q</argument>
-                    <argument>-Dmaven.repo.local=${settings.localRepository}</argument>
-                    <argument>-f</argument>
-                    <argument>${project.basedir}/stock-kafka/pom.xml</argument>
-                    <argument>-Dkafka.version=${kafka.oldest.version}</argument>
-                    <argument>-DoutputDirectory=${stock.folder}/${kafka.oldest.version}</argument>
-                    <argument>dependency:copy-dependencies</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-              <execution>
-                <id>stock-kafka-last3</id>
-                <phase>pre-integration-test</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <skip>${skipTests}</skip>
-                  <executable>${maven.home}/bin/mvn</executable>
-                  <arguments>
-                    <argument>-B</argument>
-                    <argument>-q</argument>
-                    <argument>-Dmaven.repo.local=${settings.localRepository}</argument>
-                    <argument>-f</argument>
-                    <argument>${project.basedir}/stock-kafka/pom.xml</argument>
-                    <argument>-Dkafka.version=${stock.last3}</argument>
-                    <argument>-DoutputDirectory=${stock.folder}/${stock.last3}</argument>
-                    <argument>dependency:copy-dependencies</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-              <execution>
-                <id>stock-kafka-newest</id>
-                <phase>pre-integration-test</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <skip>${skipTests}</skip>
-                  <executable>${maven.home}/bin/mvn</executable>
-                  <arguments>
-                    <argument>-B</argument>
-                    <argument>-q</argument>
-                    <argument>-Dmaven.repo.local=${settings.localRepository}</argument>
-                    <argument>-f</argument>
-                    <argument>${project.basedir}/stock-kafka/pom.xml</argument>
-                    <argument>-Dkafka.version=${kafka.version}</argument>
-                    <argument>-DoutputDirectory=${stock.folder}/${kafka.version}</argument>
-                    <argument>dependency:copy-dependencies</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>jmx-exporter</id>
-                <phase>pre-integration-test</phase>
-                <goals>
-                  <goal>copy</goal>
-                </goals>
-                <configuration>
-                  <skip>${skipTests}</skip>
-                  <stripVersion>true</stripVersion>
-                  <artifactItems>
-                    <artifactItem>
-                      <groupId>io.prometheus.jmx</groupId>
-                      <artifactId>jmx_prometheus_javaagent</artifactId>
-                      <version>1.0.1</version>
-                    </artifactItem>
-                  </artifactItems>
-                  <outputDirectory>${project.build.directory}</outputDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <babelqueue.release>${release.folder}</babelqueue.release>
-                <babelqueue.version>${project.version}</babelqueue.version>
-                <babelqueue.stock.kafka>${stock.folder}</babelqueue.stock.kafka>
-                <babelqueue.jmx.exporter>${project.build.directory}/jmx_prometheus_javaagent.jar</babelqueue.jmx.exporter>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

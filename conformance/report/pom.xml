@@ -131,6 +131,19 @@
         </dependency>
         <dependency>
           <groupId>com.babelqueue</groupId>
+          <artifactId>babelqueue-connect-deployment</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>com.babelqueue</groupId>
           <artifactId>babelqueue-connect-cli</artifactId>
           <version>${project.version}</version>
           <type>pom</type>

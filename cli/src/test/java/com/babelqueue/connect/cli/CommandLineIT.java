@@ -4,6 +4,7 @@ import static com.babelqueue.connect.cli.Installation.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConnectWorker;
 import com.babelqueue.connect.harness.KafkaServer;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher and the built jar, as an operator uses them, with Kafka, a worker and Redis. */
+@SystemTest
 class CommandLineIT {
   @TempDir static Path folder;
 

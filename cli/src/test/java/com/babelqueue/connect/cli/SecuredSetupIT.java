@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.LeastRights;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.FreePorts;
 import com.babelqueue.connect.harness.KafkaServer;
@@ -53,6 +54,7 @@ import redis.clients.jedis.Protocol.Command;
  * Runs every file and command of docs/secured-setup.md, with Kafka's own tools, on a Kafka that
  * allows only what the page grants.
  */
+@SystemTest
 class SecuredSetupIT {
   /** An envelope without trace id and data; the page's connectors deliver any other text. */
   private static final String POISON = "{\"job\":\"urn:a\",\"meta\":{\"schema_version\":1}}";

@@ -3,8 +3,8 @@ package com.babelqueue.connect.cli;
 import static com.babelqueue.connect.cli.Installation.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConnectWorker;
 import com.babelqueue.connect.harness.KafkaServer;
@@ -49,15 +49,14 @@ import redis.clients.jedis.Protocol.Command;
 
 /**
  * Puts sources and sinks into each state in which nothing flows, all at once in one worker. With
- * {@code -Dbabelqueue.status.full=true} the connectors keep their default timeouts, time limits are
- * asserted, and fifty connectors are tried.
+ * {@code -Dbabelqueue.status.full=true} the connectors keep their default timeouts.
  */
+@SystemTest
 class StatusIT {
   private static final boolean FULL = Boolean.getBoolean("babelqueue.status.full");
   private static final String ENVELOPE =
       "{\"job\":\"u\",\"trace_id\":\"t\",\"data\":{},\"meta\":{\"schema_version\":1}}";
   private static final String HEALTHY = "idle|flowing";
-  private static final Duration PATIENCE = FULL ? Duration.ofMinutes(1) : LIMIT;
 
   /** Between two calls of status, each of which starts a JVM. */
   private static final Duration PAUSE = Duration.ofSeconds(2);
@@ -236,6 +235,7 @@ class StatusIT {
     List<Bridge> struck = bridges.stream().filter(b -> faults.containsKey(b.name)).toList();
 
     for (Bridge bridge : struck) {
+      worker.rest().mayFail(bridge.name);
       faults.get(bridge.name).strike().run(bridge);
     }
 
@@ -267,15 +267,13 @@ class StatusIT {
       healthy.get(0).send(ENVELOPE);
       Await.until(
           "status names Kafka",
-          PATIENCE,
+          LIMIT,
           () -> {
             Map<String, String> said = said(cli.run("status --json --timeout=5s").exits(1));
             return said.size() == bridges.size()
                 && said.values().stream().allMatch(text -> text.startsWith("stalledKafka at "));
           });
-      if (FULL) {
-        onTerminal("status healthy-sink --timeout=5s").exits(1);
-      }
+      onTerminal("status healthy-sink --timeout=5s").exits(1);
     } finally {
       kafka.restart();
       healthy.get(1).proxy.unstall();
@@ -286,7 +284,6 @@ class StatusIT {
 
   @Test
   void respondsWithinTenSecondsForFiftyConnectorsAndTakesNoMessage() throws Exception {
-    assumeTrue(FULL, "runs with -Dbabelqueue.status.full=true");
     List<Duration> times = new ArrayList<>();
     try (TcpProxy shared = TcpProxy.to(redis.address())) {
       for (int i = 0; i < 50; i++) {
@@ -395,9 +392,7 @@ class StatusIT {
     assertThat(cli.run("apply applied-sink.json").exits(1).out())
         .contains("2 problems", "Did you mean applied-sink?", "no topic applied-snk.retry.1");
     assertThat(worker.rest().connectors()).doesNotContain(sink.name);
-    if (FULL) {
-      onTerminal("check ../applied-sink.json").exits(1);
-    }
+    onTerminal("check ../applied-sink.json").exits(1);
 
     sink.settings.put("topics", sink.name);
     sink.save();
@@ -405,9 +400,7 @@ class StatusIT {
 
     assertThat(applied.out()).isEqualTo("applied-sink: created, idle\n");
     assertThat(applied.err()).contains("applied-sink.retry.1 takes 5000 bytes");
-    if (FULL) {
-      onTerminal("apply ../applied-sink.json").exits(0);
-    }
+    onTerminal("apply ../applied-sink.json").exits(0);
     sink.send(ENVELOPE);
     sink.assertNothingIsLost();
     assertThat(cli.run("dlq list applied-sink").exits(0).toString())
@@ -428,7 +421,7 @@ class StatusIT {
             .noneMatch(text -> text.startsWith("stalled"));
       }
     } while (!said.entrySet().stream().allMatch(e -> expected.test(e.getKey(), e.getValue()))
-        && System.nanoTime() - begin < PATIENCE.toNanos());
+        && System.nanoTime() - begin < LIMIT.toNanos());
     System.out.println("status after " + Duration.ofNanos(System.nanoTime() - begin) + ": " + said);
     assertThat(said.entrySet()).isNotEmpty().allMatch(e -> expected.test(e.getKey(), e.getValue()));
     assertThat(run.exits(exit).json().path("healthy").asBoolean()).isEqualTo(exit == 0);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectorExample;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConnectWorkerProcess;
 import com.babelqueue.connect.harness.KafkaServer;
@@ -56,6 +57,7 @@ import org.junit.jupiter.api.Test;
  * Runs the Avro recipes of {@code config-examples/recipes} with Apicurio's registry and converter.
  * Only addresses and folders differ from the files, unless a test names a setting.
  */
+@SystemTest
 class AvroIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final Path ROOT = Path.of(System.getProperty("babelqueue.root"));

@@ -2,7 +2,7 @@ package com.babelqueue.connect.benchmark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.contract.Variant;
+import com.babelqueue.connect.contract.SystemTest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the benchmark of Redis with few messages: both connectors and both bare loops move all of
  * them, and the figures are written. What they say is not looked at.
  */
-@Variant
+@SystemTest
 class BenchmarksIT {
   @TempDir Path folder;
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.OrdinaryTraffic;
 import com.babelqueue.connect.contract.Stage;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConnectRest;
 import com.babelqueue.connect.harness.ConnectWorkerProcess;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * jars take over its connectors and offsets. Each source runs twice, with envelopes and with
  * ordinary messages.
  */
+@SystemTest
 class UpgradeIT {
   private static final List<String> PLUGINS =
       List.of(

@@ -4,6 +4,7 @@ import static com.babelqueue.connect.interop.InteropCluster.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
 import com.babelqueue.connect.testbroker.artemis.ClassicTestBroker;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * but for the differences that docs/messages.md lists.
  */
 @ExtendWith(InteropCluster.Shared.class)
+@SystemTest
 class AmqpConsumersIT {
   private static final String TEXT = "naïve ☕";
   private static final byte[] BYTES = {0, -1};

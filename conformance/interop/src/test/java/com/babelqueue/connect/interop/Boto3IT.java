@@ -2,12 +2,14 @@ package com.babelqueue.connect.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A boto3 consumer gets the same from a boto3 producer with and without the bridge. */
 @ExtendWith(InteropCluster.Shared.class)
+@SystemTest
 class Boto3IT {
   private static final String PEER = "python/boto3_peer.py";
 

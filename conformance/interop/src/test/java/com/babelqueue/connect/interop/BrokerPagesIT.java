@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.InstalledServers;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.OrdinaryMessage;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * with the one that the page shows. A plain client stands in for the broker's own tools.
  */
 @ExtendWith(InteropCluster.Shared.class)
+@SystemTest
 class BrokerPagesIT {
   private static final String BODY = "{\"orderId\":1}";
   private static final Pattern CONNECTOR = Pattern.compile("(?s)```json\\R(\\{\\s*\"name\".*?)```");

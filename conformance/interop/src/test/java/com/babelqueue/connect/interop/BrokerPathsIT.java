@@ -2,6 +2,7 @@ package com.babelqueue.connect.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import java.util.List;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * other.
  */
 @ExtendWith(InteropCluster.Shared.class)
+@SystemTest
 class BrokerPathsIT {
   private static final String TRACE = "6f1c2a52-9f0e-4d27-8a51-00000000000";
 

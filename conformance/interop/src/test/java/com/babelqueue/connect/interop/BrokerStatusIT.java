@@ -2,9 +2,9 @@ package com.babelqueue.connect.interop;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.babelqueue.connect.contract.Stage;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.emulator.servicebus.SendRefusal;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.harness.ConnectWorkerProcess;
@@ -52,12 +52,12 @@ import org.junit.jupiter.api.TestInstance;
 
 /**
  * Puts a source and a sink of each broker into each state of that broker in which nothing flows, in
- * one worker. Runs with {@code -Dbabelqueue.status.full=true}, once the command line is built; its
- * {@code StatusIT} has the states of Kafka.
+ * one worker. The command line's {@code StatusIT} has the states of Kafka.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SystemTest
 class BrokerStatusIT {
-  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Duration LIMIT = Stage.LIMIT;
   private static final Duration PAUSE = Duration.ofSeconds(3);
 
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
@@ -79,7 +79,7 @@ class BrokerStatusIT {
 
   @BeforeAll
   void start() throws Exception {
-    assumeTrue(Boolean.getBoolean("babelqueue.status.full"), "needs -Dbabelqueue.status.full=true");
+    RedisTestBroker.assumeServer();
     TempDirectory directory = keep(TempDirectory.create("status"));
     folder = directory.path();
     outdated = TlsMaterial.create(directory, TlsListener.FOR_KNOWN_CLIENTS);
@@ -124,6 +124,7 @@ class BrokerStatusIT {
     assertThat(bridges).hasSizeGreaterThan(50);
     worker = worker(WorkerSettings.of(kafka));
     bridges.forEach(bridge -> worker.rest().put(bridge.name, bridge.faulty));
+    bridges.forEach(bridge -> worker.rest().mayFail(bridge.name));
     bridges.forEach(bridge -> worker.rest().awaitRunning(bridge.name, 1, LIMIT));
     for (Bridge bridge : bridges) {
       bridge.strike.run();
@@ -140,7 +141,7 @@ class BrokerStatusIT {
         bridge.send();
       }
     }
-    awaitStatus(LIMIT.multipliedBy(2), bridge -> "idle|flowing");
+    awaitStatus(LIMIT, bridge -> "idle|flowing");
     softly.assertAll();
     for (Bridge bridge : bridges) {
       assertThat(bridge.received()).as(bridge.name).containsOnly(bridge.name);
@@ -311,6 +312,8 @@ class BrokerStatusIT {
     return ConnectWorkerProcess.start(
         settings
             .withPlugin(jars.toArray(Path[]::new))
+            .withProperty("session.timeout.ms", "60000")
+            .withProperty("heartbeat.interval.ms", "15000")
             .withProperty("offset.flush.interval.ms", "60000"),
         "1g");
   }

@@ -4,6 +4,7 @@ import static com.babelqueue.connect.interop.InteropCluster.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.OrdinaryClient;
 import com.babelqueue.connect.harness.OrdinaryMessage;
 import com.babelqueue.connect.harness.TestBroker;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * binding of one end and reads it in that of the other.
  */
 @ExtendWith(InteropCluster.Shared.class)
+@SystemTest
 class CloudEventsIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String KAFKA = "kafka";

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.babelqueue.connect.contract.OrdinaryMessages;
 import com.babelqueue.connect.contract.RoundTripContract;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.InstalledServers;
 import com.babelqueue.connect.harness.OrdinaryClient;
 import com.babelqueue.connect.harness.OrdinaryMessage;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * both ends. Each neutral property arrives in the broker's field, or else as its documented header.
  */
 @ExtendWith(InteropCluster.Shared.class)
+@SystemTest
 class CrossBrokerIT {
   private static final int MESSAGES = 20;
   private static final int TARGETS = 2;

@@ -2,6 +2,7 @@ package com.babelqueue.connect.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.RecordText;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Dead letters of one side, redriven by the other (RDV-1 to RDV-6). */
 @ExtendWith(InteropCluster.Shared.class)
+@SystemTest
 class DeadLettersIT {
   private static final String TRACE = "b3c1f2aa-7c0e-4b59-8d1c-00000000000";
 

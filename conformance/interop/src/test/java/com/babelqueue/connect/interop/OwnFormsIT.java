@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.OrdinaryMessage;
@@ -29,6 +30,7 @@ import redis.clients.jedis.Protocol.Command;
 
 /** Queue, Kafka and queue for the forms of message that only one broker has. */
 @ExtendWith(InteropCluster.Shared.class)
+@SystemTest
 class OwnFormsIT {
   private final InteropCluster cluster;
   private final List<String> started = new ArrayList<>();

@@ -4,6 +4,7 @@ import static com.babelqueue.connect.interop.InteropCluster.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What a Python consumer gets through the bridge, against what it gets without it. */
 @ExtendWith(InteropCluster.Shared.class)
+@SystemTest
 class PikaAndRedisPyIT {
   private static final String PIKA = "python/pika_peer.py";
   private static final String REDIS_PY = "python/redis_peer.py";

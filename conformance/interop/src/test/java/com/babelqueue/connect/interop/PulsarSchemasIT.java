@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 import java.time.Instant;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(InteropCluster.Shared.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SystemTest
 class PulsarSchemasIT {
   private static final String PEER = "python/pulsar_peer.py";
   private static final List<String> TOPICS =

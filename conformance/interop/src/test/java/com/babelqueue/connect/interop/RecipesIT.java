@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectorExample;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TempDirectory;
 import com.babelqueue.connect.harness.TopicWriter;
@@ -39,6 +40,7 @@ import org.springframework.amqp.rabbit.listener.adapter.ReplyingMessageListener;
  */
 @ExtendWith(InteropCluster.Shared.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SystemTest
 class RecipesIT {
   private final InteropCluster cluster;
   private final TempDirectory secrets = TempDirectory.create("secrets");

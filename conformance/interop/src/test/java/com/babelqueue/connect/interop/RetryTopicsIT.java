@@ -3,6 +3,7 @@ package com.babelqueue.connect.interop;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.RecordText;
 import com.babelqueue.connect.harness.TopicWriter;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * REI-9).
  */
 @ExtendWith(InteropCluster.Shared.class)
+@SystemTest
 class RetryTopicsIT {
   private static final String TRACE = "7a0d5d6e-41c5-4c2f-9a35-00000000000";
   private static final String TIERS = "200ms,400ms";

@@ -3,6 +3,7 @@ package com.babelqueue.connect.interop;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.RecordText;
 import com.babelqueue.connect.harness.TopicWriter;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * fails after a new version was pinned says that its line there is out of date.
  */
 @ExtendWith(InteropCluster.Shared.class)
+@SystemTest
 class SdkDifferencesIT {
   private static final String TRACE = "d9e8f7a6-1b2c-4d3e-8f40-00000000000";
 

@@ -2,9 +2,9 @@ package com.babelqueue.connect.interop;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ConnectWorkerProcess;
 import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.harness.PluginJar;
@@ -35,12 +35,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Points each address setting at each wrong kind of server, in one worker with 256 MiB of heap that
- * ends at its first OutOfMemoryError. Sinks, running tasks and servers other than HTTP and TLS are
- * tried only with {@code -Dbabelqueue.ports.full=true}.
+ * ends at its first OutOfMemoryError. Validation meets HTTP and TLS in sources, each kind in turn
+ * in sinks, and all of them with {@code -Dbabelqueue.ports.full=true}.
  */
+@SystemTest
 class WrongPortsIT {
   private static final boolean FULL = Boolean.getBoolean("babelqueue.ports.full");
-  private static final List<Boolean> SOURCE = FULL ? List.of(true, false) : List.of(true);
+  private static final List<Boolean> SOURCE = List.of(true, false);
 
   /** Everything at INFO, as on a stock worker. */
   private static final String LOGGING =
@@ -70,15 +71,15 @@ class WrongPortsIT {
   static void start(@TempDir Path folder) throws IOException {
     kafka = KafkaServer.startWithUsers();
     redis = RedisTestBroker.start();
-    for (String kind : FULL ? WrongServer.kinds() : List.of("HTTP", "TLS")) {
+    for (String kind : WrongServer.kinds()) {
       WrongServer server = new WrongServer(kind);
       SERVERS.add(server);
       PORTS.put(kind, server.port());
     }
-    if (FULL) {
-      PORTS.put("Kafka", Integer.valueOf(kafka.bootstrapServers().replaceFirst(".*:", "")));
-      PORTS.put("Redis", redis.port());
-    }
+
+    PORTS.put("Kafka", Integer.valueOf(kafka.bootstrapServers().replaceFirst(".*:", "")));
+    PORTS.put("Redis", redis.port());
+
     List<Path> jars = new ArrayList<>();
     for (BrokerKind kind : BrokerKind.values()) {
       SOURCE.forEach(
@@ -131,8 +132,8 @@ class WrongPortsIT {
     try {
       Map<Future<String>, List<String>> expected = new LinkedHashMap<>();
       for (AddressSetting address : AddressSetting.ALL) {
-        for (String server : wrongFor(address)) {
-          for (boolean source : directions(address)) {
+        for (boolean source : directions(address)) {
+          for (String server : validatedAgainst(address, source)) {
             Map<String, String> settings =
                 address.settings(source, "orders", PORTS.get(server), redis.port());
             // Loading a client's classes takes seconds on a busy machine, and silence has no end.
@@ -165,7 +166,6 @@ class WrongPortsIT {
 
   @Test
   void aTaskThatCannotWorkNamesTheCauseInAFewLinesAMinute() throws Exception {
-    assumeTrue(FULL, "runs with -Dbabelqueue.ports.full=true");
     try (KafkaServer down = KafkaServer.start();
         KafkaServer strict = KafkaServer.start(Map.of("auto.create.topics.enable", "false"));
         TopicWriter writer = kafka.writer()) {
@@ -287,5 +287,14 @@ class WrongPortsIT {
 
   private static List<Boolean> directions(AddressSetting address) {
     return address.isOfSinks() ? SOURCE : List.of(true);
+  }
+
+  private static List<String> validatedAgainst(AddressSetting address, boolean source) {
+    List<String> all = wrongFor(address);
+    List<String> few =
+        source
+            ? List.of("HTTP", "TLS")
+            : List.of(all.get(AddressSetting.ALL.indexOf(address) % all.size()));
+    return all.stream().filter(server -> FULL || few.contains(server)).toList();
   }
 }

@@ -2,7 +2,7 @@ package com.babelqueue.connect.quickstart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.contract.Variant;
+import com.babelqueue.connect.contract.SystemTest;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +19,7 @@ class ScenarioIT {
   @TempDir private Path folder;
 
   @Test
-  @Variant
+  @SystemTest
   void eachMessageIsCountedOnceThoughTheWorkerIsKilled() throws InterruptedException {
     assertThat(play(Scenario.EXACTLYONCE))
         .contains("the worker is killed")

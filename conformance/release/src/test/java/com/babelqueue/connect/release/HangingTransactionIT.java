@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  * with the commands of docs/exactly-once.md. Once Kafka is fixed this fails: name the fixed version
  * on that page then.
  */
-@NeedsRelease
 class HangingTransactionIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final Pattern COMMANDS = Pattern.compile("(?s)```sh\\n(.*?)```");

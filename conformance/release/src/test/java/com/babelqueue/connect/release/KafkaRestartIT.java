@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * killed. It runs on the 3.x versions, since the newest Kafka has KAFKA-20734 ({@link
  * HangingTransactionIT}).
  */
-@NeedsRelease
 class KafkaRestartIT {
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final String TOPIC = "orders";
@@ -131,6 +130,7 @@ class KafkaRestartIT {
     source.put("transaction.boundary", "connector");
     source.put("max.in.flight.messages", Integer.toString(STEP));
     rest.put(IN, source);
+    rest.mayFail(IN);
     Map<String, String> sink = Stage.settings(rabbit.sink(OUT, rabbit.address()));
     sink.put("topics", TOPIC);
     sink.put("consumer.override.isolation.level", "read_committed");

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
  * bridge has no topic, and one alert names it. The worker has its plugins where the images that
  * Strimzi builds have them.
  */
-@NeedsRelease
 class MonitoringIT {
   private static final Path FILES =
       Path.of(System.getProperty("babelqueue.root"), "config-examples", "monitoring");

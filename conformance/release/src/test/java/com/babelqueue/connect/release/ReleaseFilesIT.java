@@ -23,7 +23,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a user downloads is whole and says what it is. */
-@NeedsRelease
 class ReleaseFilesIT {
   private static final String WHOLE = "babelqueue-kafka-connect-" + ReleaseFolder.VERSION + ".zip";
 

@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Does what the README says under "Install", with the archive of the release and a Kafka that knows
  * nothing of this project.
  */
-@NeedsRelease
 class StockKafkaIT {
   private static final Duration LIMIT = Duration.ofMinutes(4);
   private static final String ORDINARY = "{\"orderId\":1}";

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
  * that they print what the page shows below them. Here the servers have free ports, timeouts are
  * longer, and a folder made of Kafka's published jars takes the place of the download.
  */
-@NeedsRelease
 class TutorialIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(20);

@@ -22,7 +22,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  */
 public final class ConnectFixture<B extends TestBroker> implements AutoCloseable {
   /** Generous, since it is only spent where a test fails. */
-  public static final Duration LIMIT = Duration.ofMinutes(5);
+  public static final Duration LIMIT = Stage.LIMIT;
 
   private final B broker;
   private final KafkaServer kafka;

@@ -149,6 +149,7 @@ abstract class PluginContract {
 
   /** {@code -Dlifecycle.rounds=100} is the long form. */
   @Test
+  @SystemTest
   final void nothingOutlivesItsConnector() throws Exception {
     String name = "short-lived";
     broker().createQueue(name);
@@ -214,6 +215,7 @@ abstract class PluginContract {
    * own HTTP server, which writes requests to its log at DEBUG before any connector sees them.
    */
   @Test
+  @SystemTest
   final void noSecretIsInAnyLogLine(@TempDir Path files) throws Exception {
     broker().createQueue("secrets");
     createTopics("secrets", "secrets" + DEAD_LETTERS);

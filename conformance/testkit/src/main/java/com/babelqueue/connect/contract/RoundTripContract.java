@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * <p>The records are made up anew for every seed; {@code -Dbabelqueue.roundtrip.seed} repeats a
  * run, whose seed is printed.
  */
+@SystemTest
 public abstract class RoundTripContract extends SinkTest {
   /** System property with the seed to use; without it the clock gives one. */
   public static final String SEED_PROPERTY = "babelqueue.roundtrip.seed";

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.TestBroker;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * <p>This class is the list of the tests and of what each one needs. The steps are in one scenario
  * class per subject.
  */
+@SystemTest
 public abstract class SinkContract extends SinkTest {
 
   @RegisterExtension private final CapabilityCheck check = new CapabilityCheck(this::capabilities);
@@ -86,6 +88,7 @@ public abstract class SinkContract extends SinkTest {
   }
 
   @Test
+  @OnOneBroker
   void attemptsOfTheHeaderGoIntoTheBody() throws Exception {
     new SinkDelivery(this).attemptsOfTheHeaderGoIntoTheBody();
   }
@@ -97,11 +100,13 @@ public abstract class SinkContract extends SinkTest {
   }
 
   @Test
+  @OnOneBroker
   void poisonAndWhatTheGateRefusesBecomeDeadLetters() throws Exception {
     new SinkDelivery(this).poisonAndWhatTheGateRefusesBecomeDeadLetters();
   }
 
   @Test
+  @OnOneBroker
   void tombstonesAreSkipped() throws Exception {
     new SinkDelivery(this).tombstonesAreSkipped();
   }
@@ -129,6 +134,7 @@ public abstract class SinkContract extends SinkTest {
   }
 
   @Test
+  @OnOneBroker
   void aDeadLetterThatConnectsProducerRefusesIsNoLostRecord() throws Exception {
     new SinkOddities(this).aDeadLetterThatConnectsProducerRefusesIsNoLostRecord();
   }
@@ -139,6 +145,7 @@ public abstract class SinkContract extends SinkTest {
   }
 
   @Test
+  @OnOneBroker
   void theTopicInATemplateIsTheOneAfterTransforms() throws Exception {
     new SinkOddities(this).theTopicInATemplateIsTheOneAfterTransforms();
   }
@@ -150,18 +157,7 @@ public abstract class SinkContract extends SinkTest {
 
   @Test
   @Needs(FAULT_RECOVERY)
-  void nothingIsLostOverDroppedConnectionsAndARestart() throws Exception {
-    new SinkFaults(this).nothingIsLostOverDroppedConnectionsAndARestart();
-  }
-
-  @Test
-  @Needs(FAULT_RECOVERY)
-  void committedOffsetsNeverRunAheadOfTheBroker() throws Exception {
-    new SinkFaults(this).committedOffsetsNeverRunAheadOfTheBroker();
-  }
-
-  @Test
-  @Needs(FAULT_RECOVERY)
+  @PerClient
   void anOutageIsOneWarningInTheLog() throws Exception {
     new SinkFaults(this).anOutageIsOneWarningInTheLog();
   }
@@ -172,16 +168,19 @@ public abstract class SinkContract extends SinkTest {
   }
 
   @Test
-  @Variant
-  @Needs(TAKEOVER)
-  void nothingIsLostWhenAFrozenWorkerIsReplaced() throws Exception {
-    new SinkChaos(this).nothingIsLostWhenAFrozenWorkerIsReplaced();
-  }
-
-  @Test
   @Needs(CHAOS)
+  @OnOneBroker
   void nothingIsLostInChaos() throws Exception {
-    new SinkChaos(this).nothingIsLostInChaos();
+    QueueKind kind = new QueueKind("chaos", broker()).withoutSources();
+    kind.sink = Optional.of(this::sink);
+    kind.sinkKeepsOrder = keepsOrder();
+    FaultScript.run(
+        kind,
+        false,
+        fault ->
+            fault == Fault.HALF_OPEN
+                || fault == Fault.CHAOS
+                || (fault == Fault.FREEZE && capabilities().has(TAKEOVER)));
   }
 
   /**

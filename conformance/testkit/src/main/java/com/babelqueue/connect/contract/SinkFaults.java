@@ -1,35 +1,23 @@
 package com.babelqueue.connect.contract;
 
 import static com.babelqueue.connect.contract.SinkTest.IN_FLIGHT;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.harness.Await;
-import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TestBroker;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
-import java.util.stream.IntStream;
 
-/** The scenarios of {@link SinkContract} that break connections and workers. */
+/** The scenarios of {@link SinkContract} that break connections. */
 final class SinkFaults {
 
   /** Several times what may be in flight; more makes the tests longer, not stricter. */
   private static final int PART = 3 * IN_FLIGHT;
-
-  private static final int MANY = 5 * PART;
-
-  /** Of each of the places where {@code many} is disturbed: three drops and a restart. */
-  private static final int MOST_DUPLICATES = 4 * IN_FLIGHT;
-
-  private static final long SEED = 20_261_130L;
 
   private final SinkContract contract;
   private final TestBroker broker;
@@ -37,95 +25,6 @@ final class SinkFaults {
   SinkFaults(SinkContract contract) {
     this.contract = contract;
     this.broker = contract.broker();
-  }
-
-  void nothingIsLostOverDroppedConnectionsAndARestart() throws Exception {
-    contract.create("many");
-    try (TcpProxy proxy = proxy()) {
-      contract.rest().put("many", contract.settings("many", through(proxy)));
-      int fed = feed("many", 0, PART);
-      contract.awaitDepth("many", PART);
-      for (int part = 1; part <= 2; part++) {
-        proxy.cutAfterBytes(halfOfAPart());
-        fed = feed("many", fed, PART);
-        contract.awaitDepth("many", (part + 1) * PART);
-      }
-      assertThat(contract.stage().worker().output())
-          .as("what Connect logs of an outage (CONNECT-18)")
-          .doesNotContain("RetriableException");
-      // The connection breaks in mid-flight and stays away while the worker stops and starts.
-      proxy.refuse();
-      proxy.cutAfterBytes(halfOfAPart());
-      fed = feed("many", fed, PART);
-      contract.awaitDepth("many", 3 * PART + 1);
-      contract.stage().worker().restart();
-      proxy.accept();
-      contract.awaitDepth("many", 4 * PART);
-      fed = feed("many", fed, PART);
-      contract.rest().restart("many", true);
-      contract.stage().awaitCommitted("many", "many", fed);
-
-      assertThat(proxy.connections()).as("connections were really broken").isGreaterThan(3);
-    }
-    List<NativeMessage> all = contract.take("many", Math.toIntExact(broker.ready("many")));
-    Set<Integer> firsts = new LinkedHashSet<>();
-    for (NativeMessage message : all) {
-      int number = Envelopes.number(message.body());
-      assertThat(message.body()).asString(UTF_8).isEqualTo(Envelopes.of(number));
-      firsts.add(number);
-    }
-    assertHoldsAll(firsts, MANY);
-    assertThat(all).as("duplicates").hasSizeLessThanOrEqualTo(MANY + MOST_DUPLICATES);
-    contract.rest().delete("many");
-  }
-
-  private static long halfOfAPart() {
-    return (long) PART * Envelopes.of(0).length() / 2;
-  }
-
-  /**
-   * The worker is killed, or the connector stops in good order while the broker confirms nothing
-   * any more; what it has committed by then must be with the broker.
-   */
-  void committedOffsetsNeverRunAheadOfTheBroker() throws Exception {
-    contract.create("offsets");
-    Random random = new Random(SEED);
-    Set<Integer> arrived = new LinkedHashSet<>();
-    int fed = 0;
-    try (TcpProxy proxy = proxy()) {
-      contract.rest().put("offsets", contract.settings("offsets", through(proxy)));
-      for (int round = 0; round < 2; round++) {
-        fed = feed("offsets", fed, 3 * IN_FLIGHT);
-        contract.awaitDepth("offsets", 1 + random.nextInt(2 * IN_FLIGHT));
-        boolean kill = round == 0;
-        if (kill) {
-          contract.stage().worker().kill();
-        } else {
-          proxy.stall();
-          fed = feed("offsets", fed, 2 * IN_FLIGHT);
-          contract.rest().stop("offsets");
-          contract.rest().awaitState("offsets", "STOPPED", 0, Stage.LIMIT);
-        }
-
-        long committed = contract.stage().committed("offsets", "offsets");
-        drain("offsets", arrived);
-        assertThat(arrived)
-            .as("what is below the committed offset, after round " + round)
-            .containsAll(IntStream.range(0, Math.toIntExact(committed)).boxed().toList());
-
-        proxy.dropConnections();
-        proxy.unstall();
-        if (kill) {
-          contract.stage().worker().restart();
-        } else {
-          contract.rest().resume("offsets");
-        }
-      }
-      contract.stage().awaitCommitted("offsets", "offsets", fed);
-    }
-    drain("offsets", arrived);
-    assertHoldsAll(arrived, fed);
-    contract.rest().delete("offsets");
   }
 
   /**
@@ -199,15 +98,5 @@ final class SinkFaults {
     contract
         .take(queue, Math.toIntExact(broker.ready(queue)))
         .forEach(message -> into.add(Envelopes.number(message.body())));
-  }
-
-  private void assertHoldsAll(Set<Integer> firsts, int count) {
-    List<Integer> inOrder = new ArrayList<>(firsts);
-    if (!contract.keepsOrder()) {
-      inOrder.sort(null);
-    }
-    assertThat(inOrder)
-        .as("numbers" + (contract.keepsOrder() ? " in the order of their first arrival" : ""))
-        .isEqualTo(IntStream.range(0, count).boxed().toList());
   }
 }

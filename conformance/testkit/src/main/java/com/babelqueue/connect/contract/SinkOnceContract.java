@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.NativeMessage;
-import com.babelqueue.connect.harness.TcpProxy;
+import com.babelqueue.connect.harness.PluginJar;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
@@ -26,91 +24,34 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a sink holds whose {@code delivery.guarantee} is more than at-least-once: whatever crashes,
- * the broker gets each record once. {@code -Dexactlyonce.kills=20} kills the worker more often.
+ * What a sink holds whose {@code delivery.guarantee} is more than at-least-once: the broker gets
+ * each record once. {@link DeploymentContract} has the crashes.
  */
+@SystemTest
 public abstract class SinkOnceContract extends SinkTest {
-  private static final int KILLS = Integer.getInteger("exactlyonce.kills", 1);
-
-  /** Several times what may be in flight, for each kill. */
-  private static final int PART = 5 * IN_FLIGHT;
-
-  /** Short enough that each kind of message is in flight whenever a fault strikes. */
-  private static final int STRETCH = IN_FLIGHT / 8;
-
-  private static final long SEED = 20_261_217L;
 
   /** The guarantee under test: {@code exactly-once}, or {@code effectively-once}. */
   protected abstract String guarantee();
 
   private Map<String, String> once(String name, InetSocketAddress at) {
     Map<String, String> settings = settings(name, at);
-    settings.put("delivery.guarantee", guarantee());
-    settings.put("kafka.bootstrap.servers", stage().kafka().bootstrapServers());
-    settings.put("consumer.override.isolation.level", "read_committed");
+    settings.putAll(onceSettings(guarantee(), stage()));
     return settings;
   }
 
-  /**
-   * Each kill leaves confirmed messages whose offsets were not committed, and is felt by them.
-   * Envelopes and ordinary messages take turns.
-   */
-  @Test
-  void eachRecordArrivesOnceThoughTheWorkerIsKilledAndTheConnectionCut() throws Exception {
-    create("once");
-    Random random = new Random(SEED);
-    OrdinaryTraffic traffic = new OrdinaryTraffic(SEED);
-    List<String> sent = new ArrayList<>();
-    try (TcpProxy proxy =
-        TcpProxy.to(broker().address().getHostString(), broker().address().getPort())) {
-      Map<String, String> settings = once("once", proxy.address());
-      settings.put("message.format", "auto");
-      rest().put("once", settings);
-      for (int kill = 0; kill < KILLS; kill++) {
-        int fed = sent.size();
-        List<ProducerRecord<byte[], byte[]>> part = mixed("once", fed, traffic);
-        part.forEach(record -> sent.add(new String(record.value(), UTF_8)));
-        stage().feed(part);
-        awaitDepth("once", fed + 1 + random.nextInt(PART / 2));
-        proxy.cutAfterBytes(random.nextInt(PART * 100));
-        awaitDepth("once", fed + PART / 2 + random.nextInt(PART / 2));
-        stage().worker().kill();
-        stage().worker().restart();
-      }
-      stage().awaitCommitted("once", "once", sent.size());
-    }
-
-    OrdinaryTraffic.assertExact(
-        sent, take("once", sent.size()).stream().map(NativeMessage::text).toList(), true);
-    awaitNothingElse("once");
-    rest().delete("once");
+  static Map<String, String> onceSettings(String guarantee, Stage stage) {
+    return Map.of(
+        "delivery.guarantee",
+        guarantee,
+        "kafka.bootstrap.servers",
+        stage.kafka().bootstrapServers(),
+        "consumer.override.isolation.level",
+        "read_committed");
   }
 
-  /** The records of one kill: stretches of envelopes, of messages without ids, and with ids. */
-  private List<ProducerRecord<byte[], byte[]>> mixed(
-      String topic, int from, OrdinaryTraffic traffic) {
-    boolean withIds = OrdinaryChaos.keepsRepeatedIds(broker());
-    List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
-    while (records.size() < PART) {
-      int next = from + records.size();
-      records.addAll(Stage.numbered(topic, next, next + 2 * STRETCH));
-      for (String body : OrdinaryChaos.bodies(traffic, STRETCH, broker())) {
-        records.add(Stage.record(topic, null, body, Map.of()));
-      }
-      for (String body : OrdinaryChaos.bodies(traffic, STRETCH, broker())) {
-        records.add(
-            withIds
-                ? TopicToQueue.withReusedId(topic, body)
-                : Stage.record(topic, null, body, Map.of()));
-      }
-    }
-    return records.subList(0, PART);
-  }
-
-  @Test
-  @Variant
-  void eachRecordArrivesOnceWhenAFrozenWorkerIsReplaced() throws Exception {
-    takeOver(at -> once(Takeover.NAME, at)).assertExactlyOnce(true);
+  @Override
+  final Stage startStage() {
+    return Stage.startWithoutCrashes(PluginJar.underTest());
   }
 
   /**
@@ -213,6 +154,7 @@ public abstract class SinkOnceContract extends SinkTest {
 
   /** The sink's consumer would read it otherwise. */
   @Test
+  @OnOneBroker
   void whatAnAbortedTransactionWroteDoesNotArrive() throws Exception {
     create("aborted");
     try (KafkaProducer<byte[], byte[]> producer =

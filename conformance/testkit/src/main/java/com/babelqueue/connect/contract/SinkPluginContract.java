@@ -27,6 +27,7 @@ public abstract class SinkPluginContract extends PluginContract {
 
   /** Otherwise the first dead letter would keep its partition's offsets for ever. */
   @Test
+  @OnOneBroker
   final void aDeadLetterTopicThatNobodyMakesIsNamed() throws Exception {
     broker().createQueue("letterless");
     Map<String, String> settings = settings("letterless", broker().address());

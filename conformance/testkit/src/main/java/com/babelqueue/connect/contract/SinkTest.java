@@ -7,14 +7,12 @@ import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConnectRest;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.PluginJar;
-import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.harness.TopicReader;
 import java.net.InetSocketAddress;
-import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -93,31 +91,17 @@ abstract class SinkTest {
   /** A sink's settings, with a dead-letter topic that tells reasons. */
   final Map<String, String> settings(String name, InetSocketAddress at) {
     Map<String, String> settings = Stage.sinkSettings(name, IN_FLIGHT, sink(name, at));
+    settings.putAll(deadLetterSettings(name));
+    return settings;
+  }
+
+  static Map<String, String> deadLetterSettings(String name) {
+    Map<String, String> settings = new HashMap<>();
     settings.put("errors.tolerance", "all");
     settings.put("errors.deadletterqueue.topic.name", name + ".dlq");
     settings.put("errors.deadletterqueue.topic.replication.factor", "1");
     settings.put("errors.deadletterqueue.context.headers.enable", "true");
     return settings;
-  }
-
-  /** Runs a {@link Takeover} of a sink with these settings for an address of its broker. */
-  final Arrivals takeOver(Function<InetSocketAddress, Map<String, String>> settings)
-      throws Exception {
-    create(Takeover.NAME);
-    try (TcpProxy proxy = TcpProxy.to(broker.address())) {
-      Takeover takeover =
-          new Takeover(Takeover.NAME, stage, proxy, new TopicToQueue(stage, broker, Takeover.NAME));
-      return takeover.run(
-          settings.apply(proxy.address()),
-          workers -> {
-            // With late confirmations the task has sent some records and buffers the others.
-            proxy.delayAnswers(Duration.ofMillis(500));
-            takeover.feed(5 * IN_FLIGHT);
-            takeover.awaitMore();
-            return new Takeover.Holding(
-                takeover.reporting(workers), () -> proxy.delayAnswers(Duration.ZERO), false);
-          });
-    }
   }
 
   /** Receives exactly so many. */

@@ -9,8 +9,6 @@ import static com.babelqueue.connect.contract.Capability.LOCKS;
 import static com.babelqueue.connect.contract.Capability.TAKEOVER;
 import static com.babelqueue.connect.contract.Capability.VERSION_GATE;
 import static com.babelqueue.connect.contract.Capability.WILDCARDS;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.babelqueue.connect.harness.TestBroker;
 import java.nio.file.Path;
@@ -18,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -35,11 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
  * class per subject.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SystemTest
 public abstract class SourceContract extends SourceTest {
-
-  // Tests that share a worker process run together, and last: an idle one with its Kafka costs CPU.
-  private static final int WITH_CRASHES = Order.DEFAULT + 1;
-  private static final int WITH_TRANSACTIONS = Order.DEFAULT + 2;
 
   @RegisterExtension private final CapabilityCheck check = new CapabilityCheck(this::capabilities);
 
@@ -116,10 +112,7 @@ public abstract class SourceContract extends SourceTest {
     return keepsOrder();
   }
 
-  /**
-   * Whether exactly-once is tested without {@link Variant}'s switch too. The runtime keeps the
-   * promise for all brokers, so one of them does for a quick build.
-   */
+  /** Has no effect: exactly-once is always tested. */
   protected boolean alwaysTriesExactlyOnce() {
     return false;
   }
@@ -129,9 +122,9 @@ public abstract class SourceContract extends SourceTest {
     return true;
   }
 
-  /** Whether faults strike amid a backlog here too; by default not on a {@link Variant}. */
+  /** Has no effect: faults always strike amid a backlog. */
   protected boolean alwaysTriesRepeats() {
-    return !getClass().isAnnotationPresent(Variant.class);
+    return true;
   }
 
   /** Whether a task that needs no messages does not notice that its broker is gone. */
@@ -139,7 +132,7 @@ public abstract class SourceContract extends SourceTest {
     return false;
   }
 
-  /** Creates a queue of the broker's older type, and returns whether it has one. */
+  /** Has no effect: list each type of queue in a {@link DeploymentContract}. */
   protected boolean createClassicQueue(TestBroker at, String name) throws Exception {
     return false;
   }
@@ -160,11 +153,13 @@ public abstract class SourceContract extends SourceTest {
   }
 
   @Test
+  @OnOneBroker
   void poisonGoesToTheDeadLetterTopicByteForByte() throws Exception {
     new SourceDelivery(this).poisonGoesToTheDeadLetterTopicByteForByte();
   }
 
   @Test
+  @PerClient
   void severalQueuesAreReadByTheirOwnTasksIntoTheirOwnTopics(@TempDir Path folder)
       throws Exception {
     new SourceDelivery(this).severalQueuesAreReadByTheirOwnTasksIntoTheirOwnTopics(folder);
@@ -176,6 +171,7 @@ public abstract class SourceContract extends SourceTest {
   }
 
   @Test
+  @OnOneBroker
   void aMessageReachesOnlyTopicsThatTheSettingsNameAndThatTakeIt() throws Exception {
     new SourceDelivery(this).aMessageReachesOnlyTopicsThatTheSettingsNameAndThatTakeIt();
   }
@@ -186,6 +182,7 @@ public abstract class SourceContract extends SourceTest {
   }
 
   @Test
+  @OnOneBroker
   void validationLooksAtTheTopicsToo() throws Exception {
     new SourceDelivery(this).validationLooksAtTheTopicsToo();
   }
@@ -198,20 +195,15 @@ public abstract class SourceContract extends SourceTest {
 
   @Test
   @Needs(HEADERS)
+  @OnOneBroker
   void aFilteredRecordIsSettled() throws Exception {
     new SourceDelivery(this).aFilteredRecordIsSettled();
   }
 
   @Test
   @Needs(FAULT_RECOVERY)
-  @Order(WITH_CRASHES)
-  void nothingIsLostWhateverBreaksOnTheWay() throws Exception {
-    new SourceFlow(this).nothingIsLostWhateverBreaksOnTheWay();
-  }
-
-  @Test
-  @Needs(FAULT_RECOVERY)
-  @Order(WITH_CRASHES)
+  @Order(Order.DEFAULT + 1) // Last, since its worker costs CPU while it is idle.
+  @PerClient
   void anOutageIsOneWarningInTheLog() throws Exception {
     new SourceFlow(this).anOutageIsOneWarningInTheLog();
   }
@@ -236,6 +228,7 @@ public abstract class SourceContract extends SourceTest {
 
   @Test
   @Needs(COMPETING_CONSUMERS)
+  @OnOneBroker
   void aStopWhileKafkaIsSilentAcknowledgesNothingAlthoughErrorsAreTolerated() throws Exception {
     new SourceFlow(this).aStopWhileKafkaIsSilentAcknowledgesNothingAlthoughErrorsAreTolerated();
   }
@@ -268,96 +261,45 @@ public abstract class SourceContract extends SourceTest {
   }
 
   @Test
-  @Needs(CHAOS)
-  @Order(WITH_CRASHES)
+  @OnOneBroker
+  @Needs({FAULT_RECOVERY, CHAOS})
   void nothingIsLostInChaos() throws Exception {
-    new SourceChaos(this).nothingIsLostInChaos();
+    FaultScript.run(
+        queueKind("chaos", keepsOrderInATakeover(false)),
+        false,
+        fault -> fault == Fault.CHAOS || (fault == Fault.FREEZE && capabilities().has(TAKEOVER)));
   }
 
   @Test
-  @Variant
-  @Needs(TAKEOVER)
-  @Order(WITH_CRASHES)
-  void nothingIsLostWhenAFrozenWorkerIsReplaced(@TempDir Path folder) throws Exception {
-    new SourceTakeover(this).nothingIsLostWhenAFrozenWorkerIsReplaced(folder);
-  }
-
-  @Test
-  @Variant
-  @Needs({TAKEOVER, EXACTLY_ONCE})
-  @Order(WITH_TRANSACTIONS)
-  void eachMessageIsInKafkaOnceWhenAFrozenWorkerIsReplaced(@TempDir Path folder) throws Exception {
-    new SourceTakeover(this).eachMessageIsInKafkaOnceWhenAFrozenWorkerIsReplaced(folder);
-  }
-
-  @Test
+  @OnOneBroker
   @Needs(EXACTLY_ONCE)
-  @Order(WITH_TRANSACTIONS)
   void eachMessageIsInKafkaOnceWhateverCrashes() throws Exception {
-    exactlyOnce().eachMessageIsInKafkaOnceWhateverCrashes();
+    FaultScript.run(
+        queueKind("crashes", keepsOrderInATakeover(true)),
+        true,
+        Set.of(Fault.CUT, Fault.KILL)::contains);
   }
 
+  /** With the setting that the deployments leave at its default. */
   @Test
+  @OnOneBroker
   @Needs(EXACTLY_ONCE)
-  @Order(WITH_TRANSACTIONS)
-  void theSameMessageSentAgainOnPurposeArrivesAgain(@TempDir Path folder) throws Exception {
-    Variants.assumeFullForm(getClass());
-    exactlyOnce().theSameMessageSentAgainOnPurposeArrivesAgain(folder);
-  }
-
-  @Test
-  @Needs(EXACTLY_ONCE)
-  @Order(WITH_TRANSACTIONS)
-  void theSameBodyWithOtherHeadersSurvivesACrash(@TempDir Path folder) throws Exception {
-    exactlyOnce().theSameBodyWithOtherHeadersSurvivesACrash(folder);
-  }
-
-  @Test
-  @Needs(EXACTLY_ONCE)
-  @Order(WITH_TRANSACTIONS)
   void restartsGiveTheExactSequence() throws Exception {
-    try (SourceRepeats repeats = repeats("restarts")) {
-      repeats.restartsGiveTheExactSequence();
-    }
+    QueueKind kind = queueKind("restarts", keepsOrder());
+    FaultScript.run(
+        kind.sourcesWith(Map.of("identical.messages", "may-duplicate")), true, Fault::isOrderly);
   }
 
-  @Test
-  @Needs(EXACTLY_ONCE)
-  @Order(WITH_TRANSACTIONS)
-  void killsLoseNothingThatRepeats(@TempDir Path folder) throws Exception {
-    assumeTrue(
-        !numbersMessages() || Boolean.getBoolean("exactlyonce.all"),
-        "this broker numbers its messages; needs -Dexactlyonce.all");
-    try (SourceRepeats repeats = repeats("kills")) {
-      repeats.killsLoseNothingThatRepeats(folder);
-    }
-  }
-
-  @Test
-  @Variant
-  @Needs(EXACTLY_ONCE)
-  @Order(WITH_TRANSACTIONS + 1)
-  void aBrokersCrashDuplicatesNoUniqueId(@TempDir Path folder) throws Exception {
-    try (SourceRepeats repeats = repeats("crashes")) {
-      repeats.aBrokersCrashDuplicatesNoUniqueId(folder);
-    }
-  }
-
-  private SourceExactlyOnce exactlyOnce() {
-    assumeExactlyOnce();
-    return new SourceExactlyOnce(this);
-  }
-
-  private SourceRepeats repeats(String name) {
-    assumeExactlyOnce();
-    assumeFalse(broker.keepsMessages(), "a stream resumes at its offset and recognizes nothing");
-    assumeTrue(
-        alwaysTriesRepeats() || Boolean.getBoolean("exactlyonce.all"),
-        "the broker's usual queue stands for this one; needs -Dexactlyonce.all");
-    return new SourceRepeats(this, name);
-  }
-
-  private void assumeExactlyOnce() {
-    assumeTrue(alwaysTriesExactlyOnce() || Boolean.getBoolean("variants"), "needs -Dvariants");
+  private QueueKind queueKind(String name, boolean ordered) {
+    QueueKind kind = new QueueKind(name, broker);
+    kind.source = Optional.of(this::source);
+    kind.numbered = numbersMessages();
+    kind.noticesOutages = !missesAnOutageWhileIdle();
+    return kind.withoutSinks()
+        .createdBy(queue -> createOrderedQueue(broker, queue))
+        .ordered(ordered ? QueueKind.Ordering.ALWAYS : QueueKind.Ordering.NEVER)
+        .displacing(this::mayBeDisplaced)
+        .sourcesWith(ordered())
+        .sourcesWith(shortLocks());
   }
 }

@@ -18,12 +18,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** The scenarios of {@link SourceContract} for outages, back-pressure, pauses and stops. */
 final class SourceFlow {
@@ -33,11 +30,6 @@ final class SourceFlow {
    * far above what one takes on a busy machine.
    */
   private static final Duration HAND_BACK_LIMIT = Duration.ofSeconds(30);
-
-  /** How long a new connection may take to get what it should not; one that does is quicker. */
-  private static final Duration SILENCE = Duration.ofSeconds(5);
-
-  private static final int MANY = 5_000;
 
   /** Enough for a line with each of them to be seen. */
   static final int ATTEMPTS = 8;
@@ -50,72 +42,6 @@ final class SourceFlow {
     this.contract = contract;
     this.broker = contract.broker;
     this.kafka = contract.kafka;
-  }
-
-  /** Only what breaks may leave duplicates: a task that stops settles or hands back all it has. */
-  void nothingIsLostWhateverBreaksOnTheWay() throws Exception {
-    contract.createOrderedQueue(broker, "many");
-    broker.send("many", Envelopes.range(0, MANY));
-    contract.stage().createTopic("many");
-    try (TcpProxy proxy =
-            TcpProxy.to(broker.address().getHostString(), broker.address().getPort());
-        TopicReader reader = contract.stage().kafka().reader("many")) {
-      Map<String, String> settings =
-          contract.settings(
-              "many", new InetSocketAddress(InetAddress.getLoopbackAddress(), proxy.port()));
-      settings.put("reconnect.backoff.max.ms", "1000");
-      // It would not wait long enough for a broker of a busy machine.
-      settings.put("validate.connection", "false");
-      settings.putAll(contract.ordered());
-      // Slow enough that all of it happens on the way.
-      settings.put("producer.override.linger.ms", "100");
-      settings.put("producer.override.batch.size", "1000000");
-      contract.stage().rest().put("many", settings);
-      for (int part = 1; part <= 2; part++) {
-        reader.read(part * MANY / 6, LIMIT);
-        contract.stage().rest().restart("many", true);
-      }
-      List<ConsumerRecord<byte[], byte[]>> read = reader.read(3 * MANY / 6, LIMIT);
-      assertThat(read)
-          .extracting(Envelopes::number)
-          .as("numbers after restarts of the task")
-          .doesNotHaveDuplicates();
-      // The broker still holds messages for the old link when the next one comes.
-      proxy.stallOpenConnections();
-      contract.stage().rest().restart("many", true);
-      reader.readUntil(all -> all.size() > read.size() + 2 * IN_FLIGHT, SILENCE);
-      proxy.unstall();
-      reader.read(4 * MANY / 6, LIMIT);
-      contract.stage().worker().kill();
-      contract.stage().worker().restart();
-      reader.read(5 * MANY / 6, LIMIT);
-      assertThat(broker.keepsMessages() || broker.unsettled("many") > 0)
-          .as("messages are still on their way")
-          .isTrue();
-      contract.stage().kafka().restart();
-
-      Set<Integer> firsts = new LinkedHashSet<>();
-      reader.readUntil(
-          all -> {
-            if (all.size() < MANY) {
-              return false;
-            }
-            all.forEach(record -> firsts.add(Envelopes.number(record)));
-            return firsts.size() == MANY;
-          },
-          LIMIT);
-      List<Integer> inOrder = new ArrayList<>(firsts);
-      if (!contract.keepsOrder()) {
-        inOrder.sort(null);
-      }
-      assertThat(inOrder)
-          .as("numbers in the order of their first arrival")
-          .isEqualTo(IntStream.range(0, MANY).boxed().toList());
-      contract.awaitEmpty("many");
-      assertThat(reader.readToEnd(LIMIT))
-          .hasSizeBetween(MANY, MANY + 3 * contract.repeatedByALoss());
-    }
-    contract.stage().rest().delete("many");
   }
 
   /** However often the client tries, and whatever else logs in the worker. */

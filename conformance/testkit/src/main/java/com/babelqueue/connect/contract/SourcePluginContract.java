@@ -27,6 +27,7 @@ public abstract class SourcePluginContract extends PluginContract {
 
   /** Connect would wait for the topic for ever, and no other message would pass. */
   @Test
+  @OnOneBroker
   final void aDeadLetterWithoutATopicStaysOnItsQueueAndStopsNobody() throws Exception {
     broker().createQueue("letterless");
     fixture().kafka().createTopic("letterless", 1, Map.of());

@@ -9,8 +9,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,9 +29,8 @@ abstract class SourceTest {
 
   private ConnectFixture<TestBroker> fixture;
 
-  // Each is null before the first test that needs it.
-  private Stage crashing;
-  private Stage transactional;
+  // Null before the first test that needs it.
+  private Stage stage;
 
   /** Starts the broker, or finds it. */
   protected abstract TestBroker startBroker() throws Exception;
@@ -72,14 +69,6 @@ abstract class SourceTest {
     at.createQueue(name);
   }
 
-  /**
-   * How many messages may come twice when a connection or a worker is lost: what was in flight, or
-   * what was read of a stream since Connect last stored how far.
-   */
-  final int repeatedByALoss() {
-    return broker.keepsMessages() ? Integer.MAX_VALUE / 100 : IN_FLIGHT;
-  }
-
   @BeforeAll
   final void start() throws Exception {
     broker = startBroker();
@@ -93,7 +82,9 @@ abstract class SourceTest {
 
   @AfterAll
   final void stop() {
-    Stream.of(crashing, transactional).filter(Objects::nonNull).forEach(Stage::close);
+    if (stage != null) {
+      stage.close();
+    }
     if (fixture != null) {
       fixture.close();
     } else if (broker != null) {
@@ -101,27 +92,12 @@ abstract class SourceTest {
     }
   }
 
-  /**
-   * A worker that may be killed, with a Kafka of its own; started when first asked for. It has no
-   * transactions, since tests restart this Kafka, whose version has KAFKA-20734.
-   */
+  /** A worker with a log and a Kafka of its own; started when first asked for. */
   final Stage stage() {
-    if (crashing == null) {
-      crashing = Stage.start(PluginJar.underTest());
+    if (stage == null) {
+      stage = Stage.start(PluginJar.underTest());
     }
-    return crashing;
-  }
-
-  /** The same with transactions, in place of the other; its Kafka must not be restarted. */
-  final Stage exactlyOnceStage() {
-    if (crashing != null) {
-      crashing.close();
-      crashing = null;
-    }
-    if (transactional == null) {
-      transactional = Stage.startExactlyOnce(PluginJar.underTest());
-    }
-    return transactional;
+    return stage;
   }
 
   final void connect(String queue) throws Exception {

@@ -36,8 +36,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * Topics have one partition. One test thread.
  */
 public final class Stage implements AutoCloseable {
-  /** Generous, since it is only spent where a test fails. */
-  public static final Duration LIMIT = Duration.ofMinutes(10);
+  /** For one step of a test. A failed task ends the wait sooner. */
+  public static final Duration LIMIT = Duration.ofMinutes(3);
 
   private static final String WORKER_HEAP = "320m";
   private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
@@ -56,17 +56,12 @@ public final class Stage implements AutoCloseable {
 
   /** Starts Kafka and a worker with these plugin jars. */
   public static Stage start(Path... plugins) {
-    return start(UnaryOperator.identity(), Stage::process, plugins);
+    return start(UnaryOperator.identity(), plugins);
   }
 
-  /** The same with a worker that has transactions for sources. */
-  public static Stage startExactlyOnce(Path... plugins) {
-    return start(
-        // A task that a slow machine does not let stop in time ends as in a crash.
-        worker ->
-            worker.withExactlyOnce().withProperty("task.shutdown.graceful.timeout.ms", "15000"),
-        Stage::process,
-        plugins);
+  /** The same with more settings of the worker. */
+  static Stage start(UnaryOperator<WorkerSettings> more, Path... plugins) {
+    return start(more, Stage::process, plugins);
   }
 
   /**

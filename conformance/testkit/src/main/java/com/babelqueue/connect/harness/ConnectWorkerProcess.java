@@ -31,7 +31,7 @@ public final class ConnectWorkerProcess implements RunningWorker {
           "-XX:C1MaxInlineSize=10",
           "-XX:MetaspaceSize=256m");
 
-  /** For a quicker start. CI has the bytecode of the plugin jars verified. */
+  /** For a quicker start. The deployment tests have the bytecode of the plugin jars verified. */
   private static final List<String> UNVERIFIED =
       List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
 
@@ -83,7 +83,7 @@ public final class ConnectWorkerProcess implements RunningWorker {
     if (!more.isEmpty()) {
       options.add(more);
     }
-    if (!Boolean.getBoolean("variants")) {
+    if (!System.getProperty("babelqueue.bytecode", "").equals("verified")) {
       options.addAll(UNVERIFIED);
     }
     return start(settings, maxHeap, options);
@@ -142,12 +142,12 @@ public final class ConnectWorkerProcess implements RunningWorker {
 
   /** Returns all lines that the worker and its predecessors printed. */
   public List<String> log() {
-    return running().output();
+    return ChildProcess.lines(directory.path().resolve("output"));
   }
 
   /** Returns all lines at WARN and above that the worker and its predecessors printed. */
   public List<String> warnings() {
-    return LogWarnings.of(running().output());
+    return LogWarnings.of(log());
   }
 
   /** Ends the worker by SIGKILL: nothing is handed back, committed or closed. */
@@ -202,7 +202,13 @@ public final class ConnectWorkerProcess implements RunningWorker {
     return process;
   }
 
-  private void stop() {
+  /** Whether a process runs or is frozen. */
+  public boolean isStarted() {
+    return process != null;
+  }
+
+  /** Stops the worker in good order; nothing when it is stopped. */
+  public void stop() {
     if (process != null) {
       process.thaw();
       process.closeInput();

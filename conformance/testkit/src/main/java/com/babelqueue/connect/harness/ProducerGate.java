@@ -3,7 +3,9 @@ package com.babelqueue.connect.harness;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -22,13 +24,18 @@ import org.apache.kafka.clients.producer.RecordMetadata;
  */
 public final class ProducerGate implements ProducerInterceptor<byte[], byte[]> {
   private static final String FILE = "gate.file";
-  private static final String REPEATS_ONLY = "gate.repeats.only";
+  private static final String HOLDS = "gate.holds";
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
   private Path file;
 
-  /** The topics and values so far; null where every record is held up. */
-  private Set<List<Object>> sent;
+  private String holds;
+
+  /** The topics and values so far. */
+  private final Set<List<Object>> sent = new HashSet<>();
+
+  /** By topic. */
+  private final Map<String, byte[]> lastValues = new HashMap<>();
 
   /** The settings that give a connector's producer this gate. */
   public static Map<String, String> settings(Path file) {
@@ -41,8 +48,20 @@ public final class ProducerGate implements ProducerInterceptor<byte[], byte[]> {
 
   /** The same for a gate that holds up only a value which its topic has had before. */
   public static Map<String, String> settingsForRepeats(Path file) {
+    return holding("repeats", file);
+  }
+
+  /**
+   * The same for a gate that lets pass the record with which a task corrects its offset: an empty
+   * one, or a copy of the last.
+   */
+  public static Map<String, String> settingsForNewValues(Path file) {
+    return holding("new", file);
+  }
+
+  private static Map<String, String> holding(String records, Path file) {
     Map<String, String> settings = new HashMap<>(settings(file));
-    settings.put("producer.override." + REPEATS_ONLY, "true");
+    settings.put("producer.override." + HOLDS, records);
     return settings;
   }
 
@@ -54,12 +73,12 @@ public final class ProducerGate implements ProducerInterceptor<byte[], byte[]> {
   @Override
   public void configure(Map<String, ?> settings) {
     file = Path.of(settings.get(FILE).toString());
-    sent = settings.containsKey(REPEATS_ONLY) ? new HashSet<>() : null;
+    holds = String.valueOf(settings.get(HOLDS));
   }
 
   @Override
   public ProducerRecord<byte[], byte[]> onSend(ProducerRecord<byte[], byte[]> record) {
-    if (sent != null && sent.add(List.of(record.topic(), Arrays.toString(record.value())))) {
+    if (!holds(record.topic(), record.value())) {
       return record;
     }
     pass(file, record);
@@ -67,10 +86,22 @@ public final class ProducerGate implements ProducerInterceptor<byte[], byte[]> {
     return record;
   }
 
+  private boolean holds(String topic, byte[] value) {
+    return switch (holds) {
+      case "repeats" -> !sent.add(List.of(topic, Arrays.toString(value)));
+      case "new" ->
+          value != null && value.length > 0 && !Arrays.equals(lastValues.put(topic, value), value);
+      default -> true;
+    };
+  }
+
   private static void pass(Path file, ProducerRecord<byte[], byte[]> record) {
     if (Files.exists(file)) {
       try {
-        Files.writeString(file, record.topic());
+        Files.writeString(file, record.topic(), StandardOpenOption.TRUNCATE_EXISTING);
+      } catch (NoSuchFileException e) {
+        // The test has just opened the gate.
+        return;
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

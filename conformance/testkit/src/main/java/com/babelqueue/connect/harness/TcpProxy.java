@@ -36,6 +36,7 @@ public final class TcpProxy implements AutoCloseable {
   private ServerSocket listener;
   private Thread acceptor;
   private long silent;
+  private int stalledPumps;
   private boolean hangingUp;
   private boolean closed;
   private long bytesUntilCut = NO_CUT;
@@ -178,6 +179,21 @@ public final class TcpProxy implements AutoCloseable {
     silence(0);
   }
 
+  /** Returns whether something waits for the end of a stall. */
+  public boolean holdsBytesBack() {
+    synchronized (lock) {
+      return stalledPumps > 0;
+    }
+  }
+
+  /** Ends a refusal, a stall and a delay, and calls off a cut. */
+  public void heal() {
+    cutAfterBytes(NO_CUT);
+    delayAnswers(Duration.ZERO);
+    accept();
+    unstall();
+  }
+
   /** Connections up to this one, by their count, are stalled. */
   private void silence(long last) {
     synchronized (lock) {
@@ -288,11 +304,14 @@ public final class TcpProxy implements AutoCloseable {
   private void awaitSound(long number) {
     synchronized (lock) {
       while (number <= silent && !closed) {
+        stalledPumps++;
         try {
           lock.wait(1000);
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
           return;
+        } finally {
+          stalledPumps--;
         }
       }
     }

@@ -105,6 +105,13 @@ public final class TopicReader implements AutoCloseable {
     return List.copyOf(records);
   }
 
+  /** Does what {@link #readToEnd} does, and then forgets the records. */
+  public List<ConsumerRecord<byte[], byte[]>> drain(Duration limit) {
+    List<ConsumerRecord<byte[], byte[]>> read = readToEnd(limit);
+    records.clear();
+    return read;
+  }
+
   private boolean assigned() {
     return !partitions.isEmpty();
   }

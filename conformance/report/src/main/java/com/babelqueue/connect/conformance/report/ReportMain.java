@@ -36,10 +36,13 @@ public final class ReportMain {
     write(report, Path.of(args[1]), Clock.systemUTC().instant(), partial, System.out);
     // A partial report is about what has run so far, in any build.
     Instant since = partial ? Instant.MIN : Instant.parse(args[3]);
-    List<Skip> skips = Skip.collect(root, since);
+    List<TestResult> skips = TestResult.skips(root, since);
     Path list = Path.of(args[1], "not-run.md");
     SkipTable.write(skips, list, System.out);
     Files.writeString(Path.of(args[1], "last-lines.txt"), SkipTable.remedies(skips, list));
+    // Only .ci/run fails on these: another machine may lack servers.
+    List<String> expected = Files.readAllLines(root.resolve(".ci/expected-skips"));
+    Files.write(Path.of(args[1], "unexplained-skips.txt"), SkipTable.unexplained(skips, expected));
     if (!report.isGood() && !partial) {
       System.exit(1);
     }

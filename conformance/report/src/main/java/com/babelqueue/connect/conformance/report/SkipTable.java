@@ -24,19 +24,17 @@ final class SkipTable {
   private static final String ELSEWHERE = " is not covered here: ";
 
   /** A reason that has a remedy ends with it. */
-  private static final Pattern REMEDY = Pattern.compile("\\brun (\\S+/\\S+)$|needs (-[DP]\\w+)$");
+  private static final Pattern REMEDY = Pattern.compile("\\brun (\\S+/\\S+)$");
 
   private SkipTable() {}
 
   /** The lines that end a build: how many tests did not run, and the commands that change that. */
-  static String remedies(List<Skip> skips, Path list) {
-    Map<String, List<Skip>> byCommand = new TreeMap<>();
-    for (Skip skip : skips) {
+  static String remedies(List<TestResult> skips, Path list) {
+    Map<String, List<TestResult>> byCommand = new TreeMap<>();
+    for (TestResult skip : skips) {
       Matcher remedy = REMEDY.matcher(skip.reason());
       if (remedy.find()) {
-        String command =
-            remedy.group(1) == null ? "mvn verify " + remedy.group(2) : remedy.group(1);
-        byCommand.computeIfAbsent(command, any -> new ArrayList<>()).add(skip);
+        byCommand.computeIfAbsent(remedy.group(1), any -> new ArrayList<>()).add(skip);
       }
     }
     StringBuilder lines =
@@ -47,28 +45,27 @@ final class SkipTable {
     return lines.toString();
   }
 
-  private static String needs(List<Skip> tests) {
+  private static String needs(List<TestResult> tests) {
     List<String> missing =
         tests.stream()
-            .map(Skip::reason)
-            .filter(reason -> !reason.startsWith("needs -"))
+            .map(TestResult::reason)
             .map(reason -> reason.replaceFirst("[;:] run \\S+$", ""))
             .distinct()
             .sorted()
             .toList();
-    return missing.isEmpty() ? "run with" : "(" + String.join(", ", missing) + ") run after";
+    return "(" + String.join(", ", missing) + ") run after";
   }
 
   /** Prints a row for each reason, and writes a row for each test into the file. */
-  static void write(List<Skip> skips, Path file, PrintStream console) throws IOException {
-    Map<String, List<Skip>> byReason =
+  static void write(List<TestResult> skips, Path file, PrintStream console) throws IOException {
+    Map<String, List<TestResult>> byReason =
         skips.stream().collect(groupingBy(SkipTable::summary, TreeMap::new, toList()));
     StringBuilder all = new StringBuilder("| module | test | why |\n| --- | --- | --- |\n");
     console.printf(ROW, "tests", "why", "where");
     byReason.forEach(
         (reason, tests) -> {
           console.printf(ROW, tests.size(), reason, classes(tests));
-          for (Skip skip : tests) {
+          for (TestResult skip : tests) {
             String test = skip.type() + "#" + skip.name();
             all.append(
                 "| %s | %s | %s |\n".formatted(skip.module(), cell(test), cell(skip.reason())));
@@ -78,14 +75,35 @@ final class SkipTable {
     console.printf("[not run] %5d  in all, listed in %s%n", skips.size(), file);
   }
 
-  private static String summary(Skip skip) {
+  /**
+   * The skips that no line of the list explains.
+   *
+   * @param list lines of a pattern for the class's name, a space, and a part of the reason
+   */
+  static List<String> unexplained(List<TestResult> skips, List<String> list) {
+    List<String[]> expected =
+        list.stream()
+            .filter(line -> !line.isBlank() && !line.startsWith("#"))
+            .map(line -> line.split(" +", 2))
+            .toList();
+    return skips.stream()
+        .filter(
+            skip ->
+                expected.stream()
+                    .noneMatch(
+                        line -> skip.type().matches(line[0]) && skip.reason().contains(line[1])))
+        .map(skip -> skip.type() + "#" + skip.name() + ": " + skip.reason())
+        .toList();
+  }
+
+  private static String summary(TestResult skip) {
     return skip.reason().contains(ELSEWHERE)
         ? "conformance cases that another module runs"
         : skip.reason();
   }
 
-  private static String classes(List<Skip> tests) {
-    List<String> classes = tests.stream().map(Skip::type).distinct().sorted().toList();
+  private static String classes(List<TestResult> tests) {
+    List<String> classes = tests.stream().map(TestResult::type).distinct().sorted().toList();
     int more = classes.size() - CLASSES_SHOWN;
     return more <= 0
         ? String.join(", ", classes)

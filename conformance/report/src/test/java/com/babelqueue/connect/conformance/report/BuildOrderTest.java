@@ -93,8 +93,9 @@ class BuildOrderTest {
   }
 
   private static String artifact(Path module) {
-    // The first is the parent's.
-    return artifacts(text(module.resolve("pom.xml"))).skip(1).findFirst().orElseThrow();
+    return artifacts(text(module.resolve("pom.xml")).replaceFirst("(?s)<parent>.*</parent>", ""))
+        .findFirst()
+        .orElseThrow();
   }
 
   private static String text(Path file) {

@@ -1,79 +1,73 @@
 package com.babelqueue.connect.conformance.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import com.babelqueue.connect.contract.SystemTest;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
 
-/**
- * Writes into docs/development/guarantees.md which connector has passed which inherited test of
- * this build.
- */
-@EnabledIfSystemProperty(
-    named = "babelqueue.docs.write",
-    matches = "true",
-    disabledReason = "writes a page of the docs; needs -Dbabelqueue.docs.write=true")
+/** Holds docs/development/guarantees.md against the reports of this build. */
+@SystemTest
 class GuaranteeTableTest {
   private static final Path ROOT = Path.of(System.getProperty("babelqueue.root"));
-  private static final List<String> BROKERS =
-      List.of("sqs", "rabbitmq", "servicebus", "pulsar", "redis", "artemis");
-  private static final Pattern PROMISE = Pattern.compile("(?m)^\\| (P\\d+) .*");
-  private static final Pattern INHERITED = Pattern.compile("\\*`(\\w+)`\\*");
+  private static final Pattern SHOWN_BY = Pattern.compile("(?m)^\\| (P\\d+) .*\\|(.*)\\|$");
 
-  /** What follows the tag of a test that did not pass says why. */
-  private static final Pattern PASSED =
-      Pattern.compile("<testcase name=\"(\\w+)[^>]*>(?!\\s*<(skipped|failure|error))");
+  /** A class, a method or a fault; in italics if every broker has it. */
+  private static final Pattern TEST = Pattern.compile("(\\*?)`(\\w+\\.)?(\\w+)`");
 
-  @Test
-  void eachInheritedTestOfAPromiseHasRun() throws IOException {
-    Path page = ROOT.resolve("docs/development/guarantees.md");
-    String text = Files.readString(page);
-    StringBuilder table =
-        new StringBuilder("| | what was tried | " + String.join(" | ", BROKERS) + " |\n");
-    table.append("| --- ".repeat(2 + BROKERS.size())).append("|\n");
-    for (MatchResult promise : PROMISE.matcher(text).results().toList()) {
-      for (MatchResult test : INHERITED.matcher(promise.group()).results().toList()) {
-        table.append(
-            "| %s | `%s` |%s\n".formatted(promise.group(1), test.group(1), cells(test.group(1))));
-      }
-    }
-    Files.writeString(
-        page, text.replaceFirst("(?s)(?<=<!-- tried -->\n).*(?=<!-- end -->)", table.toString()));
-  }
-
-  private static String cells(String test) throws IOException {
-    StringBuilder cells = new StringBuilder();
-    for (String broker : BROKERS) {
-      cells
-          .append(passed("source", broker, test) ? " →" : "")
-          .append(passed("sink", broker, test) ? " ←" : "")
-          .append(" |");
-    }
-    assertThat(cells).as("who passed " + test).containsPattern("[→←]");
-    return cells.toString();
-  }
-
-  private static boolean passed(String direction, String broker, String test) throws IOException {
-    Path folder = ROOT.resolve(direction + "-connectors/" + broker + "/target/failsafe-reports");
-    assumeTrue(Files.isDirectory(folder), "the integration tests have not run");
-    try (DirectoryStream<Path> reports = Files.newDirectoryStream(folder, "TEST-*.xml")) {
-      for (Path report : reports) {
-        if (PASSED
-            .matcher(Files.readString(report))
+  @TestFactory
+  Stream<DynamicTest> eachTestOfAPromiseHasRun() throws IOException {
+    List<TestResult> results = TestResult.collect(ROOT, Instant.MIN);
+    assumeTrue(
+        Files.isDirectory(ROOT.resolve("conformance/deployment/target/failsafe-reports")),
+        "the system tests have not run");
+    List<MatchResult> promises =
+        SHOWN_BY
+            .matcher(Files.readString(ROOT.resolve("docs/development/guarantees.md")))
             .results()
-            .anyMatch(one -> one.group(1).equals(test))) {
-          return true;
-        }
-      }
+            .toList();
+    assertThat(promises).hasSizeGreaterThan(14);
+    return promises.stream()
+        .flatMap(promise -> TEST.matcher(promise.group(2)).results())
+        .map(
+            test ->
+                dynamicTest(
+                    test.group(3),
+                    () -> assertHasRun(test.group(3), !test.group(1).isEmpty(), results)));
+  }
+
+  /** Whether a test may be skipped, {@code .ci/expected-skips} says. */
+  private static void assertHasRun(String test, boolean onEveryBroker, List<TestResult> results) {
+    Pattern word = Pattern.compile("\\b" + test + "\\b");
+    List<TestResult> found =
+        results.stream().filter(one -> word.matcher(one.type() + " " + one.name()).find()).toList();
+    assertThat(found).as("results of %s", test).isNotEmpty();
+    assumeFalse(found.stream().allMatch(TestResult::isSkipped), test + " was skipped everywhere");
+    if (onEveryBroker) {
+      // A deployment without its server has no results by fault.
+      Stream<TestResult> skipped =
+          results.stream().filter(one -> one.isSkipped() && one.type().endsWith("DeploymentIT"));
+      String classes =
+          Stream.concat(found.stream(), skipped)
+              .map(TestResult::type)
+              .distinct()
+              .toList()
+              .toString();
+      assertThat(classes.toLowerCase(Locale.ROOT))
+          .as("classes that have run %s", test)
+          .contains(ROOT.resolve("conformance/brokers").toFile().list());
     }
-    return false;
   }
 }

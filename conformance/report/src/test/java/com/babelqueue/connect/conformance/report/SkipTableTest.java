@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SkipTableTest {
 
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
-  private static final String VARIANT =
-      "<skipped message=\"System property [variants] does not exist ==&gt; needs -Dvariants\"/>";
+  private static final String DISABLED =
+      "<skipped message=\"System property [account] does not exist ==&gt; needs an account\"/>";
 
   @TempDir private Path root;
 
@@ -42,7 +42,7 @@ class SkipTableTest {
   private List<String> console() throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     SkipTable.write(
-        Skip.collect(root, START), root.resolve("all.md"), new PrintStream(out, true, UTF_8));
+        TestResult.skips(root, START), root.resolve("all.md"), new PrintStream(out, true, UTF_8));
     return out.toString(UTF_8).lines().map(line -> line.replaceAll(" {2,}", " | ")).toList();
   }
 
@@ -51,18 +51,18 @@ class SkipTableTest {
     report(
         "smt/target/surefire-reports", "OneTest", "", assumption("Assumption failed: no Docker"));
     for (String type : List.of("AIT", "BIT", "CIT")) {
-      report("sinks/redis/target/failsafe-reports", type, VARIANT, VARIANT);
+      report("sinks/redis/target/failsafe-reports", type, DISABLED, DISABLED);
     }
 
     assertThat(console())
         .hasSize(4)
         .containsSequence(
-            "[not run] | 6 | needs -Dvariants | AIT, BIT and 1 more",
+            "[not run] | 6 | needs an account | AIT, BIT and 1 more",
             "[not run] | 1 | no Docker | OneTest");
     assertThat(Files.readAllLines(root.resolve("all.md")))
         .hasSize(9)
         .contains(
-            "| sinks/redis | CIT#t1 | needs -Dvariants |", "| smt | OneTest#t1 | no Docker |");
+            "| sinks/redis | CIT#t1 | needs an account |", "| smt | OneTest#t1 | no Docker |");
   }
 
   @Test
@@ -70,26 +70,25 @@ class SkipTableTest {
     report(
         "smt/target/surefire-reports",
         "OneTest",
-        VARIANT,
+        DISABLED,
         assumption("Assumption failed: no Docker"),
         assumption("no redis-server; run .ci/install-servers"),
         "<skipped message=\"no redis-server; run .ci/install-servers\"/>",
         assumption("no rabbitmq-server (download failed, see a/b.log); run .ci/install-servers"));
 
-    assertThat(SkipTable.remedies(Skip.collect(root, START), Path.of("all.md")).lines())
+    assertThat(SkipTable.remedies(TestResult.skips(root, START), Path.of("all.md")).lines())
         .containsExactly(
             "5 tests did not run; all.md says why.",
-            "    3 of them (no rabbitmq-server (download failed, see a/b.log), no redis-server) run after: .ci/install-servers",
-            "    1 of them run with: mvn verify -Dvariants");
+            "    3 of them (no rabbitmq-server (download failed, see a/b.log), no redis-server) run after: .ci/install-servers");
   }
 
   @Test
   void leavesOutSummariesAndReportsOfEarlierBuilds() throws IOException {
-    Path old = report("smt/target/surefire-reports", "GoneTest", VARIANT);
+    Path old = report("smt/target/surefire-reports", "GoneTest", DISABLED);
     Files.writeString(old.resolveSibling("failsafe-summary.xml"), "<a><skipped>4</skipped></a>");
     Files.setLastModifiedTime(old, FileTime.from(START.minusSeconds(1)));
 
-    assertThat(Skip.collect(root, START)).isEmpty();
+    assertThat(TestResult.skips(root, START)).isEmpty();
   }
 
   @Test
@@ -97,5 +96,16 @@ class SkipTableTest {
     report("smt/target/surefire-reports", "OneTest", "<skipped/>");
 
     assertThat(console()).contains("[not run] | 1 | no reason given | OneTest");
+  }
+
+  @Test
+  void theListExplainsASkipOnlyByItsClassAndItsReason() throws IOException {
+    report("smt/target/surefire-reports", "OneTest", DISABLED, "", assumption("no Docker"));
+    report("smt/target/surefire-reports", "OtherTest", DISABLED);
+
+    assertThat(
+            SkipTable.unexplained(
+                TestResult.skips(root, START), List.of("# why", "", "One.*  an account")))
+        .containsExactly("OneTest#t2: no Docker", "OtherTest#t0: needs an account");
   }
 }

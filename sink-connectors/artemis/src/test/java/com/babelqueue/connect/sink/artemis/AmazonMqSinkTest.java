@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.testbroker.artemis.AmazonMqProfile;
@@ -19,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The sink under the rules of Amazon MQ for ActiveMQ. */
+@SystemTest
 class AmazonMqSinkTest {
   @Test
   void writesMoreQueuesThanItMayHaveConnectionsBeforeAndAfterAFailover() throws Exception {

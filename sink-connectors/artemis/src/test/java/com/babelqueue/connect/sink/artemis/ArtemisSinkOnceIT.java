@@ -1,12 +1,10 @@
 package com.babelqueue.connect.sink.artemis;
 
 import com.babelqueue.connect.contract.SinkOnceContract;
-import com.babelqueue.connect.contract.Variant;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
 
 /** Artemis drops a message whose id it still has. */
-@Variant
 class ArtemisSinkOnceIT extends SinkOnceContract {
   @Override
   protected TestBroker startBroker() {

@@ -1,7 +1,6 @@
 package com.babelqueue.connect.sink.pulsar;
 
 import com.babelqueue.connect.contract.SinkOnceContract;
-import com.babelqueue.connect.contract.Variant;
 import com.babelqueue.connect.harness.TempDirectory;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.harness.TlsListener;
@@ -14,7 +13,6 @@ import org.junit.jupiter.api.AfterAll;
 /**
  * Pulsar remembers the last offset that it stored of each partition, also of what it cannot read.
  */
-@Variant
 class PulsarSinkOnceIT extends SinkOnceContract {
   private final TempDirectory directory = TempDirectory.create("keys");
   private final TlsMaterial key = TlsMaterial.create(directory, TlsListener.FOR_ALL);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.Stage;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.LogWarnings;
 import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.TopicWriter;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /** A smoke test of sink and source on the RabbitMQ 3 that the operating system has. */
+@SystemTest
 class RabbitMq3IT {
   private static final int COUNT = 200;
 

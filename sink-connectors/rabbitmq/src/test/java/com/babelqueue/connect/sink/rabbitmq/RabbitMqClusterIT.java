@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.Stage;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.LogWarnings;
 import com.babelqueue.connect.harness.PluginJar;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Source and sink, with their plugin jars in one worker, on a cluster whose nodes fail. */
+@SystemTest
 class RabbitMqClusterIT {
   private static final int LAST = RabbitMqCluster.NODES - 1;
 

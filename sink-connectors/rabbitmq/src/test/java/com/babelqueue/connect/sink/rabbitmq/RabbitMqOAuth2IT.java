@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.Stage;
-import com.babelqueue.connect.contract.Variant;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.harness.LogWarnings;
 import com.babelqueue.connect.harness.PluginJar;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Sink and source log in with tokens that last for seconds, one after the other. */
-@Variant
+@SystemTest
 class RabbitMqOAuth2IT {
   private static final Duration LIFE = Duration.ofSeconds(5);
   private static final String OUT = "tokens";

@@ -10,6 +10,7 @@ import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.KafkaRights;
 import com.babelqueue.connect.contract.LeastRights;
 import com.babelqueue.connect.contract.Stage;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.TopicReader;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
  * refuses into a retry topic, the re-injector brings it back, and a redrive empties the dead-letter
  * topic. Each of them writes to Kafka with the rights that the docs list and no others.
  */
+@SystemTest
 class RabbitMqRetryIT {
   private static final String IN_THE_WAY = "in the way";
 

@@ -2,7 +2,7 @@ package com.babelqueue.connect.sink.rabbitmq;
 
 import com.babelqueue.connect.contract.SinkConformance;
 import com.babelqueue.connect.harness.TestBroker;
-import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
+import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 
@@ -10,7 +10,7 @@ import java.util.Map;
 class RabbitMqSinkConformanceIT extends SinkConformance {
   @Override
   protected TestBroker startBroker() {
-    return RabbitMqTestBroker.start();
+    return SharedRabbitMq.orStandIn();
   }
 
   @Override

@@ -15,7 +15,7 @@ class RabbitMqSinkPluginIT extends SinkPluginContract {
 
   @Override
   protected TestBroker startBroker() {
-    return SharedRabbitMq.get();
+    return SharedRabbitMq.orStandIn();
   }
 
   @Test

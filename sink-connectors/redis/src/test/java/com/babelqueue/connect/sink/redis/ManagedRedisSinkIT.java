@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.Stage;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.PluginJar;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The sink in a worker, under the rules of managed services. */
+@SystemTest
 class ManagedRedisSinkIT {
   private static final List<String> BACKLOG = Envelopes.range(0, 10_000);
 

@@ -14,8 +14,10 @@ import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /** The promises of every sink, with a real Redis server. */
+@Tag("reference")
 class RedisSinkContractIT extends SinkContract {
   /** Small enough for a record of Kafka's default size to be too large. */
   private static final int MAX_ELEMENT_BYTES = 100_000;

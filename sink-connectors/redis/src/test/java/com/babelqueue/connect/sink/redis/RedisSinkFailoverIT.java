@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.Stage;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.testbroker.redis.RedisFailover;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Sinks while the master changes. A connector and its queue have one name, which says whether that
  * is a stream and whether records arrive once.
  */
+@SystemTest
 class RedisSinkFailoverIT {
   private static final Duration LIMIT = Duration.ofSeconds(Long.getLong("limit.seconds", 300));
   private static final int BATCH = 5;

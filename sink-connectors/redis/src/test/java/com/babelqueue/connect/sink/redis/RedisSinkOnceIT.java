@@ -3,8 +3,10 @@ package com.babelqueue.connect.sink.redis;
 import com.babelqueue.connect.contract.SinkOnceContract;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
+import org.junit.jupiter.api.Tag;
 
 /** Redis keeps the offsets beside the list, and moves both in one step. */
+@Tag("reference")
 class RedisSinkOnceIT extends SinkOnceContract {
   @Override
   protected TestBroker startBroker() {

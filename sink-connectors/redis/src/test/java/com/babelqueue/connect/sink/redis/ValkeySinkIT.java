@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.Stage;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.TestBroker;
@@ -14,6 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The sink with the plugin jar on Valkey. */
+@SystemTest
 class ValkeySinkIT {
   @Test
   void writesListsAndStreamsWithBothGuarantees() throws Exception {

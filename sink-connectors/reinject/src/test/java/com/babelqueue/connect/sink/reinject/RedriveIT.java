@@ -7,6 +7,7 @@ import static com.babelqueue.connect.sink.reinject.ReinjectCluster.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.LogCapture;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Dead letters that come back by the plugin jar in a real worker. */
+@SystemTest
 class RedriveIT {
   private static final String ALIVE =
       "{\"job\":\"urn:babel:orders:created\",\"trace_id\":\"t-1\",\"data\":{\"price\":99.90},"

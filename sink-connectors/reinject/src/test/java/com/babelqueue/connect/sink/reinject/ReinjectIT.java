@@ -6,6 +6,7 @@ import static com.babelqueue.connect.sink.reinject.ReinjectCluster.LIMIT;
 import static com.babelqueue.connect.sink.reinject.ReinjectCluster.header;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.harness.LogCapture;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Re-injection by the plugin jar in a real worker. */
+@SystemTest
 class ReinjectIT {
   private static ReinjectCluster cluster;
 

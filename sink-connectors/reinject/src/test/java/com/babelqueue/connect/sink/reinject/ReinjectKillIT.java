@@ -6,6 +6,7 @@ import static com.babelqueue.connect.sink.reinject.ReinjectCluster.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ConnectWorkerProcess;
 import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.harness.PluginJar;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 
 /** Ten thousand parked records, three tiers, twelve partitions, and a worker that is killed. */
+@SystemTest
 class ReinjectKillIT {
   private static final int RECORDS = 10_000;
   private static final int PARTITIONS = 4;

@@ -1,7 +1,6 @@
 package com.babelqueue.connect.sink.servicebus;
 
 import com.babelqueue.connect.contract.SinkOnceContract;
-import com.babelqueue.connect.contract.Variant;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
@@ -9,7 +8,6 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 
 /** A partitioned Premium queue with duplicate detection drops a message whose id it has had. */
-@Variant
 class ServiceBusSinkOnceIT extends SinkOnceContract {
   @Override
   protected TestBroker startBroker() {

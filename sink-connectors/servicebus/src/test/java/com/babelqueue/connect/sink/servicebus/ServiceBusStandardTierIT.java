@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.Stage;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.emulator.servicebus.Tier;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Sink and source in one worker, on a Standard namespace with its quota and its partitions. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SystemTest
 class ServiceBusStandardTierIT {
   private static final EntityOptions PARTITIONED =
       EntityOptions.standard().withPartitions().withDuplicateDetection();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.Stage;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.harness.NativeMessage;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * Messages of 1 MiB, with connectors that reach an account directly: moto's, or the one that {@code
  * conformance/cloud/run} was given.
  */
+@SystemTest
 class SqsAccountIT {
   private static final int MIB = 1024 * 1024;
   private static final String RAISED = Integer.toString(2 * MIB);

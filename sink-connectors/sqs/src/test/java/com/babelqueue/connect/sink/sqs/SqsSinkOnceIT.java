@@ -1,12 +1,10 @@
 package com.babelqueue.connect.sink.sqs;
 
 import com.babelqueue.connect.contract.SinkOnceContract;
-import com.babelqueue.connect.contract.Variant;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 
 /** A FIFO queue drops a message whose id it has had. */
-@Variant
 class SqsSinkOnceIT extends SinkOnceContract {
   @Override
   protected TestBroker startBroker() {

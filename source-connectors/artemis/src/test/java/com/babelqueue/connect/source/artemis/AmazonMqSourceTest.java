@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.ConnectFixture;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.ConfigErrors;
@@ -17,6 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The source under the rules of Amazon MQ for ActiveMQ. */
+@SystemTest
 class AmazonMqSourceTest {
   @Test
   void readsMoreQueuesThanItMayHaveConnectionsAndLosesNothingInAFailover() throws Exception {

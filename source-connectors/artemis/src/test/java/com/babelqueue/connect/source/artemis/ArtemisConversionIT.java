@@ -7,6 +7,7 @@ import static org.apache.activemq.artemis.api.core.Message.TEXT_TYPE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectFixture;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TopicReader;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
@@ -22,6 +23,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 
 /** Bodies that the broker or the JMS client would convert, with the plugin jar in a worker. */
+@SystemTest
 class ArtemisConversionIT {
 
   private static final int SIZE = 300_000;

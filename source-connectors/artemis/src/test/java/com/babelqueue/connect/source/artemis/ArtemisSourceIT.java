@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.TlsEndpoint;
 import com.babelqueue.connect.harness.TlsListener;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 /**
  * What only Artemis has, with the plugin jar in a worker; the rest is ArtemisSourceContractIT's.
  */
+@SystemTest
 class ArtemisSourceIT {
   private static ConnectFixture<ArtemisTestBroker> fixture;
   private static ArtemisTestBroker broker;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TaskCounters;
 import com.babelqueue.connect.harness.TopicReader;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Chunks, binary keys, null values and rejections, with the plugin jar in a worker. */
+@SystemTest
 class PulsarMessagesIT {
   private static final String LAST = "last";
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.pulsar.internal.PermitRotation;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.TcpProxy;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How much is received, from where, and what a suspension leaves. */
+@SystemTest
 class PulsarReceiverFlowTest extends ReceiverFixture {
   /** So many times 900 KiB are well above the 32 MiB that the client may keep. */
   private static final int FAN_OUT = 50;

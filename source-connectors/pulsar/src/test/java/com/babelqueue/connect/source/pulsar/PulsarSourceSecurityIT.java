@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.LeastRights;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.contract.TlsContract;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.harness.TlsEndpoint;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** A broker that asks for tokens, and with TLS for a client's certificate too. */
+@SystemTest
 class PulsarSourceSecurityIT extends TlsContract {
   private static final String HOST = "localhost";
   private static final String TOPIC = "secured";

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.harness.NativeMessage;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The source under the rules of Amazon MQ for RabbitMQ, above all ten consumers a channel. */
+@SystemTest
 class AmazonMqSourceTest extends ReceiverFixture {
   private static final String CHANNEL_MAX = "rabbitmq.client.connection.channel.max";
 

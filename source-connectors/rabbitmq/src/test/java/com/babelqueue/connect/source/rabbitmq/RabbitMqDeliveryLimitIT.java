@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TaskCounters;
 import com.babelqueue.connect.harness.TopicReader;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * sizes, all messages arrive once and in order, and none is delivered more than twice (SOURCE-14).
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SystemTest
 class RabbitMqDeliveryLimitIT {
   private static final String[] ONE_MIB = {"max.in.flight.bytes", "1048576"};
   private static final int SMALL = 300;

@@ -9,7 +9,6 @@ import static com.babelqueue.connect.contract.Capability.LOCKS;
 import static com.babelqueue.connect.contract.Capability.TAKEOVER;
 import static com.babelqueue.connect.contract.Capability.VERSION_GATE;
 import static com.babelqueue.connect.contract.Capability.WILDCARDS;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.contract.Capabilities;
 import com.babelqueue.connect.contract.SourceContract;
@@ -21,7 +20,6 @@ import com.rabbitmq.client.Channel;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.header.Header;
 
 /** The promises of every source, with a real RabbitMQ. */
 class RabbitMqSourceContractIT extends SourceContract {
@@ -33,12 +31,6 @@ class RabbitMqSourceContractIT extends SourceContract {
   @Override
   protected boolean numbersMessages() {
     return false;
-  }
-
-  @Override
-  protected boolean createClassicQueue(TestBroker at, String name) throws Exception {
-    ((RabbitMqTestBroker) at).createQueue(name, Map.of());
-    return true;
   }
 
   @Override
@@ -68,13 +60,6 @@ class RabbitMqSourceContractIT extends SourceContract {
     return settings;
   }
 
-  /** A quorum queue puts what is requeued a second time behind what still waits from the first. */
-  @Override
-  protected boolean mayBeDisplaced(ConsumerRecord<byte[], byte[]> record) {
-    Header requeues = record.headers().lastHeader("x-delivery-count");
-    return requeues != null && Integer.parseInt(new String(requeues.value(), UTF_8)) >= 2;
-  }
-
   @Override
   protected Map<String, String> listing(TestBroker from) {
     return Map.of("rabbitmq.management.url", ((RabbitMqTestBroker) from).startManagement());
@@ -92,5 +77,10 @@ class RabbitMqSourceContractIT extends SourceContract {
       channel.queueDeclare(name, true, false, true, Map.of());
     }
     return new UnfitQueue("rabbitmq.queues");
+  }
+
+  @Override
+  protected boolean mayBeDisplaced(ConsumerRecord<byte[], byte[]> record) {
+    return RabbitMqTestBroker.mayBeDisplaced(record);
   }
 }

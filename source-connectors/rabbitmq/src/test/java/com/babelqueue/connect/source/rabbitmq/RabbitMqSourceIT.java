@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.LogWarnings;
 import com.babelqueue.connect.harness.NativeMessage;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What only RabbitMQ has, with the plugin jar in a worker; the rest is the contract's. */
+@SystemTest
 class RabbitMqSourceIT {
   @AutoClose private static ConnectFixture<RabbitMqTestBroker> fixture;
 

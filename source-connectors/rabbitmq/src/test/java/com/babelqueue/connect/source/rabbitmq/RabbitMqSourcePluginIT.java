@@ -12,6 +12,6 @@ class RabbitMqSourcePluginIT extends SourcePluginContract {
 
   @Override
   protected TestBroker startBroker() {
-    return SharedRabbitMq.get();
+    return SharedRabbitMq.orStandIn();
   }
 }

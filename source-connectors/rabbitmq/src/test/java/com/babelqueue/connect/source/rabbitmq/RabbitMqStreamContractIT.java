@@ -16,7 +16,7 @@ import java.util.Map;
  * The promises of every source, with streams and their example: Connect stores how far they were
  * read (SOURCE-12).
  */
-@Variant(inFull = true)
+@Variant
 class RabbitMqStreamContractIT extends RabbitMqSourceContractIT {
   private Map<String, String> example;
 

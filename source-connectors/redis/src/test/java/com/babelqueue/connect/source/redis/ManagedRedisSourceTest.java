@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.Stage;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.harness.LogWarnings;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Protocol.Command;
 
 /** The source and its idempotency store under the rules of managed services. */
+@SystemTest
 class ManagedRedisSourceTest {
   private static final String PROCESSING = "redis.processing.list";
   private static final String DEAD_LETTERS = "redis.dead.letter.list";

@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.redis;
 
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.WorkerSettings;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import org.junit.jupiter.api.Test;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
  * A worker with {@code exactly.once.source.support}, which is switched on for a whole cluster,
  * whoever needs it. What it does is the same for all sources.
  */
+@SystemTest
 class RedisExactlyOnceWorkerIT {
   /** CONNECT-15: it says nothing of dropped records until it has written another. */
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConnectWorkerProcess;
 import com.babelqueue.connect.harness.KafkaServer;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages that a worker with 256 MiB of heap cannot hold. */
+@SystemTest
 class RedisSmallHeapIT {
   private static final Duration LIMIT = OpenReceiver.LIMIT;
   private static final int MIB = 1024 * 1024;

@@ -15,8 +15,10 @@ import com.babelqueue.connect.contract.SourceContract;
 import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
+import org.junit.jupiter.api.Tag;
 
 /** The promises of every source, with a real Redis server. */
+@Tag("reference")
 class RedisSourceContractIT extends SourceContract {
   @Override
   protected TestBroker startBroker() {
@@ -46,11 +48,5 @@ class RedisSourceContractIT extends SourceContract {
   protected UnfitQueue createUnfitQueue(TestBroker at, String name) throws Exception {
     ((RedisTestBroker) at).client().set(name, "text");
     return new UnfitQueue("redis.queues");
-  }
-
-  /** Its messages have no ids, so it has the most to get wrong. */
-  @Override
-  protected boolean alwaysTriesExactlyOnce() {
-    return true;
   }
 }

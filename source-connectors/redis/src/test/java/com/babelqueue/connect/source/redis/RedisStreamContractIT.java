@@ -19,7 +19,7 @@ import com.babelqueue.connect.testbroker.redis.RedisStreamBroker;
 import java.util.Map;
 
 /** The promises of every source, with streams of a real Redis server. */
-@Variant(inFull = true)
+@Variant
 class RedisStreamContractIT extends SourceContract {
   @Override
   protected TestBroker startBroker() {
@@ -28,12 +28,6 @@ class RedisStreamContractIT extends SourceContract {
 
   @Override
   protected boolean missesAnOutageWhileIdle() {
-    return true;
-  }
-
-  /** Its entries have ids, unlike a list's. */
-  @Override
-  protected boolean alwaysTriesRepeats() {
     return true;
   }
 

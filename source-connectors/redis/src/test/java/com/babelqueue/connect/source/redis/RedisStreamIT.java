@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.ConnectorExample;
 import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.harness.TaskCounters;
@@ -22,6 +23,7 @@ import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** What only streams have, with the plugin jar in a worker; the rest is RedisStreamContractIT's. */
+@SystemTest
 class RedisStreamIT {
   private static final String ORDERS = "orders";
   private static final String GROUP = "kafka";

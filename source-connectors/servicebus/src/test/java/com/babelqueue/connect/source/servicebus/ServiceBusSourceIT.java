@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.NativeMessage;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** What only Service Bus has, with the plugin jar in a worker. */
+@SystemTest
 class ServiceBusSourceIT {
   private static ConnectFixture<ServiceBusTestBroker> fixture;
 

@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.sqs;
 import static com.babelqueue.connect.source.sqs.OpenReceiver.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.source.Delivery;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Large messages stay within the limit in bytes, and that costs each one receive at most. */
+@SystemTest
 class SqsFlowTest {
   private static final String LARGE = "x".repeat(240_000);
 

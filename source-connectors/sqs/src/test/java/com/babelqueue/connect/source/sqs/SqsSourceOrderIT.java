@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.Stage;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.TcpProxy;
@@ -23,6 +24,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 
 /** SQS keeps the order of a message group, and of nothing else; so does the source. */
+@SystemTest
 class SqsSourceOrderIT {
   private static final String QUEUE = "groups.fifo";
   private static final String TOPIC = "groups";

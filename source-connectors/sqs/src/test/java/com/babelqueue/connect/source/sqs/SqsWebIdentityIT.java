@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * classes for that by name, so this needs the plugin jar.
  */
 @DisabledIfEnvironmentVariable(named = "AWS_ACCESS_KEY_ID", matches = ".+")
+@SystemTest
 class SqsWebIdentityIT {
   @Test
   void aSourceWithoutKeysLogsInWithThePodsToken(@TempDir Path folder) throws Exception {

@@ -90,10 +90,13 @@ record ArtemisAdministrator(ArtemisTestBroker broker, ArtemisManagement manageme
   public Optional<AutoCloseable> throttle(String queue) throws JMSException {
     String address = "address." + queue;
     management.callOn(address, "block");
-    management.callOn(address, "pause");
+    // Not the address: after its resume, Artemis 2.50 often delivers nothing to consumers that have
+    // credit.
+    String own = "queue." + broker.queue(queue);
+    management.callOn(own, "pause");
     return Optional.of(
         () -> {
-          management.callOn(address, "resume");
+          management.callOn(own, "resume");
           management.callOn(address, "unblock");
         });
   }

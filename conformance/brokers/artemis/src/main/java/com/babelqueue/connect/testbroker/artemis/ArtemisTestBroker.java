@@ -164,7 +164,7 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
   }
 
   /** The broker's own name for a queue. */
-  private String queue(String name) {
+  String queue(String name) {
     return topics ? SUBSCRIPTION + "." + name + ":global" : name;
   }
 
@@ -221,6 +221,12 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
   /** Has a queue refuse consumers beyond this number. */
   public void limitConsumers(String queue, int most) throws JMSException {
     management.call("updateQueue", json(Map.of("name", queue, "max-consumers", most)));
+  }
+
+  /** Creates a queue that gives all its messages to one consumer at a time. */
+  public void createExclusiveQueue(String name) throws JMSException {
+    createQueue(name);
+    management.call("updateQueue", json(Map.of("name", queue(name), "exclusive", true)));
   }
 
   /** Deletes a queue, whoever consumes from it. */

@@ -12,6 +12,7 @@ import com.babelqueue.connect.harness.TlsEndpoint;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URL;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -105,6 +106,11 @@ public final class PulsarTestBroker implements TestBroker {
   /** Starts one whose {@link #send} has the client make batches, as it does by default. */
   public static PulsarTestBroker startWithBatches() {
     return new PulsarTestBroker(PulsarServer.start(), true);
+  }
+
+  /** The same on the {@link #shared} one. */
+  static PulsarTestBroker sharedWithBatches() {
+    return new PulsarTestBroker(PulsarServer.shared(false), true);
   }
 
   /** A shared one that asks who comes and what they may do, and that listens with TLS too. */
@@ -301,7 +307,10 @@ public final class PulsarTestBroker implements TestBroker {
   private long unsettled(String queue, JsonNode stats) throws IOException, InterruptedException {
     long waiting = PulsarAdmin.subscription(stats).path("msgBacklog").asLong();
     long sent = stats.path("msgInCounter").asLong();
-    return waiting == 0 || sent <= admin().entries(queue) ? waiting : sent - consumers.taken(queue);
+    // A restart resets the counter.
+    return waiting == 0 || sent <= admin().entries(queue)
+        ? waiting
+        : Math.max(waiting, sent - consumers.taken(queue));
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.BrokerChoice;
 import com.babelqueue.connect.harness.BrokerContainer;
 import com.babelqueue.connect.harness.NativeMessage;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@SystemTest
 class PulsarTestBrokerTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -80,7 +82,7 @@ class PulsarTestBrokerTest {
   /** The broker delivers the whole batch again, and counts it as one. */
   @Test
   void messagesOfABatchAreCountedAndTakenOneByOne() throws Exception {
-    try (PulsarTestBroker broker = PulsarTestBroker.startWithBatches()) {
+    try (PulsarTestBroker broker = PulsarTestBroker.sharedWithBatches()) {
       broker.createQueue("batches");
       broker.send("batches", List.of("1", "2", "3", "4", "5"));
       assertThat(broker.ready("batches")).isEqualTo(5);

@@ -8,6 +8,7 @@ import com.babelqueue.connect.harness.FreePorts;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.OddMessage;
 import com.babelqueue.connect.harness.OrdinaryClient;
+import com.babelqueue.connect.harness.RecordText;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.harness.TlsEndpoint;
 import com.babelqueue.connect.harness.TlsListener;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Assumptions;
 
 /**
@@ -107,6 +109,12 @@ public class RabbitMqTestBroker implements TestBroker {
   /** Whether it is RabbitMQ itself, and no other broker that speaks its protocol. */
   public boolean isRabbitMq() {
     return describe().startsWith(PRODUCT);
+  }
+
+  /** A quorum queue puts what is requeued a second time behind what still waits from the first. */
+  public static boolean mayBeDisplaced(ConsumerRecord<byte[], byte[]> record) {
+    String requeues = RecordText.header(record, "x-delivery-count");
+    return requeues != null && Integer.parseInt(requeues) >= 2;
   }
 
   /** Whether it is RabbitMQ 3, whose defaults differ from those of the current version. */

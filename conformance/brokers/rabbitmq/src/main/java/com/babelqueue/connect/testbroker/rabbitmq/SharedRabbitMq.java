@@ -2,6 +2,7 @@ package com.babelqueue.connect.testbroker.rabbitmq;
 
 import com.babelqueue.connect.harness.BrokerChoice;
 import com.babelqueue.connect.harness.TlsListener;
+import org.opentest4j.TestAbortedException;
 
 /**
  * One RabbitMQ for all tests of a JVM that change nothing but queues and users of their own, since
@@ -27,6 +28,15 @@ public final class SharedRabbitMq extends RabbitMqTestBroker {
       BrokerChoice.announce(running.name(), running.describe());
     }
     return running;
+  }
+
+  /** The same, or where there is no RabbitMQ the embedded stand-in, which the caller closes. */
+  public static RabbitMqTestBroker orStandIn() {
+    try {
+      return get();
+    } catch (TestAbortedException e) {
+      return startStandIn();
+    }
   }
 
   @Override

@@ -13,33 +13,43 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
 /**
- * A test that did not run, as Surefire or Failsafe reported it.
+ * A test, as Surefire or Failsafe reported it.
  *
  * @param type the simple name of its class
+ * @param reason why it was skipped; empty if it ran
  */
-record Skip(String module, String type, String name, String reason) {
+record TestResult(String module, String type, String name, String reason) {
 
   /** What JUnit and AssertJ put before a reason. */
   private static final String PREFIXES =
       "^(.* ==> |org\\.opentest4j\\.TestAbortedException:?"
           + "|Assumption failed:|assumption was not met due to:|\\s)+";
 
+  boolean isSkipped() {
+    return !reason.isEmpty();
+  }
+
+  /** The skipped ones of {@link #collect}. */
+  static List<TestResult> skips(Path root, Instant since) throws IOException {
+    return collect(root, since).stream().filter(TestResult::isSkipped).toList();
+  }
+
   /** Those of all modules below a root, in the reports that were written since then. */
-  static List<Skip> collect(Path root, Instant since) throws IOException {
-    List<Skip> skips = new ArrayList<>();
+  static List<TestResult> collect(Path root, Instant since) throws IOException {
+    List<TestResult> results = new ArrayList<>();
     for (Path report : BuildFiles.find(root, "-reports", ".xml")) {
       if (report.getFileName().toString().startsWith("TEST-")
           && !Files.getLastModifiedTime(report).toInstant().isBefore(since)) {
         Path module = root.relativize(report.getParent().getParent().getParent());
-        skips.addAll(read(module.toString().replace('\\', '/'), report));
+        results.addAll(read(module.toString().replace('\\', '/'), report));
       }
     }
-    return skips;
+    return results;
   }
 
   /** Streamed, since a report may hold megabytes of output. */
-  private static List<Skip> read(String module, Path report) throws IOException {
-    List<Skip> skips = new ArrayList<>();
+  private static List<TestResult> read(String module, Path report) throws IOException {
+    List<TestResult> results = new ArrayList<>();
     try (InputStream in = Files.newInputStream(report)) {
       XMLStreamReader xml = XMLInputFactory.newDefaultFactory().createXMLStreamReader(in);
       String type = "";
@@ -49,18 +59,20 @@ record Skip(String module, String type, String name, String reason) {
         if (element.equals("testcase")) {
           type = attribute(xml, "classname").replaceFirst(".*\\.", "");
           name = attribute(xml, "name");
+          results.add(new TestResult(module, type, name, ""));
         } else if (element.equals("skipped")) {
           // A condition gives a message, an assumption a stack trace.
           String message = attribute(xml, "message");
-          skips.add(
-              new Skip(
+          results.set(
+              results.size() - 1,
+              new TestResult(
                   module, type, name, reason(message.isBlank() ? xml.getElementText() : message)));
         }
       }
     } catch (XMLStreamException e) {
       throw new IOException("The test report " + report + " is malformed; delete it", e);
     }
-    return skips;
+    return results;
   }
 
   private static String attribute(XMLStreamReader xml, String name) {
