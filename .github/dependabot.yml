@@ -11,5 +11,5 @@ updates:
     directory: /docs/site
     schedule: {interval: monthly}
   - package-ecosystem: github-actions
-    directory: /
+    directories: [/, /.github/actions/*]
     schedule: {interval: weekly}

@@ -18,6 +18,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: ./.github/actions/cache
       - name: Package the plugin jars, each with its bill of materials
         run: JAVA_HOME="$JAVA_HOME_17_X64" mvn -B -ntp -T 2 -DskipTests package
       - name: Check what they hold against the published advisories

@@ -4,6 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
@@ -22,8 +23,22 @@ jobs:
           persist-credentials: false
           # The upgrade test builds the last release from its commit.
           fetch-depth: 0
+      - uses: ./.github/actions/cache
       - name: Run all tests
+        # Below the job's limit, so that the logs of a run that hangs are kept too.
+        timeout-minutes: 80
         run: PATH="$PATH:$CONDA/bin" JAVA_HOME="$JAVA_HOME_17_X64" .ci/run
+      - uses: ./.github/actions/logs
+        if: always()
+        with:
+          name: logs
+      - name: Keep the files that were tested, for the release
+        if: github.ref_type == 'tag'
+        uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        with:
+          name: release
+          path: conformance/release/target/release
+          if-no-files-found: error
 
   # Built by each Java that is supported, and tried with it in stock workers of Kafka 3.7, 3.9 and 4.x.
   stock-workers:
@@ -39,12 +54,17 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: ./.github/actions/cache
       - name: Install what the tests need
-        run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends rabbitmq-server prometheus
+        run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends rabbitmq-server redis-server prometheus
       - name: Build
         run: JAVA_HOME="${!JDK}" mvn -B -ntp -T 2 -DskipTests -Derrorprone=-g -Dspotless.check.skip install
       - name: Make a release and try it
         run: JAVA_HOME="${!JDK}" mvn -B -ntp -Prelease -Derrorprone=-g -Dspotless.check.skip -pl conformance/release verify
+      - uses: ./.github/actions/logs
+        if: always()
+        with:
+          name: logs-java-${{ matrix.java }}
 
   # The release command resolves dependencies without those of the tests, which could change a version that is shipped.
   same-libraries:
@@ -54,6 +74,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: ./.github/actions/cache
       - name: Check that the release has the libraries that the tests run
         run: |
           export JAVA_HOME="$JAVA_HOME_17_X64"
