@@ -94,5 +94,6 @@ nav:
       - Contributing: development/contributing.md
       - Architecture: development/architecture.md
       - Testing: development/testing.md
+      - Test servers: development/test-servers.md
       - Guarantees and their tests: development/guarantees.md
       - Releases and dependencies: development/dependencies.md
