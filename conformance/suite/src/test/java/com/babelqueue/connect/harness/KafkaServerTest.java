@@ -19,9 +19,8 @@ class KafkaServerTest {
 
   @BeforeAll
   static void start() {
-    long began = System.nanoTime();
+
     kafka = KafkaServer.start();
-    StartTimes.print("Kafka", began);
   }
 
   @AfterAll
@@ -113,6 +112,15 @@ class KafkaServerTest {
       strict.createTopic("made", 2, Map.of());
       assertThat(strict.topics()).containsExactly("made");
     }
+  }
+
+  @Test
+  void aWorkerThatCannotStartShowsItsOutput() {
+    WorkerSettings wrong = WorkerSettings.of(kafka).withProperty("key.converter", "no.such.Class");
+
+    assertThatThrownBy(() -> ConnectWorkerProcess.start(wrong, "128m"))
+        .isInstanceOf(HarnessException.class)
+        .hasMessageContaining("no.such.Class");
   }
 
   private static void writeNumbers(TopicWriter writer, String topic, int count) {

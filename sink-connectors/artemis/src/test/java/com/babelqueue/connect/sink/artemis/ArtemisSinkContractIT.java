@@ -1,13 +1,5 @@
 package com.babelqueue.connect.sink.artemis;
 
-import static com.babelqueue.connect.contract.Capability.CHAOS;
-import static com.babelqueue.connect.contract.Capability.DELAYS;
-import static com.babelqueue.connect.contract.Capability.FAULT_RECOVERY;
-import static com.babelqueue.connect.contract.Capability.HEADERS;
-import static com.babelqueue.connect.contract.Capability.MESSAGE_LIMITS;
-import static com.babelqueue.connect.contract.Capability.TAKEOVER;
-
-import com.babelqueue.connect.contract.Capabilities;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SinkContract;
 import com.babelqueue.connect.contract.UnfitQueue;
@@ -26,8 +18,8 @@ class ArtemisSinkContractIT extends SinkContract {
   }
 
   @Override
-  protected Capabilities capabilities() {
-    return Capabilities.of(FAULT_RECOVERY, CHAOS, TAKEOVER, HEADERS, DELAYS, MESSAGE_LIMITS);
+  protected boolean honoursDelays() {
+    return true;
   }
 
   @Override

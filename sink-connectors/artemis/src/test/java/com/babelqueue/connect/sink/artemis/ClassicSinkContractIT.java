@@ -1,13 +1,5 @@
 package com.babelqueue.connect.sink.artemis;
 
-import static com.babelqueue.connect.contract.Capability.CHAOS;
-import static com.babelqueue.connect.contract.Capability.DELAYS;
-import static com.babelqueue.connect.contract.Capability.FAULT_RECOVERY;
-import static com.babelqueue.connect.contract.Capability.HEADERS;
-import static com.babelqueue.connect.contract.Capability.MESSAGE_LIMITS;
-import static com.babelqueue.connect.contract.Capability.TAKEOVER;
-
-import com.babelqueue.connect.contract.Capabilities;
 import com.babelqueue.connect.contract.SinkContract;
 import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.contract.Variant;
@@ -24,9 +16,8 @@ class ClassicSinkContractIT extends SinkContract {
   }
 
   @Override
-  protected Capabilities capabilities() {
-    return Capabilities.of(FAULT_RECOVERY, CHAOS, TAKEOVER, HEADERS, DELAYS)
-        .without(MESSAGE_LIMITS, "the broker accepts every record");
+  protected boolean honoursDelays() {
+    return true;
   }
 
   /** It keeps duplicates. */

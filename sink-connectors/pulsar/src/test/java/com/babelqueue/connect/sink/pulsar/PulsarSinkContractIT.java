@@ -1,13 +1,5 @@
 package com.babelqueue.connect.sink.pulsar;
 
-import static com.babelqueue.connect.contract.Capability.CHAOS;
-import static com.babelqueue.connect.contract.Capability.DELAYS;
-import static com.babelqueue.connect.contract.Capability.FAULT_RECOVERY;
-import static com.babelqueue.connect.contract.Capability.HEADERS;
-import static com.babelqueue.connect.contract.Capability.MESSAGE_LIMITS;
-import static com.babelqueue.connect.contract.Capability.TAKEOVER;
-
-import com.babelqueue.connect.contract.Capabilities;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SinkContract;
 import com.babelqueue.connect.contract.UnfitQueue;
@@ -30,10 +22,8 @@ class PulsarSinkContractIT extends SinkContract {
   }
 
   @Override
-  protected Capabilities capabilities() {
-    return Capabilities.of(FAULT_RECOVERY, CHAOS, TAKEOVER, HEADERS, DELAYS)
-        .withIf(
-            untakable() != null, MESSAGE_LIMITS, "the broker accepts larger messages than Kafka");
+  protected boolean honoursDelays() {
+    return true;
   }
 
   @Override

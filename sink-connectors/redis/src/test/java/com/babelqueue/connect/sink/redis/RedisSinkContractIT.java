@@ -1,13 +1,5 @@
 package com.babelqueue.connect.sink.redis;
 
-import static com.babelqueue.connect.contract.Capability.CHAOS;
-import static com.babelqueue.connect.contract.Capability.DELAYS;
-import static com.babelqueue.connect.contract.Capability.FAULT_RECOVERY;
-import static com.babelqueue.connect.contract.Capability.HEADERS;
-import static com.babelqueue.connect.contract.Capability.MESSAGE_LIMITS;
-import static com.babelqueue.connect.contract.Capability.TAKEOVER;
-
-import com.babelqueue.connect.contract.Capabilities;
 import com.babelqueue.connect.contract.SinkContract;
 import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.harness.TestBroker;
@@ -25,12 +17,6 @@ class RedisSinkContractIT extends SinkContract {
   @Override
   protected TestBroker startBroker() {
     return RedisTestBroker.start();
-  }
-
-  @Override
-  protected Capabilities capabilities() {
-    return Capabilities.of(FAULT_RECOVERY, CHAOS, TAKEOVER, HEADERS, MESSAGE_LIMITS)
-        .without(DELAYS, "a plain list or stream cannot delay a message");
   }
 
   @Override

@@ -1,13 +1,5 @@
 package com.babelqueue.connect.source.pulsar;
 
-import static com.babelqueue.connect.contract.Capability.CHAOS;
-import static com.babelqueue.connect.contract.Capability.COMPETING_CONSUMERS;
-import static com.babelqueue.connect.contract.Capability.EXACTLY_ONCE;
-import static com.babelqueue.connect.contract.Capability.FAULT_RECOVERY;
-import static com.babelqueue.connect.contract.Capability.HEADERS;
-import static com.babelqueue.connect.contract.Capability.LOCKS;
-import static com.babelqueue.connect.contract.Capability.TAKEOVER;
-import static com.babelqueue.connect.contract.Capability.VERSION_GATE;
 import static com.babelqueue.connect.contract.Capability.WILDCARDS;
 
 import com.babelqueue.connect.contract.Capabilities;
@@ -34,15 +26,7 @@ class PulsarSourceContractIT extends SourceContract {
 
   @Override
   protected Capabilities capabilities() {
-    return Capabilities.of(
-            FAULT_RECOVERY,
-            CHAOS,
-            TAKEOVER,
-            HEADERS,
-            EXACTLY_ONCE,
-            COMPETING_CONSUMERS,
-            VERSION_GATE)
-        .without(LOCKS, "a message stays with its connection")
+    return super.capabilities()
         .without(WILDCARDS, "the Pulsar client matches topic patterns itself");
   }
 

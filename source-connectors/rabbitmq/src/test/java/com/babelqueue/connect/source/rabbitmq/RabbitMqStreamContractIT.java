@@ -1,8 +1,5 @@
 package com.babelqueue.connect.source.rabbitmq;
 
-import static com.babelqueue.connect.contract.Capability.COMPETING_CONSUMERS;
-
-import com.babelqueue.connect.contract.Capabilities;
 import com.babelqueue.connect.contract.ConnectorExample;
 import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.contract.Variant;
@@ -26,11 +23,6 @@ class RabbitMqStreamContractIT extends RabbitMqSourceContractIT {
     // The contract expects dead letters for what is no envelope.
     example.remove("message.format");
     return RabbitMqStreamBroker.start();
-  }
-
-  @Override
-  protected Capabilities capabilities() {
-    return super.capabilities().without(COMPETING_CONSUMERS, "every reader gets every message");
   }
 
   @Override

@@ -1,16 +1,5 @@
 package com.babelqueue.connect.source.redis;
 
-import static com.babelqueue.connect.contract.Capability.CHAOS;
-import static com.babelqueue.connect.contract.Capability.COMPETING_CONSUMERS;
-import static com.babelqueue.connect.contract.Capability.EXACTLY_ONCE;
-import static com.babelqueue.connect.contract.Capability.FAULT_RECOVERY;
-import static com.babelqueue.connect.contract.Capability.HEADERS;
-import static com.babelqueue.connect.contract.Capability.LOCKS;
-import static com.babelqueue.connect.contract.Capability.TAKEOVER;
-import static com.babelqueue.connect.contract.Capability.VERSION_GATE;
-import static com.babelqueue.connect.contract.Capability.WILDCARDS;
-
-import com.babelqueue.connect.contract.Capabilities;
 import com.babelqueue.connect.contract.SourceContract;
 import com.babelqueue.connect.contract.UnfitQueue;
 import com.babelqueue.connect.contract.Variant;
@@ -32,11 +21,8 @@ class RedisStreamContractIT extends SourceContract {
   }
 
   @Override
-  protected Capabilities capabilities() {
-    return Capabilities.of(
-            FAULT_RECOVERY, CHAOS, TAKEOVER, HEADERS, EXACTLY_ONCE, COMPETING_CONSUMERS, WILDCARDS)
-        .without(LOCKS, "a message stays with its task")
-        .without(VERSION_GATE, "the binding has no version header");
+  protected boolean takesPatterns() {
+    return true;
   }
 
   @Override

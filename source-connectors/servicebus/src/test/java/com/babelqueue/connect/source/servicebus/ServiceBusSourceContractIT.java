@@ -1,17 +1,6 @@
 package com.babelqueue.connect.source.servicebus;
 
-import static com.babelqueue.connect.contract.Capability.CHAOS;
-import static com.babelqueue.connect.contract.Capability.COMPETING_CONSUMERS;
-import static com.babelqueue.connect.contract.Capability.EXACTLY_ONCE;
-import static com.babelqueue.connect.contract.Capability.FAULT_RECOVERY;
-import static com.babelqueue.connect.contract.Capability.HEADERS;
-import static com.babelqueue.connect.contract.Capability.LOCKS;
-import static com.babelqueue.connect.contract.Capability.TAKEOVER;
-import static com.babelqueue.connect.contract.Capability.VERSION_GATE;
-import static com.babelqueue.connect.contract.Capability.WILDCARDS;
-
 import com.azure.messaging.servicebus.ServiceBusMessage;
-import com.babelqueue.connect.contract.Capabilities;
 import com.babelqueue.connect.contract.GroupedQueue;
 import com.babelqueue.connect.contract.SourceContract;
 import com.babelqueue.connect.contract.UnfitQueue;
@@ -46,17 +35,8 @@ class ServiceBusSourceContractIT extends SourceContract {
   }
 
   @Override
-  protected Capabilities capabilities() {
-    return Capabilities.of(
-        FAULT_RECOVERY,
-        CHAOS,
-        TAKEOVER,
-        HEADERS,
-        EXACTLY_ONCE,
-        COMPETING_CONSUMERS,
-        VERSION_GATE,
-        WILDCARDS,
-        LOCKS);
+  protected boolean takesPatterns() {
+    return true;
   }
 
   @Override

@@ -2,11 +2,10 @@ package com.babelqueue.connect.testbroker.pulsar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.babelqueue.connect.contract.BrokerKinds;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.BrokerChoice;
-import com.babelqueue.connect.harness.BrokerContainer;
 import com.babelqueue.connect.harness.NativeMessage;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -15,37 +14,18 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @SystemTest
-class PulsarTestBrokerTest {
+class PulsarTestBrokerTest extends BrokerKinds {
   private static final Duration LIMIT = Duration.ofSeconds(60);
-
-  private final String wanted = System.getProperty(BrokerChoice.PROPERTY, "");
-
-  @BeforeAll
-  static void needsBrokers() {
-    BrokerChoice.assumeBrokers();
-  }
-
-  @BeforeEach
-  @AfterEach
-  void anyBrokerWillDo() {
-    System.setProperty(BrokerChoice.PROPERTY, wanted);
-    System.clearProperty(PulsarTestBroker.URL_PROPERTY);
-    System.clearProperty(PulsarTestBroker.ADMIN_URL_PROPERTY);
-  }
 
   @ParameterizedTest
   @ValueSource(strings = {"docker", "embedded"})
   void aBrokerServesUntilItIsClosed(String kind) throws Exception {
-    assumeTrue(!kind.equals("docker") || BrokerContainer.isDockerAvailable(), "no Docker");
-    System.setProperty(BrokerChoice.PROPERTY, kind);
+    choose(kind);
     int port;
     try (PulsarTestBroker broker = PulsarTestBroker.start()) {
       port = broker.address().getPort();

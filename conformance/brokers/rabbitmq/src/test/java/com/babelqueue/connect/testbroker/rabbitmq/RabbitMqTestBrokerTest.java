@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.babelqueue.connect.contract.BrokerKinds;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.BrokerChoice;
-import com.babelqueue.connect.harness.BrokerContainer;
 import com.babelqueue.connect.harness.HarnessException;
 import com.babelqueue.connect.harness.NativeMessage;
 import java.time.Duration;
@@ -14,29 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RabbitMqTestBrokerTest {
+class RabbitMqTestBrokerTest extends BrokerKinds {
   private static final Duration LIMIT = Duration.ofMinutes(3);
-
-  private final String wanted = System.getProperty(BrokerChoice.PROPERTY, "");
-
-  @BeforeAll
-  static void needsBrokers() {
-    BrokerChoice.assumeBrokers();
-  }
-
-  @BeforeEach
-  @AfterEach
-  void anyBrokerWillDo() {
-    System.setProperty(BrokerChoice.PROPERTY, wanted);
-    System.clearProperty(RabbitMqTestBroker.ADDRESS_PROPERTY);
-  }
 
   @ParameterizedTest
   @ValueSource(strings = {"binary", "docker", "embedded"})
@@ -44,8 +27,7 @@ class RabbitMqTestBrokerTest {
     assumeTrue(
         !kind.equals("binary") || RabbitMqInstallation.preferred().isPresent(),
         RabbitMqInstallation.missing());
-    assumeTrue(!kind.equals("docker") || BrokerContainer.isDockerAvailable(), "no Docker");
-    System.setProperty(BrokerChoice.PROPERTY, kind);
+    choose(kind);
     Set<Thread> threads = userThreads();
     try (RabbitMqTestBroker broker = RabbitMqTestBroker.start()) {
       assertThat(broker.describe())

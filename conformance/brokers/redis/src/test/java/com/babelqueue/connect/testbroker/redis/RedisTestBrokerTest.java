@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.babelqueue.connect.contract.BrokerKinds;
 import com.babelqueue.connect.harness.BrokerChoice;
-import com.babelqueue.connect.harness.BrokerContainer;
 import com.babelqueue.connect.harness.InstalledServers;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.TlsListener;
@@ -16,29 +16,12 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RedisTestBrokerTest {
+class RedisTestBrokerTest extends BrokerKinds {
   private static final Duration LIMIT = Duration.ofMinutes(3);
-
-  private final String wanted = System.getProperty(BrokerChoice.PROPERTY, "");
-
-  @BeforeAll
-  static void needsBrokers() {
-    BrokerChoice.assumeBrokers();
-  }
-
-  @BeforeEach
-  @AfterEach
-  void anyServerWillDo() {
-    System.setProperty(BrokerChoice.PROPERTY, wanted);
-    System.clearProperty(RedisTestBroker.ADDRESS_PROPERTY);
-  }
 
   @ParameterizedTest
   @ValueSource(strings = {"binary", "docker", "embedded"})
@@ -46,8 +29,7 @@ class RedisTestBrokerTest {
     assumeTrue(
         !kind.equals("binary") || RedisTestBroker.isServerInstalled(),
         InstalledServers.missing("redis-server"));
-    assumeTrue(!kind.equals("docker") || BrokerContainer.isDockerAvailable(), "no Docker");
-    System.setProperty(BrokerChoice.PROPERTY, kind);
+    choose(kind);
     int port;
     try (RedisTestBroker broker = RedisTestBroker.start()) {
       port = broker.port();

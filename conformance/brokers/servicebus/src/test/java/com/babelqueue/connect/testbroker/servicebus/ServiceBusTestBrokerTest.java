@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.azure.messaging.servicebus.ServiceBusMessage;
+import com.babelqueue.connect.contract.BrokerKinds;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.MicrosoftContainers;
-import com.babelqueue.connect.harness.BrokerChoice;
 import com.babelqueue.connect.harness.NativeMessage;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -16,26 +16,12 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class ServiceBusTestBrokerTest {
+class ServiceBusTestBrokerTest extends BrokerKinds {
   private static final Duration LIMIT = Duration.ofMinutes(1);
-
-  private final String wanted = System.getProperty(BrokerChoice.PROPERTY, "");
-
-  @BeforeAll
-  static void needsBrokers() {
-    BrokerChoice.assumeBrokers();
-  }
-
-  @AfterEach
-  void anyBrokerWillDo() {
-    System.setProperty(BrokerChoice.PROPERTY, wanted);
-  }
 
   @ParameterizedTest
   @ValueSource(strings = {"docker", "embedded"})
@@ -43,7 +29,7 @@ class ServiceBusTestBrokerTest {
     assumeTrue(
         !kind.equals("docker") || System.getProperty(MicrosoftContainers.LICENCE_PROPERTY) != null,
         "no Docker, or nobody who accepts Microsoft's licences");
-    System.setProperty(BrokerChoice.PROPERTY, kind);
+    choose(kind);
     InetSocketAddress address;
     try (ServiceBusTestBroker broker = ServiceBusTestBroker.start()) {
       address = broker.address();

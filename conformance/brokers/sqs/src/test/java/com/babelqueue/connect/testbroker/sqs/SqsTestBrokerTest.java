@@ -3,10 +3,9 @@ package com.babelqueue.connect.testbroker.sqs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.babelqueue.connect.contract.BrokerKinds;
 import com.babelqueue.connect.harness.BrokerChoice;
-import com.babelqueue.connect.harness.BrokerContainer;
 import com.babelqueue.connect.harness.NativeMessage;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -14,34 +13,16 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class SqsTestBrokerTest {
+class SqsTestBrokerTest extends BrokerKinds {
   private static final Duration LIMIT = Duration.ofMinutes(3);
-
-  private final String wanted = System.getProperty(BrokerChoice.PROPERTY, "");
-
-  @BeforeAll
-  static void needsBrokers() {
-    BrokerChoice.assumeBrokers();
-  }
-
-  @BeforeEach
-  @AfterEach
-  void anyServiceWillDo() {
-    System.setProperty(BrokerChoice.PROPERTY, wanted);
-    System.clearProperty(SqsTestBroker.ADDRESS_PROPERTY);
-  }
 
   @ParameterizedTest
   @ValueSource(strings = {"docker", "embedded"})
   void aServiceServesUntilItIsClosedByWhomItWasStarted(String kind) throws Exception {
-    assumeTrue(!kind.equals("docker") || BrokerContainer.isDockerAvailable(), "no Docker");
-    System.setProperty(BrokerChoice.PROPERTY, kind);
+    choose(kind);
     Map<String, Object> version =
         MessageAttributes.projection(
             Map.of("bq-schema-version", MessageAttributes.typed("Number", "1")));
