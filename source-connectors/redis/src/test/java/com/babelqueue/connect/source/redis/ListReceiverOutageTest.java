@@ -12,6 +12,7 @@ import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -119,8 +120,9 @@ class ListReceiverOutageTest {
     send("buffered", 10);
 
     try (OpenReceiver receiver = OpenReceiver.of(broker, "buffered")) {
-      List<Delivery> received = receiver.receive(2);
-      receiver.get().receive(5, Long.MAX_VALUE, Duration.ZERO);
+      List<Delivery> received = new ArrayList<>(receiver.receive(2));
+      // This gives credit. Now and then the pull thread is so quick that it brings messages too.
+      received.addAll(receiver.get().receive(5, Long.MAX_VALUE, Duration.ZERO));
       Await.until(
           "the pull thread has moved five more",
           OpenReceiver.LIMIT,
@@ -130,9 +132,8 @@ class ListReceiverOutageTest {
       receiver.reconnect();
 
       assertThat(inHand).isBetween(5L, 7L);
-      List<Delivery> rest = receiver.receive(8);
-      assertThat(bodies(received)).isEqualTo(numbered(0, 2));
-      assertThat(bodies(rest).get(7)).isEqualTo("body-9");
+      received.addAll(receiver.receive(10 - received.size()));
+      assertThat(bodies(received)).isEqualTo(numbered(0, 10));
     }
   }
 
