@@ -61,10 +61,76 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Not on the class path: these are built first, and the worker loads their plugin jars. -->
+    <!-- Not on the class path: these are built first, each after its source, and the workers load their plugin jars.
+         Not all of conformance/connectors, which would wait for the command line's tests. -->
     <dependency>
       <groupId>com.babelqueue</groupId>
-      <artifactId>babelqueue-connect-connectors</artifactId>
+      <artifactId>babelqueue-connect-sink-artemis</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.babelqueue</groupId>
+      <artifactId>babelqueue-connect-sink-pulsar</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.babelqueue</groupId>
+      <artifactId>babelqueue-connect-sink-rabbitmq</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.babelqueue</groupId>
+      <artifactId>babelqueue-connect-sink-redis</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.babelqueue</groupId>
+      <artifactId>babelqueue-connect-sink-servicebus</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.babelqueue</groupId>
+      <artifactId>babelqueue-connect-sink-sqs</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>provided</scope>

@@ -195,9 +195,11 @@ final class DeployedSource extends DeployedConnector {
     if (fault.isOrderly()) {
       return 0;
     }
+    // A queue without credit may still be asked for one message.
+    int inFlight = (kind.creditOnTop ? 2 : 1) * IN_FLIGHT + queues.size();
     return kind.keepsMessages || fault.crashesBroker()
         ? Long.MAX_VALUE
-        : (long) deployment.interruptions * (kind.creditOnTop ? 2 : 1) * IN_FLIGHT;
+        : (long) deployment.interruptions * inFlight;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.babelqueue.connect.harness.Administrator;
@@ -38,6 +39,11 @@ final class FaultScript {
   /** Whether every connector has got over the last fault. */
   private boolean recovered = true;
 
+  /**
+   * Whether the last fault has struck to its end; until then, the script itself holds messages up.
+   */
+  private boolean struck;
+
   FaultScript(Deployment deployment) {
     this.deployment = deployment;
     workers = deployment.workers;
@@ -68,7 +74,12 @@ final class FaultScript {
                 Stream.concat(
                     Stream.of(dynamicTest(fault + " strikes", () -> play(fault))),
                     deployment.connectors().stream()
-                        .map(one -> dynamicTest(fault + " " + one.name, () -> one.check(fault)))));
+                        .map(one -> dynamicTest(fault + " " + one.name, () -> check(one, fault)))));
+  }
+
+  private void check(DeployedConnector connector, Fault fault) {
+    assumeTrue(struck, "the fault has failed midway; see its own result");
+    connector.check(fault);
   }
 
   private List<Fault> faults() {
@@ -84,12 +95,14 @@ final class FaultScript {
         "[deployment] %tT %s, -Dchaos.seed=%d%n",
         System.currentTimeMillis(), fault, Deployment.SEED);
     recovered = false;
+    struck = false;
     deployment.interruptions = 1;
     deployment.mayBeFenced = !fault.isOrderly();
     deployment.each(connector -> connector.ledgers.forEach(Ledger::beginNextFault));
     Set<String> warned = new HashSet<>(workers.warnings());
 
     strike(fault);
+    struck = true;
     deployment.each(DeployedConnector::release);
     deployment.each(connector -> connector.link.heal());
     deployment.settle(deployment.connectors());
@@ -241,10 +254,20 @@ final class FaultScript {
   /** Lets the sinks' messages reach the broker, whose confirmations come late. */
   private void sendUnconfirmed() {
     for (DeployedSink sink : deployment.sinks) {
-      sink.link.delayAnswers(Duration.ofSeconds(2));
+      // No later yet, since it may have to connect first.
+      sink.link.delayAnswers(Duration.ofMillis(300));
       sink.release();
     }
-    deployment.await("the broker has messages", deployment.sinks, DeployedSink::hasSent);
+    deployment.await(
+        "the broker has messages",
+        deployment.sinks,
+        sink -> {
+          boolean sent = sink.hasSent();
+          if (sent) {
+            sink.link.delayAnswers(Duration.ofSeconds(2));
+          }
+          return sent;
+        });
   }
 
   private Map<DeployedConnector, Runnable> laterDrops() {
