@@ -109,14 +109,17 @@ class UpgradeIT {
     // The first release bridges other messages than envelopes only as poison.
     Map<String, String> raw =
         release.isFirst() ? Map.of("poison.policy", "forward") : Map.of("message.format", "raw");
+    // From 1.1.0 on, the offset of a queue that has repeated itself names no message by its
+    // content.
+    int recognized = Release.all().indexOf(release) < 2 ? DISTINCT : 0;
     List<Source> sources =
         List.of(
             new Source("rabbitmq-in", rabbitMq, Map.of()),
             new Source("list-in", redis, Map.of()),
             new Source("stream-in", streams, Map.of()),
-            new OrdinarySource("rabbitmq-ordinary", rabbitMq, raw, false),
-            new OrdinarySource("list-ordinary", redis, raw, false),
-            new OrdinarySource("stream-ordinary", streams, raw, true));
+            new OrdinarySource("rabbitmq-ordinary", rabbitMq, raw, recognized),
+            new OrdinarySource("list-ordinary", redis, raw, recognized),
+            new OrdinarySource("stream-ordinary", streams, raw, ALL));
     List<String> envelopes = Envelopes.range(0, ALL);
     // RabbitMQ's sink has no exactly-once.
     List<Sink> sinks =
@@ -242,13 +245,14 @@ class UpgradeIT {
   /** The same with messages that have no id, or one that equal messages share. */
   private final class OrdinarySource extends Source {
     private final OrdinaryTraffic traffic = new OrdinaryTraffic(0);
-    private final boolean numberedByBroker;
 
-    OrdinarySource(
-        String name, TestBroker broker, Map<String, String> format, boolean numberedByBroker)
+    /** So many of the first messages must not be duplicated. */
+    private final int recognized;
+
+    OrdinarySource(String name, TestBroker broker, Map<String, String> format, int recognized)
         throws Exception {
       super(name, broker, format);
-      this.numberedByBroker = numberedByBroker;
+      this.recognized = recognized;
     }
 
     @Override
@@ -262,7 +266,7 @@ class UpgradeIT {
     @Override
     void check(List<ConsumerRecord<byte[], byte[]>> records) {
       List<String> arrived = OrdinaryTraffic.bodies(records);
-      List<String> certain = numberedByBroker ? ORDINARY : ORDINARY.subList(0, DISTINCT);
+      List<String> certain = ORDINARY.subList(0, recognized);
 
       OrdinaryTraffic.assertNoLoss(ORDINARY, arrived, true);
       assertThat(arrived.stream().filter(certain::contains))
