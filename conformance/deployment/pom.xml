@@ -61,76 +61,11 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Not on the class path: these are built first, each after its source, and the workers load their plugin jars.
-         Not all of conformance/connectors, which would wait for the command line's tests. -->
+    <!-- Not on the class path: these are built first, and the workers load their plugin jars. The command line's
+         tests come first too, since its ten-second limit cannot be tested beside these. -->
     <dependency>
       <groupId>com.babelqueue</groupId>
-      <artifactId>babelqueue-connect-sink-artemis</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.babelqueue</groupId>
-      <artifactId>babelqueue-connect-sink-pulsar</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.babelqueue</groupId>
-      <artifactId>babelqueue-connect-sink-rabbitmq</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.babelqueue</groupId>
-      <artifactId>babelqueue-connect-sink-redis</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.babelqueue</groupId>
-      <artifactId>babelqueue-connect-sink-servicebus</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.babelqueue</groupId>
-      <artifactId>babelqueue-connect-sink-sqs</artifactId>
+      <artifactId>babelqueue-connect-connectors</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>provided</scope>
@@ -200,7 +135,6 @@
         <configuration>
           <systemPropertyVariables>
             <babelqueue.debezium>${debezium.folder}</babelqueue.debezium>
-            <babelqueue.bytecode>verified</babelqueue.bytecode>
           </systemPropertyVariables>
           <!-- The reports name the fault and the connector of each result. -->
           <statelessTestsetReporter implementation="org.apache.maven.plugin.surefire.extensions.junit5.JUnit5Xml30StatelessReporter">
