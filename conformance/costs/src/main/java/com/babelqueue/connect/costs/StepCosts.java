@@ -30,7 +30,9 @@ public final class StepCosts extends AbstractEventSpy {
         new TimerTask() {
           @Override
           public void run() {
-            ProcessHandle.current().children().forEach(StepCosts.this::sample);
+            if (!running.isEmpty()) {
+              ProcessHandle.current().children().forEach(StepCosts.this::sample);
+            }
           }
         };
     new Timer("step costs", true).schedule(sampling, 0, SAMPLE_MILLIS);
@@ -54,6 +56,10 @@ public final class StepCosts extends AbstractEventSpy {
   @Override
   public void onEvent(Object any) {
     if (!(any instanceof ExecutionEvent event) || event.getMojoExecution() == null) {
+      return;
+    }
+    if (event.getMojoExecution().getArtifactId().matches("maven-(surefire|failsafe)-plugin")) {
+      // ClassCosts has these, and sampling their many threads would itself cost minutes.
       return;
     }
     Path module = event.getProject().getBasedir().toPath();

@@ -315,7 +315,9 @@ class BrokerStatusIT {
             .withProperty("session.timeout.ms", "60000")
             .withProperty("heartbeat.interval.ms", "15000")
             .withProperty("offset.flush.interval.ms", "60000"),
-        "1g");
+        "1g",
+        // Unlike other workers of tests, this one verifies the bytecode of all plugins.
+        List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=256m"));
   }
 
   private <T extends AutoCloseable> T keep(T server) {

@@ -31,7 +31,7 @@ final class StockKafka implements AutoCloseable {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
 
   private static final List<String> FRUGAL =
-      List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+      List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=256m");
   private static final Map<String, String> TOOLS =
       Map.of(
           "kafka-transactions.sh", "org.apache.kafka.tools.TransactionsCommand",

@@ -31,7 +31,7 @@ public final class ConnectWorkerProcess implements RunningWorker {
           "-XX:C1MaxInlineSize=10",
           "-XX:MetaspaceSize=256m");
 
-  /** For a quicker start. The deployment tests have the bytecode of the plugin jars verified. */
+  /** For a quicker start. BrokerStatusIT has the bytecode of the plugin jars verified. */
   private static final List<String> UNVERIFIED =
       List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
 
@@ -83,9 +83,8 @@ public final class ConnectWorkerProcess implements RunningWorker {
     if (!more.isEmpty()) {
       options.add(more);
     }
-    if (!System.getProperty("babelqueue.bytecode", "").equals("verified")) {
-      options.addAll(UNVERIFIED);
-    }
+    options.addAll(UNVERIFIED);
+
     return start(settings, maxHeap, options);
   }
 
