@@ -6,10 +6,12 @@ import com.babelqueue.connect.harness.TaskCounters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The faults of a {@link FaultScript} that strike the servers themselves. One test thread. */
 final class BrokerFaults {
@@ -23,6 +25,9 @@ final class BrokerFaults {
 
   /** The connectors of each server that a test can administer. */
   private final Map<Administrator, List<DeployedConnector>> servers = new LinkedHashMap<>();
+
+  /** What no server has undergone yet. */
+  private final Set<Fault> missed = EnumSet.of(Fault.THROTTLE, Fault.BROKER_RESTART);
 
   BrokerFaults(Deployment deployment) {
     this.deployment = deployment;
@@ -47,14 +52,23 @@ final class BrokerFaults {
     deployment.each(DeployedConnector::release);
     Thread.sleep(FaultScript.OUTAGE.toMillis());
     Deployment.each(limits, AutoCloseable::close);
+    if (!limits.isEmpty()) {
+      missed.remove(Fault.THROTTLE);
+    }
   }
 
   void restart() throws Exception {
     for (var server : servers.entrySet()) {
       deployment.load(server.getValue(), Load.USUAL);
       Deployment.each(server.getValue(), FaultScript::flowSlowly);
-      server.getKey().restart(server.getValue().get(0).queues.get(0));
+      if (server.getKey().restart(server.getValue().get(0).queues.get(0))) {
+        missed.remove(Fault.BROKER_RESTART);
+      }
     }
+  }
+
+  boolean hasStruck(Fault fault) {
+    return !missed.contains(fault);
   }
 
   boolean canCrash() {

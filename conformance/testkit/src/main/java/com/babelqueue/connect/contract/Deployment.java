@@ -59,8 +59,8 @@ final class Deployment implements AutoCloseable {
   /** How often the current fault ends a connection or a task; each time allows duplicates. */
   int interruptions;
 
-  /** Whether a task can have been replaced while it still ran. */
-  boolean mayBeFenced;
+  /** The current one. */
+  Fault fault = Fault.BACKLOG;
 
   private final Map<TestBroker, Optional<Administrator>> administrators = new HashMap<>();
 
@@ -181,7 +181,9 @@ final class Deployment implements AutoCloseable {
                 if (task.state().equals("RUNNING")) {
                   busy.add(task.worker());
                 } else if (task.state().equals("FAILED")) {
-                  assertThat(mayBeFenced).as("%s may fail with %s", name, task.trace()).isTrue();
+                  assertThat(fault.isOrderly())
+                      .as("%s fails %s: %s", fault, name, task.trace())
+                      .isFalse();
                   assertThat(task.trace()).as("why %s failed", name).containsPattern(FENCED);
                   System.out.println("[deployment] restarting the fenced task of " + name);
                   workers.rest().restartTask(name, task.id());
@@ -201,7 +203,7 @@ final class Deployment implements AutoCloseable {
       int before = left.getAsInt();
       try {
         Await.until(
-            what + "; no progress of " + waiting,
+            fault + ": " + what + "; no progress of " + waiting,
             STUCK,
             () -> {
               if (System.nanoTime() - asked.get() > STATUS_INTERVAL.toNanos()) {

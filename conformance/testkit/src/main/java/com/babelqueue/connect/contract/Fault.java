@@ -1,7 +1,6 @@
 package com.babelqueue.connect.contract;
 
-import java.util.Collections;
-import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What strikes a {@link Deployment}, in this order. The orderly ones allow a source no duplicate,
@@ -60,7 +59,8 @@ enum Fault {
   int times() {
     String chosen = System.getProperty("faults");
     if (this != BACKLOG && chosen != null) {
-      return Collections.frequency(List.of(chosen.split(",", -1)), name());
+      return (int)
+          Stream.of(chosen.split(",", -1)).filter(one -> valueOf(one.strip()) == this).count();
     }
     if (this == RESTART) {
       return Integer.getInteger("exactlyonce.restarts", 1);

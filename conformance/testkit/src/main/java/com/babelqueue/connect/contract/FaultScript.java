@@ -79,7 +79,12 @@ final class FaultScript {
 
   private void check(DeployedConnector connector, Fault fault) {
     assumeTrue(struck, "the fault has failed midway; see its own result");
-    connector.check(fault);
+    try {
+      connector.check(fault);
+    } catch (AssertionError e) {
+      // Maven's console gives a dynamic test only its number.
+      throw new AssertionError(fault + ": " + e.getMessage(), e);
+    }
   }
 
   private List<Fault> faults() {
@@ -97,7 +102,7 @@ final class FaultScript {
     recovered = false;
     struck = false;
     deployment.interruptions = 1;
-    deployment.mayBeFenced = !fault.isOrderly();
+    deployment.fault = fault;
     deployment.each(connector -> connector.ledgers.forEach(Ledger::beginNextFault));
     Set<String> warned = new HashSet<>(workers.warnings());
 
@@ -124,6 +129,7 @@ final class FaultScript {
         .filteredOn(line -> !line.contains("validate.connection.timeout.ms has no effect"))
         .hasSizeLessThanOrEqualTo(
             MOST_WARNINGS * deployment.interruptions * deployment.connectors().size());
+    assumeTrue(brokers.hasStruck(fault), "no Administrator of these servers can strike " + fault);
   }
 
   private void strike(Fault fault) throws Exception {
