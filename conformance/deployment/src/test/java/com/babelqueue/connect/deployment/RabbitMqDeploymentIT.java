@@ -17,6 +17,7 @@ class RabbitMqDeploymentIT extends DeploymentContract {
             .unnumbered()
             .ordered(Ordering.UNLESS_HALF_OPEN),
         kind("single", broker, Map.of("x-queue-type", "quorum", "x-single-active-consumer", true))
+            .guardedWhile(broker::hasConsumer)
             .unnumbered()
             .withoutSinks(),
         kind("classic", broker, Map.of()).unnumbered().ordered(Ordering.UNLESS_HALF_OPEN),

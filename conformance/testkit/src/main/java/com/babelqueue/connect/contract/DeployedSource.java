@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntFunction;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
@@ -31,6 +33,7 @@ final class DeployedSource extends DeployedConnector {
   /** Null where the source has no dead letters. */
   private Ledger deadLetters;
 
+  private final Set<String> unguarded = new HashSet<>();
   private int highestDeliveryCount;
   private int mostInterruptions = 1;
 
@@ -135,6 +138,16 @@ final class DeployedSource extends DeployedConnector {
     }
   }
 
+  /** Its connection has just gone silent; see {@link QueueKind#guardedWhile}. */
+  void wentSilent() throws Exception {
+    for (String queue : queues) {
+      if (!kind.guard.holds(queue)) {
+        System.out.println("[deployment] nothing guards the order of " + queue);
+        unguarded.add(queue);
+      }
+    }
+  }
+
   boolean isRouted() {
     return deadLetters != null;
   }
@@ -213,7 +226,7 @@ final class DeployedSource extends DeployedConnector {
         switch (kind.ordering) {
           case NEVER -> false;
           case UNLESS_HALF_OPEN -> fault.isOrderly() || fault == Fault.KILL;
-          case ALWAYS -> !fault.crashesBroker();
+          case ALWAYS -> !unguarded.remove(ledger.name) && !fault.crashesBroker();
         };
     // Below 500 messages a second, an offset names no settled ones. So nothing recognizes those
     // whose acknowledgement the broker forgets as the worker dies: "Broker crashes" in

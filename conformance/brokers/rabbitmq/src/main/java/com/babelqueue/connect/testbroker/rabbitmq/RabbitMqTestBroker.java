@@ -352,6 +352,16 @@ public class RabbitMqTestBroker implements TestBroker {
     return channel().messageCount(queue);
   }
 
+  /** AMQP's own count includes a cancelled consumer that still holds messages; this does not. */
+  public boolean hasConsumer(String queue) {
+    return !evaluate(
+            """
+            {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"%s">>)),
+            length(rabbit_amqqueue:consumers(Q))"""
+                .formatted(queue))
+        .equals("0");
+  }
+
   /** Only a server that is administered here tells what consumers hold. */
   @Override
   public long unsettled(String queue) throws IOException {
