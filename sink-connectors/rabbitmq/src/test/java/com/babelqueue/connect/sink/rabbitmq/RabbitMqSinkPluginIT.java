@@ -20,6 +20,9 @@ class RabbitMqSinkPluginIT extends SinkPluginContract {
 
   @Test
   void messagesGetPropertiesAndTypedHeaders() throws Exception {
+    // Skips the test where there is only the stand-in.
+    SharedRabbitMq.get();
+
     assertThat(runExampleWithProperties().projection().toString()).contains("600000", "answers");
   }
 }
