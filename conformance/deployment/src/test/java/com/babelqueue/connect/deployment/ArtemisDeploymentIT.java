@@ -21,6 +21,9 @@ class ArtemisDeploymentIT extends DeploymentContract {
             .createdBy(topics::createExclusiveQueue)
             .unnumbered()
             .withoutSinks(),
-        new QueueKind("classic", classic).createdBy(classic::createOrderedQueue).unnumbered());
+        new QueueKind("classic", classic)
+            .createdBy(classic::createOrderedQueue)
+            .fencedPerTask()
+            .unnumbered());
   }
 }

@@ -226,18 +226,29 @@ final class DeployedSource extends DeployedConnector {
         switch (kind.ordering) {
           case NEVER -> false;
           case UNLESS_HALF_OPEN -> fault.isOrderly() || fault == Fault.KILL;
-          case ALWAYS -> !unguarded.remove(ledger.name) && !fault.crashesBroker();
+          case ALWAYS -> !unguarded.contains(queueOf(ledger)) && !fault.crashesBroker();
         };
     // Below 500 messages a second, an offset names no settled ones. So nothing recognizes those
     // whose acknowledgement the broker forgets as the worker dies: "Broker crashes" in
     // docs/exactly-once.md.
     boolean recognized = (ledger.unique || kind.numbered) && fault != Fault.CRASH_AND_KILL;
-    ledger.check(ordered && ledger != deadLetters, deployment.exactlyOnce && recognized);
+    // Content identifies a redelivery only if it keeps its place: "Identical messages" there.
+    boolean overtaken = fault == Fault.HALF_OPEN && !ordered && !kind.numbered;
+    ledger.check(
+        ordered && ledger != deadLetters, deployment.exactlyOnce && recognized && !overtaken);
+  }
+
+  private String queueOf(Ledger ledger) {
+    return ledger == deadLetters ? queues.get(0) : ledger.name;
   }
 
   @Override
   void check(Fault fault) {
-    super.check(fault);
+    try {
+      super.check(fault);
+    } finally {
+      unguarded.clear();
+    }
     // The metric is the highest of a task's life, which may have begun some faults ago.
     mostInterruptions = Math.max(mostInterruptions, deployment.interruptions);
     if (isRouted()) {
