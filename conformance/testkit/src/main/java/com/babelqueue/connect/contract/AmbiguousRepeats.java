@@ -51,7 +51,8 @@ final class AmbiguousRepeats {
 
   private DeployedSource source(QueueKind kind, String role) {
     DeployedSource source = new DeployedSource(deployment, kind, role);
-    source.settings.putAll(ProducerGate.settingsForRepeats(source.gate));
+
+    source.settings.putAll(ProducerGate.settings(source.gate));
     sources.add(source);
     return source;
   }
@@ -112,7 +113,7 @@ final class AmbiguousRepeats {
   private void firstRepeatOfABacklog(
       QueueKind kind, String role, int queues, List<String> bodies, int bytes) throws Exception {
     DeployedSource source = source(kind, role);
-
+    source.settings.putAll(ProducerGate.settingsForRepeats(source.gate));
     source.settings.put("message.format", "raw");
     source.settings.put("max.in.flight.messages", "1000");
     source.settings.put("max.in.flight.bytes", Integer.toString(bytes));

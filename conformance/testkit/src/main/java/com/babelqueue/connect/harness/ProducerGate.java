@@ -39,11 +39,7 @@ public final class ProducerGate implements ProducerInterceptor<byte[], byte[]> {
 
   /** The settings that give a connector's producer this gate. */
   public static Map<String, String> settings(Path file) {
-    return Map.of(
-        "producer.override.interceptor.classes",
-        ProducerGate.class.getName(),
-        "producer.override." + FILE,
-        file.toString());
+    return holding("all", file);
   }
 
   /** The same for a gate that holds up only a value which its topic has had before. */
@@ -60,9 +56,13 @@ public final class ProducerGate implements ProducerInterceptor<byte[], byte[]> {
   }
 
   private static Map<String, String> holding(String records, Path file) {
-    Map<String, String> settings = new HashMap<>(settings(file));
-    settings.put("producer.override." + HOLDS, records);
-    return settings;
+    return Map.of(
+        "producer.override.interceptor.classes",
+        ProducerGate.class.getName(),
+        "producer.override." + FILE,
+        file.toString(),
+        "producer.override." + HOLDS,
+        records);
   }
 
   /** The file that holds up the producer in one worker's process only. */
