@@ -163,6 +163,13 @@ public abstract class SinkContract extends SinkTest {
   }
 
   @Test
+  @Needs(FAULT_RECOVERY)
+  @PerClient
+  void anOutageThatLetsTheTaskConnectReordersAndBlamesNothing() throws Exception {
+    new SinkFaults(this).anOutageThatLetsTheTaskConnectReordersAndBlamesNothing();
+  }
+
+  @Test
   void noMoreIsInFlightThanTheSettingAllows() throws Exception {
     new SinkFaults(this).noMoreIsInFlightThanTheSettingAllows();
   }

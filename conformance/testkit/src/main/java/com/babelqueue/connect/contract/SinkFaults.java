@@ -4,6 +4,7 @@ import static com.babelqueue.connect.contract.SinkTest.IN_FLIGHT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TestBroker;
 import java.net.InetAddress;
@@ -78,6 +79,30 @@ final class SinkFaults {
       assertThat(arrived).hasSizeLessThanOrEqualTo(confirmed + IN_FLIGHT);
     }
     contract.rest().delete("bounded");
+  }
+
+  void anOutageThatLetsTheTaskConnectReordersAndBlamesNothing() throws Exception {
+    contract.create("partial");
+    try (TcpProxy proxy = proxy()) {
+      Map<String, String> settings = contract.settings("partial", through(proxy));
+      settings.put("reconnect.backoff.max.ms", "200");
+      contract.rest().put("partial", settings);
+      proxy.cutAt("urn:babel");
+      long before = proxy.connections();
+      contract.stage().feed(Stage.numbered("partial", 0, 10));
+      Await.until(
+          "the task has reconnected often", Stage.LIMIT, () -> proxy.connections() >= before + 7);
+      proxy.heal();
+      contract.stage().awaitCommitted("partial", "partial", 10);
+      contract.rest().delete("partial");
+    }
+    OrdinaryTraffic.assertExact(
+        Envelopes.range(0, 10),
+        contract.take("partial", (int) Math.max(10, broker.ready("partial"))).stream()
+            .map(NativeMessage::text)
+            .distinct()
+            .toList(),
+        contract.keepsOrder());
   }
 
   private TcpProxy proxy() {

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.PluginJar;
+import com.babelqueue.connect.harness.TaskCounters;
+import com.babelqueue.connect.harness.TcpProxy;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -122,6 +125,28 @@ public abstract class SinkOnceContract extends SinkTest {
             false),
         new ByteArrayDeserializer(),
         new ByteArrayDeserializer());
+  }
+
+  /** For a sink that asks Kafka for its topic's id: an outage there must not put a record aside. */
+  protected final void assertOrderAfterAnOutageOfItsOwnKafkaClient() throws Exception {
+    create("blind");
+    URI kafka = URI.create("//" + stage().kafka().bootstrapServers());
+    try (TcpProxy proxy = TcpProxy.to(kafka.getHost(), kafka.getPort())) {
+      proxy.refuse();
+      Map<String, String> settings = once("blind", broker().address());
+      settings.put("kafka.bootstrap.servers", "127.0.0.1:" + proxy.port());
+      settings.put("validate.connection", "false");
+      stage().feed(Stage.numbered("blind", 0, 100));
+      rest().put("blind", settings);
+      Await.until(
+          "the task has failed to send several times",
+          Stage.LIMIT,
+          () -> (Long) TaskCounters.ofSink("blind").get("ConnectionsLost") >= 4);
+      proxy.accept();
+      stage().awaitCommitted("blind", "blind", 100);
+      rest().delete("blind");
+    }
+    assertThat(numbers("blind", 100)).isEqualTo(IntStream.range(0, 100).boxed().toList());
   }
 
   /** Offsets begin anew there, and what is remembered of the old ones means other records. */

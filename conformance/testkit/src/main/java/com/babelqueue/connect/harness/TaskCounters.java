@@ -14,7 +14,7 @@ import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 
-/** Reads what a source task shows over JMX. Any thread. */
+/** Reads what a task shows over JMX. Any thread. */
 public final class TaskCounters {
   private final ObjectName task;
 
@@ -26,9 +26,19 @@ public final class TaskCounters {
    * The counters of a connector's only task, in this JVM's worker unless a method takes another.
    */
   public static TaskCounters of(String connector) {
+    return of("source", connector);
+  }
+
+  /** The same of a sink. */
+  public static TaskCounters ofSink(String connector) {
+    return of("sink", connector);
+  }
+
+  private static TaskCounters of(String side, String connector) {
     try {
       return new TaskCounters(
-          new ObjectName("babelqueue.connect:type=source-task,connector=" + connector + ",task=0"));
+          new ObjectName(
+              "babelqueue.connect:type=" + side + "-task,connector=" + connector + ",task=0"));
     } catch (JMException e) {
       throw new IllegalArgumentException(connector, e);
     }

@@ -47,6 +47,9 @@ public final class TcpProxy implements AutoCloseable {
   /** Written by the test thread, read by the pumps. */
   private volatile Duration delay = Duration.ZERO;
 
+  /** Likewise; empty for none. */
+  private volatile String deadly = "";
+
   private final ServerSocketFactory listeners;
 
   private TcpProxy(String host, int port, ServerSocketFactory listeners) {
@@ -174,6 +177,14 @@ public final class TcpProxy implements AutoCloseable {
     silence(connections());
   }
 
+  /**
+   * Resets each connection on which this text comes, as a broker that lets clients connect and no
+   * more.
+   */
+  public void cutAt(String text) {
+    deadly = text;
+  }
+
   /** Forwards again what came in during a stall. */
   public void unstall() {
     silence(0);
@@ -189,6 +200,7 @@ public final class TcpProxy implements AutoCloseable {
   /** Ends a refusal, a stall and a delay, and calls off a cut. */
   public void heal() {
     cutAfterBytes(NO_CUT);
+    cutAt("");
     delayAnswers(Duration.ZERO);
     accept();
     unstall();
@@ -289,7 +301,10 @@ public final class TcpProxy implements AutoCloseable {
     for (byte[] bytes = in.next(); bytes != null; bytes = in.next()) {
       awaitSound(number);
       posts.add(Arrays.mismatch(bytes, POST) == POST.length ? 1 : 0);
-      int allowed = allowed(bytes.length);
+      String text = deadly;
+      boolean ends =
+          !text.isEmpty() && new String(bytes, StandardCharsets.ISO_8859_1).contains(text);
+      int allowed = ends ? 0 : allowed(bytes.length);
       out.write(bytes, 0, allowed);
       if (allowed < bytes.length) {
         dropConnections();

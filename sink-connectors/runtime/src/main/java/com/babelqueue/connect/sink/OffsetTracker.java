@@ -85,12 +85,24 @@ public final class OffsetTracker {
     offsets.replaceAll(
         (name, position) -> {
           Partition partition = partitions.get(name);
+          if (partition != null) {
+            partition.uncommitted = 0;
+          }
           return new OffsetAndMetadata(
               Math.min(
                   position.offset(), partition == null ? Long.MAX_VALUE : partition.firstOpen()),
               PluginVersion.get());
         });
     return offsets;
+  }
+
+  /** How many records the next commit would pass. */
+  long uncommitted() {
+    long sum = 0;
+    for (Partition partition : partitions.values()) {
+      sum += partition.uncommitted;
+    }
+    return sum;
   }
 
   /** Shows when the oldest record came that is not done. */
@@ -126,6 +138,9 @@ public final class OffsetTracker {
   private static final class Partition {
     /** In the order of their offsets; the first one is never done. */
     private final ArrayDeque<Entry> open = new ArrayDeque<>();
+
+    /** How many records the next commit would pass. */
+    private long uncommitted;
 
     /** The highest offset accepted; -1 before the first. */
     private long highest = -1;
@@ -163,11 +178,16 @@ public final class OffsetTracker {
       return takenAt;
     }
 
+    public boolean isDone() {
+      return done;
+    }
+
     /** The record needs nothing more: the broker holds it, or it lies in its other place. */
     public void done() {
       done = true;
       while (!partition.open.isEmpty() && partition.open.peekFirst().done) {
         partition.open.removeFirst();
+        partition.uncommitted++;
       }
     }
   }

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.message.MessageProperty;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
@@ -81,6 +82,16 @@ public interface Sender extends AutoCloseable {
    */
   default boolean mayHaveFailedByMessage() {
     return true;
+  }
+
+  /** Whether the broker gave what it was sent as the reason for ending the connection. */
+  default boolean blamesMessage(BrokerException failure) {
+    return false;
+  }
+
+  /** Whether the message belongs to a FIFO group or session, so that none may ever overtake it. */
+  default boolean isInGroup(OutboundMessage message) {
+    return message.properties().get(MessageProperty.GROUP) != null;
   }
 
   /** Null, by default, where the sender cannot tell what its broker has lost. Does not change. */

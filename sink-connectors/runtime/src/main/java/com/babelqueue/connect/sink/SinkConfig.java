@@ -43,8 +43,8 @@ public abstract class SinkConfig extends BridgeConfig {
   public static final Setting<Integer> MAX_IN_FLIGHT_MESSAGES =
       inFlightMessagesSetting(
           "The most messages one task has sent and not yet seen confirmed. After a lost connection at most so "
-              + "many arrive twice; after a crash also those confirmed since the last commit of offsets "
-              + "(offset.flush.interval.ms of the worker).");
+              + "many arrive twice; after a crash also those confirmed since the last commit of offsets, "
+              + "which follows after 5000 records, or after this many if that is more.");
 
   public static final Setting<Long> MAX_IN_FLIGHT_BYTES =
       inFlightBytesSetting(
@@ -70,7 +70,7 @@ public abstract class SinkConfig extends BridgeConfig {
               "How long in ms a queue, exchange or topic may refuse every message. After that, each"
                   + " record that was routed there dynamically gets one more attempt and is then "
                   + "dead-lettered. A fixed destination may stay full or busy indefinitely; one that does"
-                  + " not exist fails the task after this time. Other destinations are not held up.");
+                  + " not exist fails the task after this time. Other destinations are not held up. If connections keep ending with one message for so long, a later one is tried first; see docs/delivery.md.");
 
   public static final Setting<Delivery> DELIVERY =
       Setting.oneOf("delivery.guarantee", Delivery.AT_LEAST_ONCE)

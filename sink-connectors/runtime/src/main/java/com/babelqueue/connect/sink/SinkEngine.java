@@ -46,6 +46,9 @@ final class SinkEngine {
   /** How long a commit, which may be the last one before a stop, waits for confirmations. */
   static final Duration COMMIT_WAIT = Duration.ofSeconds(3);
 
+  /** For all tasks together: a quarter of the ids that Artemis remembers by default (SINK-5). */
+  static final int RECORDS_PER_COMMIT = 5_000;
+
   private static final EscapingLogger LOG = EscapingLogger.of(SinkEngine.class);
 
   private final String task;
@@ -64,6 +67,7 @@ final class SinkEngine {
   private final BackPressure backPressure;
   private final SendLinger linger;
   private final LongSupplier ticker;
+  private final int recordsPerCommit;
 
   /** For the next put to throw. */
   private final TaskFailure failure;
@@ -100,6 +104,10 @@ final class SinkEngine {
     this.stalls = new StallReports(context, offsets, metrics, clock);
     this.outcomes = outcomes;
     this.ticker = ticker;
+    int tasks = Integer.parseInt(config.originalsStrings().getOrDefault("tasks.max", "1").strip());
+    // A commit waits for what is in flight, so more frequent ones would halve the rate.
+    this.recordsPerCommit =
+        Math.max(RECORDS_PER_COMMIT / tasks, SinkConfig.MAX_IN_FLIGHT_MESSAGES.of(config));
 
     Supplier<Backoff> backoffs = () -> Backoff.of(config, random);
     this.writes = new KafkaWrites(task, kafka, outcomes, backoffs, ticker);
@@ -167,6 +175,9 @@ final class SinkEngine {
     callAgain(!records.isEmpty() && hasCapacity());
     offsets.showOldest();
     stalls.update();
+    if (offsets.uncommitted() >= recordsPerCommit) {
+      context.requestCommit();
+    }
   }
 
   /**
@@ -176,10 +187,13 @@ final class SinkEngine {
    */
   Map<TopicPartition, OffsetAndMetadata> preCommit(Map<TopicPartition, OffsetAndMetadata> current) {
     long begin = ticker.getAsLong();
+    // Commits by count are frequent, and a destination that does not answer must not slow the
+    // others.
+    Duration limit = offsets.uncommitted() >= recordsPerCommit ? PUT_WAIT : COMMIT_WAIT;
     boolean more = true;
     while (more) {
       try {
-        more = awaitInFlight(begin);
+        more = awaitInFlight(begin, limit);
       } catch (BrokerException e) {
         disconnect(e);
       } catch (RuntimeException e) {
@@ -313,14 +327,14 @@ final class SinkEngine {
   }
 
   /** Applies what there is or comes next; false when nothing is open or the time is up. */
-  private boolean awaitInFlight(long begin) throws BrokerException {
+  private boolean awaitInFlight(long begin, Duration limit) throws BrokerException {
     linger.readAnswers(() -> false);
     outcomes.applyAll();
     errant.settle();
     if (pipeline.hasInFlight() || writes.hasInFlight()) {
-      return awaitOutcome(begin, COMMIT_WAIT);
+      return awaitOutcome(begin, limit);
     }
-    return !errant.isEmpty() && errant.awaitFirst(left(begin, COMMIT_WAIT));
+    return !errant.isEmpty() && errant.awaitFirst(left(begin, limit));
   }
 
   /** What waits and has nothing against it. */
@@ -352,7 +366,7 @@ final class SinkEngine {
     // At least the one at fault, should there be no place for it.
     int unconfirmed = 1;
     try {
-      unconfirmed = pipeline.connectionLost();
+      unconfirmed = pipeline.connectionLost(cause);
     } catch (ConnectException e) {
       failure.add(e);
     }

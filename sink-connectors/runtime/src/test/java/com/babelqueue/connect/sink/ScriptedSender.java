@@ -74,6 +74,19 @@ final class ScriptedSender implements Sender {
   /** Whether failures say that no message has caused them. */
   boolean explainsFailures;
 
+  boolean blames;
+  boolean grouped;
+
+  @Override
+  public boolean blamesMessage(BrokerException failure) {
+    return blames;
+  }
+
+  @Override
+  public boolean isInGroup(OutboundMessage message) {
+    return grouped;
+  }
+
   @Override
   public boolean mayHaveFailedByMessage() {
     return !explainsFailures;

@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.artemis;
 import static com.babelqueue.connect.broker.Causes.find;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.Causes;
 import jakarta.jms.InvalidClientIDException;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSSecurityException;
@@ -111,6 +112,12 @@ public final class ArtemisFailures {
    */
   public BrokerException inUse(String doing, @Nullable Throwable failure) {
     return outage(doing, failure);
+  }
+
+  /** Whether the broker could not decode what it was sent. */
+  public static boolean isUndecodable(Throwable failure) {
+    return Causes.of(failure).stream()
+        .anyMatch(cause -> String.valueOf(condition(cause)).startsWith("amqp:decode-error"));
   }
 
   /** Says what a send that failed means for its message. */

@@ -85,4 +85,9 @@ public abstract class BridgeConfig extends RotatableConfig {
   public final IdempotencySettings idempotency() {
     return new IdempotencySettings(this, connectorName);
   }
+
+  /** Whether the connector has transforms. */
+  public final boolean hasTransforms() {
+    return !originalsStrings().getOrDefault("transforms", "").isBlank();
+  }
 }

@@ -228,6 +228,14 @@ public final class RabbitMqFailures {
         .isPresent();
   }
 
+  /** Whether the broker closed a publishing channel over a message's frames or properties. */
+  public static boolean isMalformed(Throwable failure) {
+    return switch (Refusal.in(failure).orElse(Refusal.NONE).code()) {
+      case AMQP.FRAME_ERROR, AMQP.SYNTAX_ERROR, AMQP.PRECONDITION_FAILED -> true;
+      default -> false;
+    };
+  }
+
   /** Whether the broker knows no queue or exchange of the name it was given. */
   public static boolean isMissing(Throwable failure) {
     return Refusal.in(failure)

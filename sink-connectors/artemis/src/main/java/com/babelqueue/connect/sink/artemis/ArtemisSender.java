@@ -2,11 +2,13 @@ package com.babelqueue.connect.sink.artemis;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
+import com.babelqueue.connect.broker.artemis.ArtemisFailures;
 import com.babelqueue.connect.broker.artemis.OutboundHeaders;
 import com.babelqueue.connect.broker.artemis.OutboundHeadersMXBean;
 import com.babelqueue.connect.broker.artemis.internal.WriteBatch;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
 import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.Send;
 import com.babelqueue.connect.sink.Sender;
 import java.util.List;
@@ -88,6 +90,16 @@ final class ArtemisSender implements Sender {
   @Override
   public void patience(int times) {
     patience = Math.min(times, MOST_PATIENCE);
+  }
+
+  @Override
+  public boolean blamesMessage(BrokerException failure) {
+    return ArtemisFailures.isUndecodable(failure);
+  }
+
+  @Override
+  public boolean isInGroup(OutboundMessage message) {
+    return config.group() != null || Sender.super.isInGroup(message);
   }
 
   @Override

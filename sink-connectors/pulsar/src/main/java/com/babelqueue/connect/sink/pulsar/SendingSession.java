@@ -149,12 +149,11 @@ final class SendingSession {
 
   /**
    * Who sends it. Where each record is to arrive once, a partition's records have a producer of
-   * their own, of which Pulsar remembers the last offset; a record that others have overtaken is
-   * sent by somebody else, or Pulsar would take it for an old one.
+   * their own, of which Pulsar remembers the last offset.
    */
   private ProducerKey producer(String topic, Send send)
       throws BrokerException, InterruptedException {
-    if (partitions == null || send.isOvertaken()) {
+    if (partitions == null) {
       return ProducerKey.anyone(topic);
     }
     RecordOrigin origin = send.origin();

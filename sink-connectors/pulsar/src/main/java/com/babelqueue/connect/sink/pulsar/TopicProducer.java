@@ -194,14 +194,15 @@ final class TopicProducer {
       return;
     }
     if (!PulsarMessages.isWellFormed(send.message())) {
-      send.rejected(
+      reject(
+          send,
           "illegal_characters",
           "a property holds half a surrogate pair, which UTF-8 cannot encode");
       return;
     }
     TopicSchemas.Choice choice = schemas.choose(send.message());
     if (choice.refusal() != null) {
-      send.rejected(SCHEMA, choice.refusal());
+      reject(send, SCHEMA, choice.refusal());
       return;
     }
     if (key.isNamed()) {
@@ -264,7 +265,7 @@ final class TopicProducer {
     }
     if (failure instanceof SchemaSerializationException) {
       // Its own text quotes the body.
-      send.rejected(SCHEMA, "the body does not fit the schema of topic " + topic);
+      reject(send, SCHEMA, "the body does not fit the schema of topic " + topic);
       return;
     }
     SendRefusal refusal = SendRefusal.of(failure).orElse(null);
@@ -308,7 +309,8 @@ final class TopicProducer {
   private void reject(Send send, SendRefusal refusal) {
     switch (refusal) {
       case TOO_LARGE ->
-          send.rejected(
+          reject(
+              send,
               "too_large",
               "a body of "
                   + send.message().body().length
@@ -316,9 +318,17 @@ final class TopicProducer {
                   + " than topic "
                   + topic
                   + " takes");
-      case DELAY -> send.rejected("delay", "topic " + topic + " does not allow so long a delay");
-      default -> send.rejected("not_allowed", "the policies of topic " + topic + " forbid it");
+      case DELAY -> reject(send, "delay", "topic " + topic + " does not allow so long a delay");
+      default -> reject(send, "not_allowed", "the policies of topic " + topic + " forbid it");
     }
+  }
+
+  /** What follows comes back: stored first, it would make the next task skip this one. */
+  private void reject(Send send, String reason, String detail) {
+    if (key.isNamed()) {
+      worn = true;
+    }
+    send.rejected(reason, detail);
   }
 
   private void overQuota(Send send) {

@@ -9,6 +9,7 @@ import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
 
 /**
  * Pulsar remembers the last offset that it stored of each partition, also of what it cannot read.
@@ -40,5 +41,10 @@ class PulsarSinkOnceIT extends SinkOnceContract {
   @Override
   protected String guarantee() {
     return "exactly-once";
+  }
+
+  @Test
+  void anOutageOfKafkaReordersNothing() throws Exception {
+    assertOrderAfterAnOutageOfItsOwnKafkaClient();
   }
 }

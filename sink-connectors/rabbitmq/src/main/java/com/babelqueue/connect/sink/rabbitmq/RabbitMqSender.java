@@ -2,6 +2,7 @@ package com.babelqueue.connect.sink.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqConnections;
+import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
 import com.babelqueue.connect.sink.Send;
 import com.babelqueue.connect.sink.Sender;
 import com.babelqueue.connect.sink.SinkConfig;
@@ -76,6 +77,11 @@ final class RabbitMqSender implements Sender {
   @Override
   public boolean isAlive() {
     return session != null && session.isAlive();
+  }
+
+  @Override
+  public boolean blamesMessage(BrokerException failure) {
+    return RabbitMqFailures.isMalformed(failure);
   }
 
   @Override

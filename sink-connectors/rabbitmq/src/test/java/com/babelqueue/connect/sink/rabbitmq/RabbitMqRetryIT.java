@@ -134,6 +134,48 @@ class RabbitMqRetryIT {
     stage.rest().delete("forbidden");
   }
 
+  @Test
+  void aRetryAndADeadLetterHoldTheRecordAsItWasBeforeTheTransforms() throws Exception {
+    prepare("bare", ".retry.1", ".dlq");
+    fill("bare");
+    Map<String, String> sink = sink("bare");
+    sink.putAll(
+        Map.of(
+            "kafka.bootstrap.servers",
+            stage.kafka().bootstrapServers(),
+            "retry.tiers",
+            "1s",
+            "max.attempts",
+            "2",
+            "message.format",
+            "raw"));
+    sink.putAll(
+        Map.of(
+            "transforms",
+            "others,payload",
+            "transforms.others.type",
+            "org.apache.kafka.connect.transforms.Filter",
+            "transforms.others.predicate",
+            "envelope",
+            "transforms.others.negate",
+            "true",
+            "transforms.payload.type",
+            "com.babelqueue.connect.transforms.ExtractPayload",
+            "predicates",
+            "envelope",
+            "predicates.envelope.type",
+            "com.babelqueue.connect.transforms.IsAcceptable"));
+    stage.rest().put("bare", sink);
+    stage.feed("bare", null, Envelopes.of(1), Map.of());
+
+    ConsumerRecord<byte[], byte[]> retry = read("bare.retry.1", 1).get(0);
+    assertThat(text(retry.value())).isEqualTo(Envelopes.of(1));
+    stage.feed(
+        "bare", null, text(retry.value()), Map.of("bq-attempts", header(retry, "bq-attempts")));
+    assertThat(text(read("bare.dlq", 1).get(0).value())).isEqualTo(Envelopes.of(1));
+    stage.rest().delete("bare");
+  }
+
   /** Creates a queue with room for one message, its topic, and topics with these endings. */
   private static void prepare(String name, String... more) throws Exception {
     broker.createQueue(name, Map.of("x-max-length", 1, "x-overflow", "reject-publish"));

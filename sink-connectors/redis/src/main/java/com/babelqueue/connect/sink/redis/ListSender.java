@@ -60,6 +60,9 @@ final class ListSender implements Sender {
   /** Whether the connection broke during a push, or one was refused without a known reason. */
   private boolean suspicious;
 
+  /** Whether the server refused a push for its size. */
+  private boolean oversized;
+
   /** Written, and their replies not read yet. */
   private List<ListPush> unread = List.of();
 
@@ -82,6 +85,7 @@ final class ListSender implements Sender {
     close();
     nodes = new NodeConnections(connections, RedisSinkConfig.QUEUE.key());
     suspicious = false;
+    oversized = false;
     if (audit != null) {
       once = new OncePush.Once(PartitionIds.open(config.kafka(), config.clientName()), audit);
       audit.connected(nodes);
@@ -283,9 +287,14 @@ final class ListSender implements Sender {
       }
       return null;
     } catch (BrokerException e) {
-      suspicious |=
+      String said =
           e.getCause() instanceof JedisDataException refusal
-              && String.valueOf(refusal.getMessage()).startsWith("ERR");
+              ? String.valueOf(refusal.getMessage())
+              : "";
+      suspicious |= said.startsWith("ERR");
+      oversized |=
+          said.startsWith("ERR Protocol error")
+              || (said.startsWith("ERR") && push.arguments() > ServerRules.MOST_MESSAGE_ARGUMENTS);
       return e;
     } catch (JedisException e) {
       suspicious = true;
@@ -323,6 +332,11 @@ final class ListSender implements Sender {
   @Override
   public void patience(int times) {
     connections.patience(times);
+  }
+
+  @Override
+  public boolean blamesMessage(BrokerException failure) {
+    return oversized;
   }
 
   @Override

@@ -24,10 +24,9 @@ class OncePush extends ListPush {
   /**
    * The command that pushes; the offsets that the server has confirmed, without which it pushes
    * nothing, since that would hide the gap from {@link OffsetAudit}; then for each element its
-   * partition, its offset, and how many of the arguments that follow are for the command. An empty
-   * partition stands for an element that others have overtaken, which is pushed in any case: rather
-   * twice than never. Errors are returned as they are, since a thrown one would be told in other
-   * words by each version.
+   * partition, its offset, and how many of the arguments that follow are for the command. Without
+   * exactly-once the partition is empty. Errors are returned as they are, since a thrown one would
+   * be told in other words by each version.
    */
   private static final byte[] SCRIPT =
       """
@@ -80,11 +79,8 @@ class OncePush extends ListPush {
   void add(Send send, byte[] element) throws BrokerException, InterruptedException {
     super.add(send, element);
     long offset = send.origin().offset();
-    String partition =
-        once == null || send.isOvertaken()
-            ? ""
-            : once.partitions().of(send.origin().partition(), offset);
-    if (once != null && !partition.isEmpty()) {
+    String partition = once == null ? "" : once.partitions().of(send.origin().partition(), offset);
+    if (once != null) {
       ConfirmedOffsets confirmed = once.audit().of(send.origin().partition());
       if (confirmed != null) {
         spans.computeIfAbsent(partition, id -> new Span(confirmed, offset)).last = offset;

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.sink.errors;
 
+import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.logging.ConnectErrors;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -36,13 +37,10 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
   /** Whether there is a topic for them. */
   private final boolean keeps;
 
-  private final UnwrittenDeadLetters unwritten;
+  private final ErrorCounter unwritten;
 
   ConnectErrorReporter(
-      String task,
-      @Nullable ErrantRecordReporter reporter,
-      boolean keeps,
-      UnwrittenDeadLetters unwritten) {
+      String task, @Nullable ErrantRecordReporter reporter, boolean keeps, ErrorCounter unwritten) {
     this.task = task;
     this.reporter = reporter;
     this.keeps = keeps;

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink.errors;
 
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
+import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.retry.RepeatedWarnings;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -85,7 +86,8 @@ public final class ErrantRecords {
               task,
               reporter,
               config.keepsFaultyRecords(),
-              new UnwrittenDeadLetters(config.connectorName(), config.taskId())),
+              new ErrorCounter(
+                  config.connectorName(), config.taskId(), "deadletterqueue-produce-failures")),
           null,
           metrics,
           ticker);
@@ -94,8 +96,10 @@ public final class ErrantRecords {
     ErrantRecordHandler retries =
         config.retryTiers().count() == 0
             ? null
-            : new RetryTopics(task, config, deadLetters, writes, metrics);
-    return new ErrantRecords(task, deadLetters, retries, metrics, ticker);
+            : ConsumedRecords.to(
+                new RetryTopics(task, config, deadLetters, writes, metrics), config);
+    return new ErrantRecords(
+        task, ConsumedRecords.to(deadLetters, config), retries, metrics, ticker);
   }
 
   /** Gives a record that can never be sent to the handler. */

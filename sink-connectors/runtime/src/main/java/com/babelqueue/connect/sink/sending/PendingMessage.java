@@ -4,6 +4,7 @@ import com.babelqueue.connect.sink.OffsetTracker;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.RecordOrigin;
 import org.apache.kafka.connect.sink.SinkRecord;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message that was accepted and that the broker has not confirmed yet, together with the record
@@ -27,13 +28,16 @@ public final class PendingMessage {
    */
   boolean waiting;
 
-  /** How often the connection ended while nothing else was in flight. */
+  /** How many connections in a row it has ended with evidence against it; see {@link Suspects}. */
   int endings;
 
-  /** Whether it is at fault should the connection end with it once more. */
-  boolean hasLastChance;
+  /** Ticker value of its last trial, or of the first connection that ended with it alone. */
+  @Nullable Long failingSince;
 
-  /** Whether it has stepped aside for those behind it. */
+  /** How many messages stepped aside for that trial. */
+  int steppedAside;
+
+  /** Whether a later message to its destination got through in a trial. */
   boolean overtaken;
 
   /** Whether nothing is to happen with it any more. */

@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink.sending;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.logging.ConnectErrors;
+import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.OffsetTracker;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.OutcomeQueue;
@@ -14,7 +15,6 @@ import com.babelqueue.connect.sink.SinkMetrics;
 import com.babelqueue.connect.sink.errors.ErrantRecord;
 import com.babelqueue.connect.sink.errors.ErrantRecords;
 import com.babelqueue.connect.sink.mapping.RecordError;
-import com.babelqueue.connect.sink.sending.Suspects.Verdict;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -30,18 +30,30 @@ import org.apache.kafka.connect.sink.SinkRecord;
  * by the task's thread, on which outcomes are applied too ({@link OutcomeQueue}).
  */
 public final class SendPipeline {
+  private static final EscapingLogger LOG = EscapingLogger.of(SendPipeline.class);
 
   private final DuplicateDetection duplicates;
   private final DestinationQueues queues;
   private final InFlightSends inFlight;
-  private final Suspects suspects = new Suspects();
+  private final Suspects suspects;
+  private final boolean exactlyOnce;
   private final SenderConnection connection;
   private final ErrantRecords errant;
   private final OutcomeQueue outcomes;
   private final SinkMetrics metrics;
   private final LongSupplier ticker;
   private final RefusedDeliveries refused;
+
+  /**
+   * Under exactly-once, messages on their way to a retry or dead-letter topic. Nothing is sent
+   * meanwhile: the broker would remember a later offset, and the next task would skip these.
+   */
+  private final List<PendingMessage> unwritten = new ArrayList<>();
+
   private long sequence;
+
+  /** Whether no outage, but a client that did not expect what it was given, ends the connection. */
+  private boolean clientFailed;
 
   public SendPipeline(
       SinkConfig config,
@@ -63,6 +75,13 @@ public final class SendPipeline {
             SinkConfig.SEND_TIMEOUT.of(config),
             !config.destination().isFixed(),
             metrics);
+    this.exactlyOnce = config.delivery() == SinkConfig.Delivery.EXACTLY_ONCE;
+    boolean atLeastOnce = config.delivery() == SinkConfig.Delivery.AT_LEAST_ONCE;
+    this.suspects =
+        new Suspects(
+            queues,
+            message -> atLeastOnce && !connection.isInGroup(message),
+            SinkConfig.REFUSED_TIMEOUT.of(config));
     this.connection = connection;
     this.errant = errant;
     this.outcomes = outcomes;
@@ -85,8 +104,12 @@ public final class SendPipeline {
 
   /** What may be sent now, in order; the caller hands it to the sender. */
   public List<Send> next() {
-    if (!suspects.isEmpty() && inFlight.isEmpty() && queues.backlog().messages() == 0) {
-      suspects.release(false).forEach(queues::add);
+    if (inFlight.isEmpty() && queues.backlog().messages() == 0) {
+      suspects.release();
+    }
+    unwritten.removeIf(pending -> pending.entry.isDone());
+    if (!unwritten.isEmpty()) {
+      return List.of();
     }
     long now = ticker.getAsLong();
     List<Send> sends = new ArrayList<>();
@@ -103,7 +126,7 @@ public final class SendPipeline {
 
   /** Whether something waits for capacity only. */
   public boolean waitsForCapacity() {
-    return queues.hasSendable(ticker.getAsLong());
+    return unwritten.isEmpty() && queues.hasSendable(ticker.getAsLong());
   }
 
   /** Whether something waits only for the confirmation of others to its destination. */
@@ -159,7 +182,7 @@ public final class SendPipeline {
       Thread.currentThread().interrupt();
       throw ConnectErrors.fatal("The task was interrupted while sending", e);
     } catch (RuntimeException | StackOverflowError e) {
-      throw suspects.clientFailed(e);
+      throw clientFailed(e);
     }
   }
 
@@ -168,8 +191,15 @@ public final class SendPipeline {
     try {
       connection.readAnswers();
     } catch (RuntimeException | StackOverflowError e) {
-      throw suspects.clientFailed(e);
+      throw clientFailed(e);
     }
+  }
+
+  private BrokerException clientFailed(Throwable cause) {
+    clientFailed = true;
+    LOG.debug("The client failed", cause);
+    return BrokerException.outage(
+        "the client failed unexpectedly (" + cause.getClass().getSimpleName() + ")", cause);
   }
 
   /**
@@ -178,7 +208,7 @@ public final class SendPipeline {
    * @return how many messages that is
    * @throws ConnectException when one is at fault for it, and has nowhere to go
    */
-  public int connectionLost() {
+  public int connectionLost(BrokerException cause) {
     List<SendAttempt> attempts = inFlight.removeAll();
     List<PendingMessage> unconfirmed = new ArrayList<>();
     for (SendAttempt attempt : attempts) {
@@ -187,18 +217,18 @@ public final class SendPipeline {
       }
     }
     int count = unconfirmed.size();
-    Verdict verdict =
-        attempts.size() == 1
-                && count == 1
-                && (suspects.hasClientFailed() || connection.mayHaveFailedByMessage())
-            ? suspects.judge(unconfirmed.get(0), queues.backlog().messages() > 0)
-            : Verdict.AGAIN;
-    queues.connectionLost(verdict == Verdict.AGAIN ? unconfirmed : List.of());
-    if (verdict == Verdict.AT_FAULT) {
+    queues.connectionLost(unconfirmed);
+    boolean blamed = clientFailed || connection.blamesMessage(cause);
+    clientFailed = false;
+    if (attempts.size() != 1 || count != 1 || !(blamed || connection.mayHaveFailedByMessage())) {
+      suspects.release();
+    } else if (suspects.judge(unconfirmed.get(0), blamed, ticker.getAsLong())) {
+      queues.remove(unconfirmed.get(0));
       toErrantRecord(
           unconfirmed.get(0),
           new RecordError(
-              RecordError.ENDS_CONNECTION, "the connection ended each time that it was sent"));
+              RecordError.ENDS_CONNECTION,
+              "the connection ended each time that it was sent: " + cause.getMessage()));
     }
     return count;
   }
@@ -206,10 +236,11 @@ public final class SendPipeline {
   /** Drops the messages of partitions that are another task's now, or are read again. */
   public void forget(Collection<TopicPartition> closed) {
     duplicates.forget(closed);
+    suspects.release();
+    unwritten.removeIf(pending -> closed.contains(pending.origin.partition()));
     List<PendingMessage> forgotten =
         queues.select(waiting -> closed.contains(waiting.origin.partition()));
     forgotten.forEach(queues::remove);
-    forgotten.addAll(suspects.remove(aside -> closed.contains(aside.origin.partition())));
     for (SendAttempt attempt : inFlight.all()) {
       PendingMessage pending = attempt.pending;
       if (!pending.settled && closed.contains(pending.origin.partition())) {
@@ -240,7 +271,6 @@ public final class SendPipeline {
       metrics.sent.increment();
       metrics.settledAfter(ticker.getAsLong() - pending.entry.takenAt());
       queues.remove(pending);
-      suspects.remove(aside -> aside == pending);
       duplicates.succeeded(pending).forEach(this::admit);
     }
     if (current) {
@@ -281,6 +311,9 @@ public final class SendPipeline {
   private ErrantRecord settle(PendingMessage pending, RecordError error) {
     pending.settled = true;
     giveUp(pending);
+    if (exactlyOnce) {
+      unwritten.add(pending);
+    }
     OutboundMessage message = pending.message;
     return new ErrantRecord(
         pending.record, pending.origin, message.envelope(), message.attempts(), error);
@@ -307,8 +340,7 @@ public final class SendPipeline {
       return false;
     }
     connection.works();
-    if (!suspects.isEmpty()) {
-      suspects.release(true).forEach(queues::add);
+    if (suspects.answered(attempt.pending)) {
       inFlight.probe();
     }
     return true;

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.broker.retry.Reconnector;
 import com.babelqueue.connect.broker.retry.RepeatedWarnings;
 import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.OutcomeQueue;
 import com.babelqueue.connect.sink.Send;
 import com.babelqueue.connect.sink.Sender;
@@ -128,6 +129,16 @@ public final class SenderConnection {
   /** See {@link Sender#mayHaveFailedByMessage}. */
   boolean mayHaveFailedByMessage() {
     return sender.mayHaveFailedByMessage();
+  }
+
+  /** See {@link Sender#blamesMessage}. */
+  boolean blamesMessage(BrokerException failure) {
+    return sender.blamesMessage(failure);
+  }
+
+  /** See {@link Sender#isInGroup}. */
+  boolean isInGroup(OutboundMessage message) {
+    return sender.isInGroup(message);
   }
 
   /** See {@link Sender#revoked}. */

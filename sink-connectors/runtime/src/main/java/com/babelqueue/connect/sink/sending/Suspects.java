@@ -1,93 +1,103 @@
 package com.babelqueue.connect.sink.sending;
 
-import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.sink.OutboundMessage;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Singles out a message with which the connection ends each time, such as one that the client
- * writes and the broker cannot decode. After a lost connection one message goes alone; one that has
- * ended it twice that way steps aside. As soon as another has its answer, which tells an outage
- * from a message at fault, it has a last chance. Owned by the task's thread.
+ * Singles out a message with which the connection ends each time (SINK-2). A lost connection alone
+ * is no evidence, since an outage may let clients connect. It takes the word of the broker or its
+ * client, or a trial: after {@code refused.timeout.ms} a later message goes first, once, and gets
+ * through to the same destination. Owned by the task's thread.
  */
 final class Suspects {
   private static final EscapingLogger LOG = EscapingLogger.of(Suspects.class);
 
+  /** How many connections in a row a message may end while there is evidence against it. */
   private static final int ENDINGS = 2;
 
+  /** The same after a trial, whose success may also be a flapping broker's good moment. */
+  private static final int ENDINGS_AFTER_TRIAL = 5;
+
+  private final DestinationQueues queues;
+  private final Predicate<OutboundMessage> mayBeOvertaken;
+  private final long timeoutNanos;
+
+  /** The first messages of one destination, while a later one is on trial. */
   private final List<PendingMessage> aside = new ArrayList<>();
 
-  /** Whether no outage, but a client that did not expect what it was given, ends the connection. */
-  private boolean clientFailed;
-
-  /** Perhaps for what one message holds, and then the others must not suffer. */
-  BrokerException clientFailed(Throwable cause) {
-    clientFailed = true;
-    LOG.debug("The client failed", cause);
-    return BrokerException.outage(
-        "the client failed unexpectedly (" + cause.getClass().getSimpleName() + ")", cause);
+  Suspects(DestinationQueues queues, Predicate<OutboundMessage> mayBeOvertaken, Duration timeout) {
+    this.queues = queues;
+    this.mayBeOvertaken = mayBeOvertaken;
+    this.timeoutNanos = timeout.toNanos();
   }
 
   /**
-   * Judges a message that was in flight alone when the connection ended.
+   * Judges a message that was in flight alone when the connection ended, and waits again.
    *
-   * @param othersWait whether there is another one to try
+   * @param blamed whether the broker or its client gave the message as the cause
+   * @return whether it is at fault
    */
-  Verdict judge(PendingMessage alone, boolean othersWait) {
-    alone.endings++;
-    boolean certain = clientFailed && alone.endings >= ENDINGS;
-    clientFailed = false;
-    if (alone.hasLastChance || certain) {
-      return Verdict.AT_FAULT;
+  boolean judge(PendingMessage alone, boolean blamed, long now) {
+    boolean wasOnTrial = release();
+    alone.endings = blamed || alone.overtaken ? alone.endings + 1 : 0;
+    if (alone.endings > 0 || wasOnTrial) {
+      return alone.endings >= (blamed ? ENDINGS : ENDINGS_AFTER_TRIAL);
     }
-    if (alone.endings < ENDINGS || !othersWait) {
-      return Verdict.AGAIN;
+    if (alone.failingSince == null) {
+      alone.failingSince = now;
+    } else if (now - alone.failingSince >= timeoutNanos) {
+      beginTrial(alone, now);
     }
-    aside.add(alone);
-    alone.overtaken = true;
-    return Verdict.ASIDE;
+    return false;
   }
 
-  boolean hasClientFailed() {
-    return clientFailed;
+  private void beginTrial(PendingMessage first, long now) {
+    List<PendingMessage> waiting = queues.select(one -> haveOneDestination(one, first));
+    waiting.sort(Comparator.comparingLong(one -> one.sequence));
+    // Each failed trial doubles them, since several in a row may be at fault.
+    int count = Math.max(1, Math.min(2 * first.steppedAside, waiting.size() - 1));
+    List<PendingMessage> passed = waiting.subList(0, count);
+    if (!passed.stream().allMatch(one -> mayBeOvertaken.test(one.message))) {
+      first.failingSince = now;
+      LOG.warn(
+          "The connection keeps ending with the record at {}, which no other may overtake. If the"
+              + " broker's log blames that message, raise the broker's limit, or stop the connector"
+              + " and move its offset past the record",
+          first.origin);
+      return;
+    }
+    // Without a later message there is no trial, and it only makes way for other destinations.
+    if (waiting.size() > 1) {
+      first.failingSince = now;
+      first.steppedAside = count;
+    }
+    passed.forEach(queues::remove);
+    aside.addAll(passed);
   }
 
-  boolean isEmpty() {
-    return aside.isEmpty();
+  /** Takes a message that the broker has answered, and returns whether that ends a trial. */
+  boolean answered(PendingMessage pending) {
+    if (aside.isEmpty() || !haveOneDestination(pending, aside.get(0))) {
+      return false;
+    }
+    aside.forEach(passed -> passed.overtaken = true);
+    return release();
   }
 
-  /**
-   * Gives back those that stepped aside.
-   *
-   * @param proven whether the connection has been seen to work, so that this is their last chance
-   */
-  List<PendingMessage> release(boolean proven) {
-    List<PendingMessage> released = List.copyOf(aside);
+  private static boolean haveOneDestination(PendingMessage one, PendingMessage other) {
+    return one.message.queue().equals(other.message.queue());
+  }
+
+  /** Puts those that stepped aside back in their place, and returns whether there were any. */
+  boolean release() {
+    boolean any = !aside.isEmpty();
+    aside.stream().filter(pending -> !pending.settled).forEach(queues::add);
     aside.clear();
-    released.forEach(pending -> pending.hasLastChance = proven);
-    return released;
-  }
-
-  /** Takes out those that satisfy a condition. */
-  List<PendingMessage> remove(Predicate<PendingMessage> condition) {
-    // Asked for each message that was sent.
-    if (aside.isEmpty()) {
-      return List.of();
-    }
-    List<PendingMessage> removed = aside.stream().filter(condition).toList();
-    aside.removeAll(removed);
-    return removed;
-  }
-
-  /** What is to happen to a message. */
-  enum Verdict {
-    /** It is sent again like any other. */
-    AGAIN,
-    /** It waits here. */
-    ASIDE,
-    /** It is never sent again. */
-    AT_FAULT
+    return any;
   }
 }

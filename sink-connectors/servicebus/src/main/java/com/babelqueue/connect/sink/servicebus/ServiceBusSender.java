@@ -100,6 +100,12 @@ final class ServiceBusSender implements Sender {
     return true;
   }
 
+  /** The service answers for a message that it cannot take, and ends no connection over one. */
+  @Override
+  public boolean mayHaveFailedByMessage() {
+    return false;
+  }
+
   @Override
   public void close() {
     SendSession open = session;

@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.Causes;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.Send;
 import com.babelqueue.connect.sink.Sender;
 import com.babelqueue.connect.sink.SinkConfig;
@@ -142,6 +143,11 @@ final class SqsSender implements Sender {
   @Override
   public boolean holdsBack() {
     return true;
+  }
+
+  @Override
+  public boolean isInGroup(OutboundMessage message) {
+    return message.destination().endsWith(".fifo");
   }
 
   @Override

@@ -1,0 +1,54 @@
+package com.babelqueue.connect.broker.metrics;
+
+import java.lang.management.ManagementFactory;
+import java.util.OptionalLong;
+import javax.management.JMException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads one of the error counters that Connect keeps for a task. They are its only word on some
+ * failures (CONNECT-5, CONNECT-17). Any thread.
+ */
+public final class ErrorCounter {
+  private static final String COUNTERS = "kafka.connect:type=task-error-metrics,connector=";
+
+  private final String connector;
+  private final int task;
+  private final String attribute;
+
+  /** Null until it is found. */
+  private volatile @Nullable ObjectName counters;
+
+  /** Takes the counter's name as Kafka's documentation gives it. */
+  public ErrorCounter(String connector, int task, String attribute) {
+    this.connector = connector;
+    this.task = task;
+    this.attribute = attribute;
+  }
+
+  /** Empty where the worker has no JMX reporter. */
+  public OptionalLong count() {
+    try {
+      MBeanServer server = ManagementFactory.getPlatformMBeanServer();
+      ObjectName name = counters;
+      if (name == null) {
+        // Kafka quotes a name only where it has unusual characters.
+        name = named(ObjectName.quote(connector));
+        name = server.isRegistered(name) ? name : named(connector);
+        if (!server.isRegistered(name)) {
+          return OptionalLong.empty();
+        }
+        counters = name;
+      }
+      return OptionalLong.of(((Number) server.getAttribute(name, attribute)).longValue());
+    } catch (JMException | RuntimeException e) {
+      return OptionalLong.empty();
+    }
+  }
+
+  private ObjectName named(String name) throws JMException {
+    return new ObjectName(COUNTERS + name + ",task=" + task);
+  }
+}

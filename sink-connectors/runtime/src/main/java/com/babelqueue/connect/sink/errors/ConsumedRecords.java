@@ -1,0 +1,95 @@
+package com.babelqueue.connect.sink.errors;
+
+import com.babelqueue.connect.broker.message.MessageFormat;
+import com.babelqueue.connect.envelope.AttemptsRule;
+import com.babelqueue.connect.envelope.ContractHeaders;
+import com.babelqueue.connect.envelope.Envelope;
+import com.babelqueue.connect.envelope.EnvelopeScanner;
+import com.babelqueue.connect.envelope.HeaderText;
+import com.babelqueue.connect.logging.ConnectErrors;
+import com.babelqueue.connect.sink.SinkConfig;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.connect.header.ConnectHeaders;
+import org.apache.kafka.connect.sink.SinkRecord;
+
+/**
+ * Gives a retry or dead-letter topic each record as it was consumed. It returns to the sink's
+ * transforms from there, and what they have made of it could be filtered or changed again. Owned by
+ * the task's thread.
+ */
+final class ConsumedRecords implements ErrantRecordHandler {
+  private final ErrantRecordHandler topic;
+  private final EnvelopeScanner scanner;
+
+  private ConsumedRecords(ErrantRecordHandler topic, EnvelopeScanner scanner) {
+    this.topic = topic;
+    this.scanner = scanner;
+  }
+
+  /** The handler itself for a sink without transforms. */
+  static ErrantRecordHandler to(ErrantRecordHandler topic, SinkConfig config) {
+    return config.hasTransforms()
+        ? new ConsumedRecords(topic, MessageFormat.scanner(config))
+        : topic;
+  }
+
+  @Override
+  public Future<?> take(ErrantRecord errant) {
+    ConsumerRecord<?, ?> consumed = consumed(errant);
+    ConnectHeaders headers = new ConnectHeaders();
+    consumed.headers().forEach(header -> headers.addBytes(header.key(), header.value()));
+    SinkRecord record =
+        errant
+            .record()
+            .newRecord(
+                consumed.topic(),
+                consumed.partition(),
+                null,
+                consumed.key(),
+                null,
+                consumed.value(),
+                consumed.timestamp(),
+                headers);
+    Envelope envelope =
+        errant.envelope() != null && consumed.value() instanceof byte[] body
+            ? scanner.scan(body)
+            : null;
+    if (envelope == null || envelope.refusal() != null) {
+      return topic.take(new ErrantRecord(record, errant.origin(), null, 0, errant.error()));
+    }
+    int attempts =
+        AttemptsRule.KAFKA.reconcile(
+            envelope.attempts(), HeaderText.last(headers, ContractHeaders.ATTEMPTS));
+    return topic.take(
+        new ErrantRecord(record, errant.origin(), envelope, attempts, errant.error()));
+  }
+
+  /** Connect keeps it for its own dead-letter queue, in a class outside its API (CONNECT-29). */
+  private static ConsumerRecord<?, ?> consumed(ErrantRecord errant) {
+    try {
+      try {
+        return (ConsumerRecord<?, ?>) call(call(errant.record(), "context"), "original");
+      } catch (NoSuchMethodException olderWorker) {
+        return (ConsumerRecord<?, ?>) call(errant.record(), "originalRecord");
+      }
+    } catch (ReflectiveOperationException | ClassCastException e) {
+      throw ConnectErrors.fatal(
+          "The record at "
+              + errant.origin()
+              + " cannot go to a retry or dead-letter topic, since this worker does not show it as it"
+              + " was before the transforms. Remove kafka.bootstrap.servers, and use"
+              + " errors.deadletterqueue.topic.name",
+          e);
+    }
+  }
+
+  private static Object call(Object target, String method) throws ReflectiveOperationException {
+    return target.getClass().getMethod(method).invoke(target);
+  }
+
+  @Override
+  public boolean isCompletedByOthers() {
+    return topic.isCompletedByOthers();
+  }
+}
