@@ -44,10 +44,8 @@ final class FileMistakes {
       checkLaravelKeys(connector, problems);
     }
     if (connector.isOurs()) {
-      ConverterCheck.lossWithoutRegistry(connector.config())
-          .ifPresent(
-              text ->
-                  problems.add(Problem.warning(connector.name(), "errors.tolerance", text, "")));
+      ConverterCheck.warnings(connector.config())
+          .forEach((key, text) -> problems.add(Problem.warning(connector.name(), key, text, "")));
     }
     return problems;
   }

@@ -365,7 +365,12 @@ class AvroIT {
           .contains("apicurio", "ConnectException");
     }
     for (String queue : List.of("release", "settle")) {
-      String told = "of queue " + queue + " was dropped; the message is requeued";
+      String told =
+          "of queue "
+              + queue
+              + (queue.equals("settle")
+                  ? " stays unacknowledged"
+                  : " was dropped; the message is requeued");
       Await.until("the log tells", LIMIT, () -> worker.log().toString().contains(told));
     }
     assertThat(worker.log().stream().skip(logged))

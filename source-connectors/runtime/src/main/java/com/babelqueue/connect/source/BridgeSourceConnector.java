@@ -38,8 +38,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Called by the worker's herder threads, one call at a time.
  */
 public abstract class BridgeSourceConnector extends SourceConnector {
-  /** Connect's own setting. */
-  private static final String TOLERANCE = "errors.tolerance";
 
   private Map<String, String> settings = Map.of();
 
@@ -229,15 +227,6 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     public void checkRaw(Map<String, String> props, ConfigErrors problems) {
       String key = props.getOrDefault(SourceConfig.KEY.key(), KeySource.NONE);
       ConverterCheck.source(props, !key.strip().equalsIgnoreCase(KeySource.NONE), problems);
-      if ("all".equalsIgnoreCase(props.getOrDefault(TOLERANCE, "").strip())
-          && !props.containsKey(SourceConfig.DROPPED_RECORDS.key())) {
-        problems.add(
-            SourceConfig.DROPPED_RECORDS.key(),
-            "must be set with "
-                + TOLERANCE
-                + "=all, which drops a record that Kafka refuses like a filtered one:"
-                + " reject and release keep its message, settle loses it");
-      }
     }
 
     @Override

@@ -1,7 +1,6 @@
 package com.babelqueue.connect.source;
 
 import com.babelqueue.connect.broker.BrokerBinding;
-import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.metrics.WorkerMetrics;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.logging.ConnectErrors;
@@ -10,6 +9,7 @@ import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.source.assignment.QueueSearch;
 import com.babelqueue.connect.source.engine.EngineThread;
 import com.babelqueue.connect.source.engine.RecordHandoff;
+import com.babelqueue.connect.source.engine.RecordWatch;
 import com.babelqueue.connect.source.engine.SourceEngine;
 import com.babelqueue.connect.source.engine.SourceMetrics;
 import com.babelqueue.connect.source.engine.Transactions;
@@ -56,6 +56,9 @@ public abstract class BridgeSourceTask extends SourceTask {
   /** Set by the task's thread before there are records. */
   private RecordHandoff handoff;
 
+  /** Likewise. */
+  private RecordWatch watch;
+
   /** Owned by the task's thread. */
   private int maxBatch;
 
@@ -98,7 +101,6 @@ public abstract class BridgeSourceTask extends SourceTask {
 
   @Override
   public final void start(Map<String, String> props) {
-    ConverterCheck.refuseSilentLoss(props);
     BridgeSourceConnector connector = connector();
     QueuePatterns patterns = QueuePatterns.of(props, connector.listing());
     SourceConfig config = connector.configure(patterns.withExamples(props));
@@ -121,6 +123,7 @@ public abstract class BridgeSourceTask extends SourceTask {
     DeliveryTracking tracking =
         DeliveryTracking.of(
             config, () -> context.offsetStorageReader(), metrics.forgottenMessages(), clock);
+    watch = new RecordWatch(config, tracking);
     handoff = new RecordHandoff(tracking, System::nanoTime);
     TransactionContext boundaries = context == null ? null : context.transactionContext();
     if (exactlyOnce || boundaries != null) {
@@ -177,9 +180,13 @@ public abstract class BridgeSourceTask extends SourceTask {
               + "=required needs a worker with transactions: a distributed one with"
               + " exactly.once.source.support=enabled");
     }
-    current.wake(handoff.pollBegins());
     try {
-      return transactions == null ? handoff.take(maxBatch, POLL_WAIT) : transactions.poll(maxBatch);
+      // First, since a poll that begins has the earlier drops settled.
+      watch.check();
+      current.wake(handoff.pollBegins());
+      List<SourceRecord> records =
+          transactions == null ? handoff.take(maxBatch, POLL_WAIT) : transactions.poll(maxBatch);
+      return records == null ? null : watch.watch(records);
     } catch (RuntimeException e) {
       metrics.failed(e);
       throw e;
@@ -201,7 +208,9 @@ public abstract class BridgeSourceTask extends SourceTask {
     if (exactlyOnce && metadata != null && transactions != null) {
       transactions.committed(record);
     }
-    if (current != null && handoff.report(record, metadata != null)) {
+    if (current != null
+        && watch.accepts(record, metadata, Thread.currentThread() == poller)
+        && handoff.report(record, metadata != null)) {
       current.wake(true);
     }
   }

@@ -210,13 +210,11 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.oneOf("dropped.records", DroppedRecords.SETTLE)
           .medium(
               "Dropped records",
-              "What happens to a message whose record a transform filtered out, or whose "
-                  + "failure errors.tolerance=all ignored: settle (acknowledge it), reject (the "
-                  + "broker's own dead-letter mechanism) or release (requeue it after 1 s, doubling "
-                  + "up to 5 minutes). Required with errors.tolerance=all: a record that Kafka "
-                  + "refuses, such as for a missing permission, is dropped like a filtered one, and "
-                  + "settle loses its message. With a schema registry, settle acknowledges only "
-                  + "what a transform refused; see docs/avro.md.");
+              "What happens to a message whose record a transform filtered out: settle "
+                  + "(acknowledge it), reject (the broker's own dead-letter mechanism) or release "
+                  + "(requeue it after 1 s, doubling up to 5 minutes). The last two also apply to a "
+                  + "failure that errors.tolerance=all ignores. With settle such a message is kept or "
+                  + "dead-lettered; see docs/delivery.md.");
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(

@@ -69,12 +69,6 @@ class BridgeSourceConnectorTest {
         .containsOnlyKeys("kafka.client.security.protocl");
   }
 
-  @Test
-  void whitespaceDoesNotHideThatErrorsAreTolerated() {
-    assertThat(errors(TestSourceConfig.settings("errors.tolerance", "all ")))
-        .containsOnlyKeys(SourceConfig.DROPPED_RECORDS.key());
-  }
-
   /** A worker takes one, and then cannot start the connector. */
   @Test
   void aJsonNullIsRefused() {
@@ -106,16 +100,6 @@ class BridgeSourceConnectorTest {
   void aProducerThatWouldLoseMessagesOrStopAtThemIsRefused(String key, String value, String at) {
     assertThat(errors(TestSourceConfig.settings("producer.override." + key, value)))
         .containsOnlyKeys(at);
-  }
-
-  /** CONNECT-5: settled unasked, a topic that nobody may write would empty the queue. */
-  @Test
-  void whereConnectDropsWhatKafkaRefusesTheUserSaysWhatBecomesOfIt() {
-    Map<String, String> settings = TestSourceConfig.settings("errors.tolerance", "all");
-    assertThat(errors(settings)).containsOnlyKeys(SourceConfig.DROPPED_RECORDS.key());
-    settings.put(SourceConfig.DROPPED_RECORDS.key(), "settle");
-
-    assertThat(errors(settings)).isEmpty();
   }
 
   @Test

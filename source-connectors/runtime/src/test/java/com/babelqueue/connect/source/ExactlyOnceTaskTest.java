@@ -130,6 +130,8 @@ class ExactlyOnceTaskTest {
         TestSourceConfig.settings(
             "exactly.once.support",
             "required",
+            "transaction.boundary",
+            "connector",
             "message.format",
             "raw",
             "max.in.flight.bytes",

@@ -2,13 +2,13 @@ package com.babelqueue.connect.broker.kafka;
 
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.kafka.TransformChain.Value;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import org.apache.kafka.common.config.ConfigException;
 
 /**
  * Finds converters that would change bodies, keys or headers between Kafka and a connector, before
@@ -66,23 +66,6 @@ public final class ConverterCheck {
     sourceChain(props, problems::add);
   }
 
-  /**
-   * Keeps a source task from starting whose every record would fail and be acknowledged all the
-   * same. Its settings may be older than the validation that refuses them.
-   *
-   * @throws ConfigException naming the setting at fault
-   */
-  public static void refuseSilentLoss(Map<String, String> props) {
-    if (props.getOrDefault("errors.tolerance", "").strip().equalsIgnoreCase("all")
-        && props.getOrDefault("dropped.records", "settle").strip().equalsIgnoreCase("settle")) {
-      sourceChain(
-          props,
-          (setting, message) -> {
-            throw new ConfigException(setting + ": " + message);
-          });
-    }
-  }
-
   /** Whether a transform may make something else of the body, such as a Struct. */
   public static boolean changesBodies(Map<String, String> props) {
     return new TransformChain(props).changesBody();
@@ -103,9 +86,6 @@ public final class ConverterCheck {
       problems.accept(
           VALUE,
           "ByteArrayConverter fails on the text that the transforms make; have them write bytes, or use StringConverter");
-    } else if (value == Value.BYTES && uses(props, VALUE, STRING)) {
-      problems.accept(
-          VALUE, "StringConverter would garble the bytes that the transforms make; use " + BYTES);
     } else if (value == Value.MAP && uses(props, VALUE, "ProtobufConverter")) {
       problems.accept(
           VALUE,
@@ -188,57 +168,6 @@ public final class ConverterCheck {
   }
 
   /**
-   * Whether Connect drops a source's records while a schema registry is unavailable, and the task
-   * can tell those from filtered ones: by the map or Struct that a transform has made of them.
-   */
-  public static boolean recognizesUnconverted(Map<String, String> props) {
-    return toleratesRegistry(props) && new TransformChain(props).passesWhatItParsed();
-  }
-
-  /**
-   * Warns of settings that lose messages while a converter's schema registry is unavailable:
-   * Connect tolerates that failure like that of a single record.
-   */
-  public static Optional<String> lossWithoutRegistry(Map<String, String> props) {
-    if (!toleratesRegistry(props)) {
-      return Optional.empty();
-    }
-    String loss = "While the schema registry is unavailable, errors.tolerance=all ";
-    if (props.containsKey("topics") || props.containsKey("topics.regex")) {
-      return isMissing("errors.deadletterqueue.topic.name", props)
-          ? Optional.of(
-              loss
-                  + "skips every record; set errors.deadletterqueue.topic.name, or errors.tolerance=none")
-          : Optional.empty();
-    }
-    if (props.getOrDefault("exactly.once.support", "").strip().equalsIgnoreCase("required")) {
-      return Optional.of(
-          loss + "with exactly.once.support=required can lose messages; set errors.tolerance=none");
-    }
-    if (!props.getOrDefault("dropped.records", "settle").strip().equalsIgnoreCase("settle")) {
-      return Optional.empty();
-    }
-    if (!recognizesUnconverted(props)) {
-      return Optional.of(
-          loss
-              + "with dropped.records=settle loses every message, since these transforms may filter records too;"
-              + " set errors.tolerance=none");
-    }
-    return new TransformChain(props).parsesEveryBody()
-        ? Optional.empty()
-        : Optional.of(
-            loss
-                + "with dropped.records=settle loses the messages that the transforms pass on unparsed;"
-                + " set errors.tolerance=none");
-  }
-
-  private static boolean toleratesRegistry(Map<String, String> props) {
-    return props.getOrDefault("errors.tolerance", "").strip().equalsIgnoreCase("all")
-        && props.keySet().stream()
-            .anyMatch(key -> key.matches("(key|value)\\.converter\\..*registry.*"));
-  }
-
-  /**
    * Whether a setting names a converter: its class, or what Connect takes for that too, such as
    * JsonConverter and Json.
    *
@@ -249,6 +178,51 @@ public final class ConverterCheck {
     return setting.endsWith(converter)
         || converter.equals(setting + "Converter")
         || converter.equals(setting + "HeaderConverter");
+  }
+
+  /**
+   * Whether the value converter may be one that writes the address of bytes, as StringConverter
+   * does.
+   */
+  public static boolean mayWriteAddresses(Map<String, String> props) {
+    return !uses(props, VALUE, BYTE_ARRAY) && !uses(props, VALUE, FRAMES.toArray(String[]::new));
+  }
+
+  /** Whether Connect drops a record on which a transform, a converter or Kafka fails. */
+  public static boolean toleratesErrors(Map<String, String> props) {
+    return props.getOrDefault("errors.tolerance", "").strip().equalsIgnoreCase("all");
+  }
+
+  /** What works and may still cost records, by setting. */
+  public static Map<String, String> warnings(Map<String, String> props) {
+    Map<String, String> warnings = new LinkedHashMap<>();
+    boolean sink = props.containsKey("topics") || props.containsKey("topics.regex");
+    boolean transforms = !isMissing("transforms", props);
+    if (toleratesErrors(props) && sink) {
+      if (isMissing("errors.deadletterqueue.topic.name", props)
+          && (transforms || firstDecoding(props).isPresent())) {
+        warnings.put(
+            "errors.tolerance",
+            "errors.tolerance=all skips each record on which a converter or transform fails, as all do"
+                + " while a schema registry is unavailable; set errors.deadletterqueue.topic.name, or errors.tolerance=none");
+      }
+    } else if (toleratesErrors(props)
+        && transforms
+        && props.getOrDefault("dropped.records", "").strip().equalsIgnoreCase("settle")) {
+      warnings.put(
+          "dropped.records",
+          "On a worker without JMX metrics, a record on which a transform fails looks like a filtered"
+              + " one, and dropped.records=settle acknowledges its message; remove that setting to keep it");
+    }
+    for (String prefix : new TransformChain(props).endangerDeadLetters(sink)) {
+      warnings.put(
+          prefix + "type",
+          ("%1$stype also gets dead letters, and may fail on them or change their topic. To let them pass, add"
+                  + " predicates=dead, predicates.dead.type=org.apache.kafka.connect.transforms.predicates.HasHeaderKey,"
+                  + " predicates.dead.name=bq-error-reason, %1$spredicate=dead and %1$snegate=true")
+              .formatted(prefix));
+    }
+    return warnings;
   }
 
   private static void refuse(

@@ -1,9 +1,12 @@
 package com.babelqueue.connect.broker.kafka;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -11,7 +14,7 @@ import java.util.stream.Stream;
  * Connect's, to find what fails or garbles every record. Behind any other transform nothing is
  * assumed. Immutable.
  */
-final class TransformChain {
+public final class TransformChain {
 
   /** What a record's value is. */
   enum Value {
@@ -55,18 +58,9 @@ final class TransformChain {
   /** They write envelopes or events, which only the converter for bytes or text leaves intact. */
   private static final Set<String> WRITE_JSON = Set.of("WrapPayload", "MeshEvent");
 
-  /** With those that need fields and those of the key: Connect's own, which filter nothing. */
-  private static final Set<String> KEEP_RECORD =
-      Set.of(
-          "RegexRouter",
-          "TimestampRouter",
-          "InsertHeader",
-          "DropHeaders",
-          "SetSchemaMetadata$Value");
-
   private final List<Step> steps;
 
-  TransformChain(Map<String, String> props) {
+  public TransformChain(Map<String, String> props) {
     steps =
         Stream.of(props.getOrDefault("transforms", "").split(",", -1))
             .map(alias -> new Step("transforms." + alias.strip() + ".", props))
@@ -100,25 +94,32 @@ final class TransformChain {
     return value;
   }
 
-  /**
-   * Whether one of ours makes a map or Struct of the body, and no transform can filter that or a
-   * dead letter out. Ours leave dead letters alone.
-   */
-  boolean passesWhatItParsed() {
-    boolean parsed = false;
+  /** The names that each RegexRouter without a predicate gives a topic, in their order. */
+  public List<String> renamesOf(String topic) {
+    List<String> names = new ArrayList<>(List.of(topic));
     for (Step step : steps) {
-      if (!step.keepsRecord() && (parsed || !step.isOurs())) {
-        return false;
+      if (step.name().equals("RegexRouter") && step.get("predicate", "").isEmpty()) {
+        Matcher name = Pattern.compile(step.get("regex", "")).matcher(names.get(names.size() - 1));
+        if (name.matches()) {
+          names.add(name.replaceFirst(step.get("replacement", "")));
+        }
       }
-      Value made = step.isOurs() ? step.apply(Value.BYTES) : Value.UNKNOWN;
-      parsed |= made == Value.MAP || made == Value.STRUCT;
     }
-    return parsed;
+    return names.subList(1, names.size());
   }
 
-  /** Whether one of ours makes a map or Struct of every body that it does not refuse. */
-  boolean parsesEveryBody() {
-    return steps.stream().anyMatch(Step::parsesEveryBody);
+  /**
+   * The prefixes of the transforms that get what an earlier one routes to a dead-letter topic, and
+   * may fail on it or route it back. A source itself keeps Connect's own from doing so.
+   */
+  List<String> endangerDeadLetters(boolean sink) {
+    return steps.stream()
+        .dropWhile(step -> !step.is("behavior", "", "route"))
+        .skip(1)
+        .filter(step -> step.get("predicate", "").isEmpty())
+        .filter(step -> step.name().contains(".") || (sink && NEED_FIELDS.contains(step.name())))
+        .map(Step::prefix)
+        .toList();
   }
 
   /** Reports transforms whose headers the converter cannot write. */
@@ -169,31 +170,6 @@ final class TransformChain {
 
     boolean keepsValue() {
       return KEEP_VALUE.contains(name()) || name().endsWith("$Key");
-    }
-
-    boolean isOurs() {
-      return get("type", "").startsWith(OURS)
-          || name().equals("ParseJson")
-          || name().equals("ExtractPayload");
-    }
-
-    boolean parsesEveryBody() {
-      if (!get("predicate", "").isEmpty()) {
-        return false;
-      }
-      boolean onlyEnvelopes =
-          props.getOrDefault("message.format", "babelqueue").strip().equalsIgnoreCase("babelqueue")
-              && !props.getOrDefault("poison.policy", "").strip().equalsIgnoreCase("forward");
-      return name().equals("ParseJson")
-          || (name().equals("ExtractPayload")
-              && is("no.schema", "fail", "fail")
-              && (onlyEnvelopes || is("unacceptable", "skip", "fail")));
-    }
-
-    boolean keepsRecord() {
-      return KEEP_RECORD.contains(name())
-          || NEED_FIELDS.contains(name())
-          || (name().endsWith("$Key") && !name().contains("."));
     }
 
     boolean mayChangeHeaders() {

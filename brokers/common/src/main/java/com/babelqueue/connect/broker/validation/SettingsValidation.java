@@ -104,7 +104,7 @@ public final class SettingsValidation {
     IntendedValues.check(def, props, (key, message) -> warnings.add(message));
     warnings.addAll(MisreadValues.in(props, def, prefixes).values());
     warnings.addAll(ConfigSection.ignored(def, props));
-    ConverterCheck.lossWithoutRegistry(props).ifPresent(warnings::add);
+    warnings.addAll(ConverterCheck.warnings(props).values());
     return warnings;
   }
 

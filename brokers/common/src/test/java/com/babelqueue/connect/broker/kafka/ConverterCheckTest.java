@@ -1,7 +1,6 @@
 package com.babelqueue.connect.broker.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.ConfigErrors;
 import java.util.ArrayList;
@@ -48,69 +47,27 @@ class ConverterCheckTest {
 
   @ParameterizedTest
   @CsvSource({
-    "all, dropped.records, settle, true",
-    "all, dropped.records, release, false",
-    "none, dropped.records, settle, false",
-    "all, exactly.once.support, required, true",
-    "all, topics, orders, true"
+    "Filter, errors.tolerance=all, ''",
+    "Filter, errors.tolerance=all dropped.records=settle, dropped.records",
+    "Filter, errors.tolerance=all dropped.records=release, ''",
+    "Filter, errors.tolerance=all topics=a, errors.tolerance",
+    "'', errors.tolerance=all topics=a value.converter=com.example.Glue, errors.tolerance",
+    "Filter, errors.tolerance=all topics=a errors.deadletterqueue.topic.name=b, ''",
+    "ParseJson behavior=route > com.example.Mask, a=b, transforms.t1.type",
+    "ParseJson behavior=route > com.example.Mask predicate=p, a=b, ''",
+    "ParseJson behavior=route > MaskField$Value, a=b, ''",
+    "ParseJson behavior=route > MaskField$Value, topics=a, transforms.t1.type"
   })
-  void warnsWhereAnOutageOfTheRegistryWouldLoseMessages(
-      String tolerance, String setting, String value, boolean warned) {
-    Map<String, String> props =
-        new HashMap<>(Map.of("errors.tolerance", tolerance, setting, value));
-    assertThat(ConverterCheck.lossWithoutRegistry(props)).isEmpty();
-
-    props.put("value.converter.schema.registry.url", "http://registry");
-    assertThat(ConverterCheck.lossWithoutRegistry(props).isPresent()).isEqualTo(warned);
-
-    props.put("topics", "orders");
-    props.put("errors.deadletterqueue.topic.name", "errors");
-    assertThat(ConverterCheck.lossWithoutRegistry(props)).isEmpty();
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "ParseJson, true",
-    "InsertHeader ParseJson ValueToKey ExtractField$Key RegexRouter, true",
-    "com.babelqueue.connect.transforms.ValidateEnvelope ExtractPayload, true",
-    "ParseJson Filter, false",
-    "Filter ParseJson, false",
-    "ParseJson com.example.Sample$Key, false",
-    "ExtractPayload com.babelqueue.connect.transforms.ValidatePayload, false",
-    "HoistField$Value, false"
-  })
-  void tellsAFailedConversionFromAFilterOnlyBehindKnownTransforms(String types, boolean told) {
-    Map<String, String> props = new HashMap<>();
-    props.put("errors.tolerance", "all");
-    props.put("value.converter.schema.registry.url", "http://registry");
-    for (String type : types.split(" ", -1)) {
-      String alias = "t" + props.size();
-      props.merge("transforms", alias, (before, next) -> before + "," + next);
-      props.put("transforms." + alias + ".type", type);
-      props.put("transforms." + alias + ".format", "struct");
+  void warnsOfWhatMayCostRecords(String chain, String more, String warned) {
+    Map<String, String> props = settings(chain, "ByteArray", "ByteArray");
+    if (chain.isEmpty()) {
+      props.remove("transforms");
+    }
+    for (String pair : more.split(" ", -1)) {
+      props.put(pair.split("=", -1)[0], pair.split("=", -1)[1]);
     }
 
-    assertThat(ConverterCheck.recognizesUnconverted(props)).isEqualTo(told);
-    assertThat(ConverterCheck.lossWithoutRegistry(props).isEmpty()).isEqualTo(told);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "ParseJson, transforms.t.predicate, p",
-    "ExtractPayload, transforms.t.no.schema, pass",
-    "ExtractPayload, message.format, auto"
-  })
-  void warnsOfBodiesThatReachTheRegistryUnparsed(String type, String setting, String value) {
-    Map<String, String> props = new HashMap<>();
-    props.put("errors.tolerance", "all");
-    props.put("value.converter.schema.registry.url", "http://registry");
-    props.putAll(
-        Map.of("transforms", "t", "transforms.t.type", type, "transforms.t.format", "struct"));
-    assertThat(ConverterCheck.lossWithoutRegistry(props)).isEmpty();
-
-    props.put(setting, value);
-
-    assertThat(ConverterCheck.lossWithoutRegistry(props).orElseThrow()).contains("unparsed");
+    assertThat(String.join(" ", ConverterCheck.warnings(props).keySet())).isEqualTo(warned);
   }
 
   @ParameterizedTest
@@ -135,15 +92,10 @@ class ConverterCheckTest {
     "ExtractField$Value, Json, ByteArray, transforms.t0.type",
     "ParseJson > ValueToKey, Json, ByteArray, key.converter"
   })
-  void aSourceThatCannotWorkIsRefusedAndNeverEmptiesItsQueue(
-      String chain, String value, String header, String key) {
+  void aSourceThatCannotWorkIsRefused(String chain, String value, String header, String key) {
     Map<String, String> props = settings(chain, value, header);
     assertThat(blamed(problems -> ConverterCheck.source(props, false, problems)))
         .containsExactly(key);
-
-    ConverterCheck.refuseSilentLoss(props);
-    props.put("errors.tolerance", "all");
-    assertThatThrownBy(() -> ConverterCheck.refuseSilentLoss(props)).hasMessageStartingWith(key);
   }
 
   @ParameterizedTest

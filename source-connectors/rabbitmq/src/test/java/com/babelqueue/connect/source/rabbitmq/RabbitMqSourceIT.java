@@ -492,4 +492,34 @@ class RabbitMqSourceIT {
       }
     };
   }
+
+  /** Connect takes a tolerated refusal for done, and would store the position behind it. */
+  @Test
+  void aStreamIsReadAgainFromWhatKafkaRefused() throws Exception {
+    broker.createQueue("refused", Map.of("x-queue-type", "stream"));
+    broker.send("refused", Envelopes.range(0, 5));
+    fixture.kafka().createTopic("refused", 1, Map.of("cleanup.policy", "compact"));
+    Map<String, String> settings =
+        ConnectFixture.sourceSettings(
+            broker,
+            "refused",
+            "refused",
+            "rabbitmq.stream.offset",
+            "first",
+            "errors.tolerance",
+            "all",
+            "dropped.records",
+            "settle");
+    fixture.rest().put("refused", settings);
+    assertThat(fixture.rest().awaitTaskFailed("refused", ConnectFixture.LIMIT))
+        .contains("refused its record");
+
+    settings.put("kafka.key", "id");
+    fixture.rest().put("refused", settings);
+    fixture.rest().mayFail("refused");
+
+    assertThat(fixture.records("refused", 5).stream().map(one -> text(one.value())))
+        .startsWith(Envelopes.range(0, 5).toArray(String[]::new));
+    fixture.rest().delete("refused");
+  }
 }

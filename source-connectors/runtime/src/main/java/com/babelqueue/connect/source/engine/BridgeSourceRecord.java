@@ -1,9 +1,11 @@
 package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.source.mapping.MessageRecord;
+import com.babelqueue.connect.source.mapping.RecordProgress;
 import java.util.Map;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.header.Header;
+import org.apache.kafka.connect.header.Headers;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +20,13 @@ final class BridgeSourceRecord extends SourceRecord {
   private final SourceRecord content;
   private final boolean last;
 
+  /** Whether a dead letter has taken its place; owned by the task's thread. */
+  private boolean replaced;
+
   BridgeSourceRecord(
       InFlightMessage message,
       SourceRecord content,
-      Map.Entry<Map<String, String>, Map<String, Object>> offset,
+      Map.Entry<? extends Map<String, ?>, ? extends Map<String, ?>> offset,
       boolean last) {
     super(
         offset.getKey(),
@@ -48,10 +53,59 @@ final class BridgeSourceRecord extends SourceRecord {
     return last;
   }
 
-  /** Asked late, since the part of a dead letter is copied only then. */
+  RecordProgress progress() {
+    return content instanceof MessageRecord own ? own.progress() : new RecordProgress();
+  }
+
+  /** Returns the dead letter that takes its place and its offset; null if there is none. */
+  @Nullable BridgeSourceRecord replace() {
+    MessageRecord letter = content instanceof MessageRecord own ? own.replacement() : null;
+    if (letter == null) {
+      return null;
+    }
+    replaced = true;
+    message.replaced = true;
+    return new BridgeSourceRecord(
+        message, letter, Map.entry(sourcePartition(), sourceOffset()), last);
+  }
+
+  boolean isReplaced() {
+    return replaced;
+  }
+
+  /** See {@link MessageRecord#follow}. */
+  SourceRecord follow(SourceRecord copy) {
+    return content instanceof MessageRecord own ? own.follow(copy) : copy;
+  }
+
   @Override
   public @Nullable Object value() {
     return content.value();
+  }
+
+  @Override
+  public @Nullable Schema valueSchema() {
+    return content.valueSchema();
+  }
+
+  @Override
+  public @Nullable Object key() {
+    return content.key();
+  }
+
+  @Override
+  public @Nullable Schema keySchema() {
+    return content.keySchema();
+  }
+
+  @Override
+  public @Nullable Long timestamp() {
+    return content.timestamp();
+  }
+
+  @Override
+  public Headers headers() {
+    return content.headers();
   }
 
   @Override
@@ -64,9 +118,8 @@ final class BridgeSourceRecord extends SourceRecord {
       @Nullable Object value,
       @Nullable Long timestamp,
       Iterable<Header> headers) {
-    SourceRecord copy =
-        super.newRecord(topic, partition, keySchema, key, valueSchema, value, timestamp, headers);
-    return content instanceof MessageRecord own ? own.follow(copy, message::transformed) : copy;
+    return follow(
+        super.newRecord(topic, partition, keySchema, key, valueSchema, value, timestamp, headers));
   }
 
   @Override

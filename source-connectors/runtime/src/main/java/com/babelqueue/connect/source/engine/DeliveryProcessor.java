@@ -33,6 +33,9 @@ final class DeliveryProcessor {
   /** With the backoff between them, so many attempts take about as long as a {@link #HOLD}. */
   private static final int ATTEMPTS_IN_A_GROUP = 10;
 
+  /** A refused record is tried again every 32 s at least. */
+  private static final int RETRY_DOUBLINGS = 5;
+
   private final String name;
   private final RecordMapper mapper;
   private final DropPolicy drops;
@@ -172,13 +175,14 @@ final class DeliveryProcessor {
     metrics.dropped.increment();
     Outcome outcome = drops.of(message);
     if (outcome == Outcome.SETTLE) {
+      if (message.drop == InFlightMessage.Drop.UNKNOWN) {
+        warnings.warn(
+            "unknown drop",
+            "Task {} acknowledges {}, whose record a transform filtered or failed on. Give the worker its JMX reporter, so that a failed one is kept",
+            name,
+            message);
+      }
       settlements.acknowledge(message);
-    } else if (outcome == Outcome.FAIL) {
-      handoff.fail(
-          ConnectErrors.data(
-              ("Task %s stops at %s: the converter or Kafka refused its record, and errors.tolerance=all would"
-                      + " lose it. Check the schema registry, set errors.tolerance=none and restart the task")
-                  .formatted(name, message)));
     } else if (settlements.isCurrent(message)) {
       keep(message, outcome);
     }
@@ -187,6 +191,20 @@ final class DeliveryProcessor {
   private void keep(InFlightMessage message, Outcome outcome) {
     if (outcome == Outcome.REJECT) {
       settlements.reject(message, "dropped");
+    } else if (outcome == Outcome.ISOLATE) {
+      message.alone = true;
+      mapAfter(Duration.ZERO, message, mapper::map);
+    } else if (outcome == Outcome.POISON) {
+      mapAfter(Duration.ZERO, message, mapper::refused);
+    } else if (outcome == Outcome.RETRY) {
+      Duration delay =
+          HeldMessages.FIRST_DELAY.multipliedBy(1L << Math.min(message.retries++, RETRY_DOUBLINGS));
+      mapAfter(delay, message, same -> mapper.mapAgain(same, message.retries));
+      metrics.droppedForNow(delay);
+      warn(
+          message,
+          Poison.OF_REFUSED,
+          "stays unacknowledged and is tried again in " + delay.toSeconds() + " s");
     } else if (message.delivery().isNearDeliveryLimit(message.retries)) {
       // A transform may drop the dead letter too, so each attempt waits longer.
       metrics.droppedForNow(
@@ -199,6 +217,20 @@ final class DeliveryProcessor {
           "The record of {} was dropped; the message {}. If no transform filters it, errors.log.enable=true logs the cause, such as an unavailable schema registry",
           message,
           describeRetry(message, delay));
+    }
+  }
+
+  private void mapAfter(
+      Duration delay, InFlightMessage message, Function<Delivery, RecordMappingResult> decision) {
+    held.hold(message, delay, delay, over -> mapAgain(over, decision));
+  }
+
+  /** Kafka has all records of the message. */
+  void written(InFlightMessage message) {
+    drops.written(message);
+    if (message.replaced) {
+      metrics.deadLettered.increment();
+      warn(message, Poison.OF_REFUSED, "went to its dead-letter topic");
     }
   }
 

@@ -3,11 +3,12 @@ package com.babelqueue.connect.source.engine;
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.SourceConfig.DroppedRecords;
+import com.babelqueue.connect.source.engine.InFlightMessage.Drop;
 
 /**
- * Decides about a message whose record Connect dropped (CONNECT-5). {@code dropped.records=settle}
- * is meant for single records, but without its registry a converter fails on all of them. So a
- * record that is known to have passed the transforms is not settled then. Immutable.
+ * Decides about a message whose record Connect dropped (SOURCE-16). A refusal may be an outage, so
+ * it counts against a message only if a later record was written between two of its attempts. Owned
+ * by the engine's thread.
  */
 final class DropPolicy {
   /** What becomes of the message. */
@@ -15,29 +16,52 @@ final class DropPolicy {
     SETTLE,
     REJECT,
     RELEASE,
-    /** The task stops, since later offsets would pass a requeued message. */
-    FAIL
+    /** Its record is sent again at once, in a batch of its own. */
+    ISOLATE,
+    /** It stays with the task, which costs no delivery, and is tried again later. */
+    RETRY,
+    POISON
   }
 
-  private final Outcome configured;
-  private final Outcome unconverted;
+  private final DroppedRecords configured;
+  private final boolean tolerant;
+
+  /** The highest {@link InFlightMessage#takenAs} of an ordinary record in Kafka. */
+  private long lastWritten;
 
   DropPolicy(SourceConfig config) {
-    configured = Outcome.valueOf(config.droppedRecords().name());
-    if (config.droppedRecords() != DroppedRecords.SETTLE
-        || !ConverterCheck.recognizesUnconverted(config.originalsStrings())) {
-      unconverted = configured;
-    } else {
-      unconverted = config.isExactlyOnce() || config.hasLogs() ? Outcome.FAIL : Outcome.RELEASE;
+    configured = config.droppedRecords();
+    tolerant = ConverterCheck.toleratesErrors(config.originalsStrings()) && !config.isExactlyOnce();
+  }
+
+  void written(InFlightMessage message) {
+    if (!message.deadLetter && !message.replaced) {
+      lastWritten = Math.max(lastWritten, message.takenAs());
     }
   }
 
   Outcome of(InFlightMessage message) {
-    return message.isForConverter() ? unconverted : configured;
+    if (message.drop == Drop.BATCH_REFUSED && !message.alone) {
+      message.refusedAs = message.takenAs();
+      return Outcome.ISOLATE;
+    }
+    if (configured != DroppedRecords.SETTLE) {
+      return Outcome.valueOf(configured.name());
+    }
+    // No filter was meant for the dead letter of a refused record.
+    boolean lastResort = message.replaced || (message.deadLetter && message.refusedAs > 0);
+    if (!lastResort && (message.drop == Drop.FILTERED || message.drop == Drop.UNKNOWN)) {
+      return Outcome.SETTLE;
+    }
+    if (message.refusedAs > 0 && lastWritten > message.refusedAs) {
+      return lastResort ? Outcome.RELEASE : Outcome.POISON;
+    }
+    message.refusedAs = message.takenAs();
+    return Outcome.RETRY;
   }
 
   /** Whether a message may come again after later ones were written. */
   boolean mayRelease() {
-    return unconverted == Outcome.RELEASE;
+    return tolerant || configured == DroppedRecords.RELEASE;
   }
 }

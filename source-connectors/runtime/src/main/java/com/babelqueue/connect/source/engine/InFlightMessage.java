@@ -34,6 +34,16 @@ final class InFlightMessage extends TrackedDelivery {
     CLOSED
   }
 
+  /** Why Connect drops a record. */
+  enum Drop {
+    FILTERED,
+    /** Filtered, or failed in a transform; a worker without JMX does not say. */
+    UNKNOWN,
+    REFUSED,
+    /** Kafka refuses a batch as a whole, perhaps for another record. */
+    BATCH_REFUSED
+  }
+
   private final int number;
   private final long receivedAt;
   private State state = State.RECEIVED;
@@ -51,8 +61,23 @@ final class InFlightMessage extends TrackedDelivery {
    */
   private volatile long takenAs;
 
-  /** See {@link #isForConverter}. Also written by the task's thread, before it reports a drop. */
-  private volatile boolean forConverter;
+  /** Why Connect dropped its record, if it did. Connect's threads write it before they report. */
+  volatile Drop drop = Drop.FILTERED;
+
+  /** Whether a dead letter took the place of its refused record. Written by the task's thread. */
+  volatile boolean replaced;
+
+  /** Whether the mapper made a dead letter of it. */
+  boolean deadLetter;
+
+  /**
+   * Whether its record shares no batch with others. The task's thread reads it under the handoff's
+   * lock.
+   */
+  boolean alone;
+
+  /** {@link #takenAs} of its last record that was refused; 0 without one. */
+  long refusedAs;
 
   /** Ticker value at which its lock is renewed next. */
   long renewAt;
@@ -63,7 +88,7 @@ final class InFlightMessage extends TrackedDelivery {
   /** Whether its lock has expired, so that the broker delivers it again. */
   boolean lockLost;
 
-  /** How often it was tried again without a requeue, to keep the order of its group. */
+  /** How often it was tried again without a requeue. */
   int retries;
 
   /** Whether later messages of its group no longer wait for it. */
@@ -118,17 +143,9 @@ final class InFlightMessage extends TrackedDelivery {
     unreported = made.size();
     inKafka = true;
     takenAs = 0;
-    forConverter = PutAsideHeaders.areOf(made.get(0));
-  }
-
-  /** A transform has parsed its record or made a dead letter of it. Task's thread. */
-  void transformed() {
-    forConverter = true;
-  }
-
-  /** Whether its record is a map, a Struct or a dead letter, which ParseJson no longer refuses. */
-  boolean isForConverter() {
-    return forConverter;
+    drop = Drop.FILTERED;
+    replaced = false;
+    deadLetter = PutAsideHeaders.areOf(made.get(0));
   }
 
   /** Gives up its records, which go to Connect now. */

@@ -11,6 +11,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -100,6 +101,15 @@ public final class RecordHandoff {
 
   private final Queue<InFlightMessage> dropped = new ConcurrentLinkedQueue<>();
   private final AtomicInteger reports = new AtomicInteger();
+
+  /** How many records Connect has reported since the start. */
+  private final AtomicLong answered = new AtomicLong();
+
+  /** Whether the last record went alone; owned by the task's thread. */
+  private boolean lastWasAlone;
+
+  /** Whether the task's thread, which writes it, waits until all records are reported. */
+  private volatile boolean awaitsAnswers;
 
   /** An empty handoff whose records get their offsets from the given tracking. */
   public RecordHandoff(DeliveryTracking tracking, LongSupplier ticker) {
@@ -272,10 +282,10 @@ public final class RecordHandoff {
     long nanos = wait.toNanos();
     lock.lock();
     try {
-      while (records.isEmpty() && failure == null && nanos > 0) {
+      while (!mayTake() && failure == null && nanos > 0) {
         nanos = filled.awaitNanos(nanos);
       }
-      if (records.isEmpty()) {
+      if (!mayTake()) {
         if (failure != null) {
           throw failure;
         }
@@ -288,7 +298,8 @@ public final class RecordHandoff {
         batch.add(record);
         if (record.isLast()) {
           record.message().taken(before + batch.size());
-          if (batch.size() >= max) {
+          lastWasAlone = record.message().alone;
+          if (batch.size() >= max || needsOwnBatch()) {
             break;
           }
         }
@@ -301,16 +312,33 @@ public final class RecordHandoff {
     }
   }
 
+  private boolean needsOwnBatch() {
+    return lastWasAlone || (!records.isEmpty() && records.getFirst().message().alone);
+  }
+
+  private boolean mayTake() {
+    awaitsAnswers = needsOwnBatch();
+    return !records.isEmpty() && (!awaitsAnswers || answered.get() >= taken);
+  }
+
   /**
    * Passes on what became of a record. Any thread; never blocks (CONNECT-3).
    *
    * @return whether to wake the engine
    */
   public boolean report(SourceRecord record, boolean inKafka) {
-    if (!(record instanceof BridgeSourceRecord own)) {
+    if (!(record instanceof BridgeSourceRecord own) || own.isReplaced()) {
       return false;
     }
     (inKafka ? acknowledged : droppedSincePoll).add(own.message());
+    if (answered.incrementAndGet() >= taken && awaitsAnswers) {
+      lock.lock();
+      try {
+        filled.signal();
+      } finally {
+        lock.unlock();
+      }
+    }
     return inKafka && reports.incrementAndGet() == wakeAt;
   }
 

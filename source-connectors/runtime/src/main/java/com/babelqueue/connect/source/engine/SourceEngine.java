@@ -250,17 +250,22 @@ public final class SourceEngine {
     watch.progress();
     if (message.isInKafka()) {
       metrics.written();
+      processor.written(message);
       settlements.acknowledge(message);
-      deduplication.succeeded(message);
     } else {
       processor.dropped(message);
+    }
+    // A dead letter's id is not remembered, so that its message can be sent again.
+    if (message.isInKafka() && !message.replaced) {
+      deduplication.succeeded(message);
+    } else {
       deduplication.failed(message);
     }
   }
 
   /** A failed task settles nothing, but can still spare the next one a duplicate. */
   private void rememberIfInKafka(InFlightMessage message) {
-    if (message.isInKafka()) {
+    if (message.isInKafka() && !message.replaced) {
       deduplication.succeeded(message);
     }
   }

@@ -1,8 +1,6 @@
 package com.babelqueue.connect.source.engine;
 
-import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
-import com.babelqueue.connect.source.offsets.ExactlyOnce;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +28,8 @@ public final class Transactions {
 
   private static final Duration SAMPLE_WAIT = SAMPLE_LULL.multipliedBy(3);
 
-  private static final EscapingLogger LOG = EscapingLogger.of(Transactions.class);
+  /** While records wait, since each correction delays them. */
+  private static final Duration BETWEEN_CORRECTIONS = Duration.ofMillis(250);
 
   private final RecordHandoff handoff;
   private final DeliveryTracking tracking;
@@ -45,7 +44,8 @@ public final class Transactions {
   /** The latest record in Kafka. */
   private @Nullable BridgeSourceRecord committed;
 
-  private boolean warnedOfCopies;
+  /** Ticker value at which it last looked for offsets to correct. */
+  private long correctedAt;
 
   /** Takes the task's context where it may end transactions, and its settings. */
   public Transactions(
@@ -60,6 +60,7 @@ public final class Transactions {
     this.context = context;
     this.settings = settings;
     this.ticker = ticker;
+    this.correctedAt = ticker.getAsLong();
     this.linger = new Linger(maxInFlight, ticker);
   }
 
@@ -68,6 +69,11 @@ public final class Transactions {
     long began = ticker.getAsLong();
     handoff.linger(max, linger(), LULL);
     handoff.gather(1, POLL_WAIT.minusNanos(ticker.getAsLong() - began), POLL_WAIT);
+    List<SourceRecord> corrections = context == null ? List.of() : corrections();
+    if (context != null && !corrections.isEmpty()) {
+      context.abortTransaction();
+      return new AbortedBatch(corrections, settings);
+    }
     sample(max);
     List<SourceRecord> records = handoff.take(max, Duration.ZERO);
     // A queue's first record may have come in between.
@@ -75,19 +81,8 @@ public final class Transactions {
     if (records != null) {
       linger.transactionBegins(records.size());
     }
-    List<SourceRecord> corrections = records == null ? corrections() : List.of();
-    if (context == null) {
-      // Equal messages with their senders' ids and timestamps are too rare for a warning.
-      if (!corrections.isEmpty()
-          && committed != null
-          && committed.message().delivery().identity() == null) {
-        warnOfCopies();
-      }
-    } else if (corrections.isEmpty()) {
+    if (context != null) {
       context.commitTransaction();
-    } else {
-      context.abortTransaction();
-      return new AbortedBatch(corrections, settings);
     }
     return records;
   }
@@ -115,24 +110,18 @@ public final class Transactions {
    * nor into a compacted topic; the latest one did.
    */
   private List<SourceRecord> corrections() {
-    if (committed == null) {
+    boolean busy = handoff.size() > 0;
+    long now = ticker.getAsLong();
+    if (committed == null
+        || handoff.hasFailed()
+        || (busy && now - correctedAt < BETWEEN_CORRECTIONS.toNanos())) {
       return List.of();
     }
-    boolean hasTransforms = !settings.getOrDefault("transforms", "").isBlank();
-    return tracking.corrections(
-        hasTransforms || committed.key() != null
-            ? committed
-            : new SourceRecord(null, null, committed.topic(), null, null));
-  }
-
-  private void warnOfCopies() {
-    if (!warnedOfCopies) {
-      warnedOfCopies = true;
-      LOG.warn(
-          "The broker does not number messages, so the first message that equals the one before it would be lost if"
-              + " the task ended while receiving it. Set {}=connector, which corrects the offset when"
-              + " the queue is quiet, or identical.messages=may-duplicate",
-          ExactlyOnce.BOUNDARY);
+    correctedAt = now;
+    if (settings.getOrDefault("transforms", "").isBlank() && committed.key() == null) {
+      return tracking.corrections(
+          new SourceRecord(null, null, committed.topic(), null, null), busy);
     }
+    return tracking.corrections(committed, busy).stream().map(committed::follow).toList();
   }
 }

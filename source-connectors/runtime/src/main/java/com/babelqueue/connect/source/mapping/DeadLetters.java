@@ -16,8 +16,8 @@ import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * Makes the dead letter of a message, whole or in parts (POI-2). Used by the engine's thread alone,
- * but for {@link #routed}, which changes nothing.
+ * Makes the dead letter of a message, whole or in parts (POI-2). Only the engine's thread makes
+ * parts.
  */
 final class DeadLetters {
 

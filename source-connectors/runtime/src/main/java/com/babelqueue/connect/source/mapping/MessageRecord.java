@@ -1,59 +1,139 @@
 package com.babelqueue.connect.source.mapping;
 
 import com.babelqueue.connect.envelope.PutAsideHeaders;
+import com.babelqueue.connect.source.Callers;
 import com.babelqueue.connect.source.Delivery;
-import java.util.Map;
+import com.babelqueue.connect.source.mapping.RecordProgress.Step;
 import org.apache.kafka.connect.data.Schema;
-import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.header.Header;
+import org.apache.kafka.connect.header.Headers;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record of a message, and each copy that a transform makes of it. A transform that routes one
- * to a dead-letter topic knows neither its origin nor the converters, so they are added here, and
- * no other record needs a header for them. Made by the engine's thread, copied by the task's.
+ * The record of a message, and each copy that a transform makes of it. So the source sees what
+ * leaves the transforms, completes what they route to a dead-letter topic, and keeps a dead letter
+ * intact. Made by the engine's thread, copied by the task's.
  */
 public final class MessageRecord extends SourceRecord {
+  private final SourceRecord content;
   private final Delivery delivery;
-  private final DeadLetters deadLetters;
-  private final Runnable transformed;
+  private final RecordMapper mapper;
+  private final RecordProgress progress;
+  private final boolean deadLetter;
 
-  MessageRecord(SourceRecord like, Delivery delivery, DeadLetters deadLetters) {
-    this(like, delivery, deadLetters, () -> {});
+  MessageRecord(SourceRecord content, Delivery delivery, RecordMapper mapper) {
+    this(content, delivery, mapper, new RecordProgress());
   }
 
   private MessageRecord(
-      SourceRecord like, Delivery delivery, DeadLetters deadLetters, Runnable transformed) {
+      SourceRecord content, Delivery delivery, RecordMapper mapper, RecordProgress progress) {
     super(
-        like.sourcePartition(),
-        like.sourceOffset(),
-        like.topic(),
-        like.kafkaPartition(),
-        like.keySchema(),
-        like.key(),
-        like.valueSchema(),
-        like.value(),
-        like.timestamp(),
-        like.headers());
+        content.sourcePartition(),
+        content.sourceOffset(),
+        content.topic(),
+        content.kafkaPartition(),
+        content.keySchema(),
+        content.key(),
+        content.valueSchema(),
+        content instanceof PartRecord ? null : content.value(),
+        content.timestamp(),
+        content.headers());
+    this.content = content;
     this.delivery = delivery;
-    this.deadLetters = deadLetters;
-    this.transformed = transformed;
+    this.mapper = mapper;
+    this.progress = progress;
+    this.deadLetter = PutAsideHeaders.areOf(content);
+    progress.saw(super.value());
   }
 
-  /**
-   * What goes on in place of a transform's copy of this record.
-   *
-   * @param onTransformed runs once this copy or a later one is a map, a Struct or a dead letter
-   */
-  public SourceRecord follow(SourceRecord copy, Runnable onTransformed) {
-    boolean routed = PutAsideHeaders.areOf(copy);
-    if (routed || copy.value() instanceof Struct || copy.value() instanceof Map) {
-      onTransformed.run();
+  public RecordProgress progress() {
+    return progress;
+  }
+
+  /** The dead letter to take its place after a failure; null if it is one, or none is wanted. */
+  public @Nullable MessageRecord replacement() {
+    return deadLetter ? null : mapper.letterOfRefused(delivery);
+  }
+
+  /** Connect converts the headers first. */
+  @Override
+  public Headers headers() {
+    if (progress.step == Step.TRANSFORMS
+        && (!mapper.hasTransforms || Callers.transform().isEmpty())) {
+      progress.step = Step.CONVERTERS;
     }
-    return routed
-        ? deadLetters.routed(delivery, topic(), copy)
-        : new MessageRecord(copy, delivery, deadLetters, onTransformed);
+    return content.headers();
+  }
+
+  /** Connect asks for it only once all converters have succeeded. */
+  @Override
+  public @Nullable Long timestamp() {
+    if (progress.step == Step.CONVERTERS) {
+      progress.step = Step.PRODUCER;
+    }
+    return content.timestamp();
+  }
+
+  @Override
+  public @Nullable Object value() {
+    if (progress.step == Step.CONVERTERS) {
+      Object value = mapper.values.forConverter(content.value(), delivery);
+      progress.saw(value);
+      return value;
+    }
+    SchemaAndValue standIn = standIn();
+    return standIn == null ? content.value() : standIn.value();
+  }
+
+  @Override
+  public @Nullable Schema valueSchema() {
+    return standIn() == null ? content.valueSchema() : null;
+  }
+
+  @Override
+  public @Nullable Object key() {
+    return standIn() == null ? content.key() : null;
+  }
+
+  @Override
+  public @Nullable Schema keySchema() {
+    return standIn() == null ? content.keySchema() : null;
+  }
+
+  private @Nullable SchemaAndValue standIn() {
+    return deadLetter && mapper.hasTransforms ? StandIns.of(content) : null;
+  }
+
+  /** What goes on in place of a transform's copy of this record. */
+  public SourceRecord follow(SourceRecord copy) {
+    SourceRecord next;
+    if (deadLetter) {
+      next = intact(copy);
+    } else if (PutAsideHeaders.areOf(copy)) {
+      next = mapper.deadLetters.routed(delivery, topic(), copy);
+    } else {
+      next = mapper.values.withoutBase64(content.value(), copy);
+    }
+    return new MessageRecord(next, delivery, mapper, progress);
+  }
+
+  /** A router may rename the topic of a dead letter, but not to that of ordinary records. */
+  private SourceRecord intact(SourceRecord copy) {
+    boolean discarded =
+        standIn() != null
+            || (!topic().equals(copy.topic()) && mapper.routesRecordsTo(copy.topic(), delivery));
+    SourceRecord kept = discarded ? content : copy;
+    return copy.newRecord(
+        kept.topic(),
+        kept.kafkaPartition(),
+        kept.keySchema(),
+        kept.key(),
+        kept.valueSchema(),
+        kept.value(),
+        kept.timestamp(),
+        new PutAsideHeaders(kept.headers()));
   }
 
   @Override
@@ -67,7 +147,6 @@ public final class MessageRecord extends SourceRecord {
       @Nullable Long timestamp,
       Iterable<Header> headers) {
     return follow(
-        super.newRecord(topic, partition, keySchema, key, valueSchema, value, timestamp, headers),
-        transformed);
+        super.newRecord(topic, partition, keySchema, key, valueSchema, value, timestamp, headers));
   }
 }

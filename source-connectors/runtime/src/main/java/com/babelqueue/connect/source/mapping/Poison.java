@@ -25,6 +25,13 @@ public record Poison(String code, String detail) {
   static final String DELIVERY_LIMIT = "delivery_limit";
   static final String UNREADABLE = "unreadable";
   static final String INTERNAL = "internal_error";
+  static final String REFUSED = "record_refused";
+
+  /** Connect does not tell a task why it dropped a record. */
+  public static final Poison OF_REFUSED =
+      new Poison(
+          REFUSED,
+          "A transform, a converter or Kafka refused its record; errors.log.enable=true logs the cause");
 
   /** A message has a word in the detail. */
   public Poison {

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a record's headers: the six of the contract, then the native ones that may travel, sorted
- * by name (PRJ-5, HDR-1 to HDR-6). Used by the engine's thread alone.
+ * by name (PRJ-5, HDR-1 to HDR-6). Immutable.
  */
 final class RecordHeaders {
   private static final Comparator<NativeHeader> BY_NAME = Comparator.comparing(NativeHeader::name);

@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.mapping;
 import com.babelqueue.connect.broker.BrokerBinding;
 import com.babelqueue.connect.broker.idempotency.IdempotencyKeys;
 import com.babelqueue.connect.broker.kafka.TopicStates;
+import com.babelqueue.connect.broker.kafka.TransformChain;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.envelope.Envelope;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Decides what a delivery becomes: gate first, then decode, then accept, then check what Kafka
  * would refuse (GATE-1, CON-4, POI-1), so that a record handed to Connect can be written.
  *
- * <p>Used by the engine's thread alone.
+ * <p>Used by the engine's thread, unless a method says otherwise.
  */
 public final class RecordMapper {
   private static final EscapingLogger LOG = EscapingLogger.of(RecordMapper.class);
@@ -44,8 +45,10 @@ public final class RecordMapper {
   private final Clock clock;
   private final MessageFormat format;
   private final EnvelopeScanner scanner;
-  private final RecordValues values;
-  private final DeadLetters deadLetters;
+  final RecordValues values;
+  final DeadLetters deadLetters;
+  final boolean hasTransforms;
+  private final TransformChain chain;
   private final RecordHeaders headers;
   private final TopicChoice topics;
   private final KeySource key;
@@ -80,6 +83,8 @@ public final class RecordMapper {
     this.attemptsWrite = config.attemptsWrite();
     this.format = config.messageFormat();
     this.scanner = MessageFormat.scanner(config);
+    this.hasTransforms = config.hasTransforms();
+    this.chain = new TransformChain(config.originalsStrings());
     this.values = new RecordValues(config);
     this.deadLetters = new DeadLetters(config, headers, topics, values, clock);
   }
@@ -200,6 +205,26 @@ public final class RecordMapper {
         : deadLetter(delivery, limit);
   }
 
+  /** Decides about a message whose record is refused while others are written. */
+  public RecordMappingResult refused(Delivery delivery) {
+    return refuse(delivery, Poison.OF_REFUSED);
+  }
+
+  /** Its dead letter; null where {@code poison.policy} wants none. Any thread. */
+  @Nullable MessageRecord letterOfRefused(Delivery delivery) {
+    return poisonPolicy == PoisonPolicy.REJECT || poisonPolicy == PoisonPolicy.FAIL
+        ? null
+        : new MessageRecord(
+            deadLetters.whole(ordinary(delivery), Poison.OF_REFUSED), delivery, this);
+  }
+
+  /**
+   * Whether the routers give this name to the ordinary records of the message's queue. Any thread.
+   */
+  boolean routesRecordsTo(String topic, Delivery delivery) {
+    return chain.renamesOf(topics.ofQueue(delivery)).contains(topic);
+  }
+
   private RecordMappingResult accepted(Delivery delivery, Envelope envelope) {
     InboundMessage message = new InboundMessage(delivery, binding.fields(), envelope, false);
     String destination = topics.of(message);
@@ -231,9 +256,7 @@ public final class RecordMapper {
       return poison(delivery, refusal);
     }
     return sized(
-        new MessageRecord(record, delivery, deadLetters),
-        null,
-        IdempotencyKeys.ofEnvelope(envelope.id()));
+        new MessageRecord(record, delivery, this), null, IdempotencyKeys.ofEnvelope(envelope.id()));
   }
 
   private RecordMappingResult poison(Delivery delivery, Poison poison) {
@@ -249,7 +272,9 @@ public final class RecordMapper {
   private RecordMappingResult deadLetter(Delivery delivery, Poison poison) {
     SourceRecord letter = deadLetters.whole(ordinary(delivery), poison);
     Poison refusal = topics.letterRefusedByKafka(letter.topic(), letter.key() == null);
-    return refusal == null ? sized(letter, poison, "") : new RecordMappingResult.Return(refusal);
+    return refusal == null
+        ? sized(new MessageRecord(letter, delivery, this), poison, "")
+        : new RecordMappingResult.Return(refusal);
   }
 
   private InboundMessage ordinary(Delivery delivery) {
@@ -270,7 +295,10 @@ public final class RecordMapper {
   }
 
   private RecordMappingResult inParts(Delivery delivery, Poison tooLarge) {
-    List<SourceRecord> parts = deadLetters.inParts(ordinary(delivery), tooLarge);
+    List<SourceRecord> parts =
+        deadLetters.inParts(ordinary(delivery), tooLarge).stream()
+            .<SourceRecord>map(part -> new MessageRecord(part, delivery, this))
+            .toList();
     return parts.isEmpty()
         ? new RecordMappingResult.Return(tooLarge)
         : new RecordMappingResult.InParts(parts, tooLarge);
@@ -301,7 +329,7 @@ public final class RecordMapper {
     }
     Object id = message.isRaw() ? message.head().properties().get(MessageProperty.ID) : null;
     return sized(
-        new MessageRecord(record, delivery, deadLetters),
+        new MessageRecord(record, delivery, this),
         null,
         IdempotencyKeys.ofMessage(delivery.queue(), null, id));
   }

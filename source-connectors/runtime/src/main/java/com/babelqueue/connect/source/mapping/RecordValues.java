@@ -3,11 +3,17 @@ package com.babelqueue.connect.source.mapping;
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.Refusal;
+import com.babelqueue.connect.logging.ConnectErrors;
+import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
+import java.nio.ByteBuffer;
 import java.util.Base64;
+import java.util.Collection;
+import java.util.Date;
 import java.util.Map;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +38,7 @@ final class RecordValues {
 
   private final boolean textRecords;
   private final boolean typed;
+  private final boolean mayWriteAddresses;
 
   RecordValues(SourceConfig config) {
     Map<String, String> settings = config.originalsStrings();
@@ -39,6 +46,7 @@ final class RecordValues {
         ConverterCheck.isOne(
             settings.getOrDefault("value.converter", "").strip(), "StringConverter");
     this.textRecords = textLetters && !ConverterCheck.changesBodies(settings);
+    this.mayWriteAddresses = ConverterCheck.mayWriteAddresses(settings);
     this.typed = ConverterCheck.isTyped(settings);
   }
 
@@ -59,7 +67,71 @@ final class RecordValues {
 
   /** An ordinary record's value; null when the body is {@link #NO_TEXT}. */
   @Nullable SchemaAndValue of(byte @Nullable [] body) {
-    return value(body, textRecords);
+    return value(mayWriteAddresses && body != null ? unlikeItsAddress(body) : body, textRecords);
+  }
+
+  /** The same bytes with an address of another length; see {@link RecordProgress#mayBeGarbled}. */
+  private static byte[] unlikeItsAddress(byte[] body) {
+    byte[] copy = body;
+    for (int tries = 0;
+        tries < 200
+            && body.length <= RecordProgress.LONGEST_ADDRESS
+            && ("[B@" + Integer.toHexString(System.identityHashCode(copy))).length() == body.length;
+        tries++) {
+      copy = body.clone();
+    }
+    return copy;
+  }
+
+  /**
+   * What the converter gets of the value that leaves the transforms. Fails where it would garble
+   * it.
+   */
+  @Nullable Object forConverter(@Nullable Object value, Delivery delivery) {
+    if (!textLetters) {
+      return value;
+    }
+    if (value instanceof byte[] || value instanceof ByteBuffer) {
+      String text = HeaderText.of(value);
+      if (text == null) {
+        throw ConnectErrors.data("Cannot write " + delivery + ". " + NO_TEXT.detail());
+      }
+      return text;
+    }
+    if (value instanceof Map
+        || value instanceof Struct
+        || value instanceof Collection
+        || value instanceof Date) {
+      throw ConnectErrors.data(
+          "StringConverter would garble the "
+              + value.getClass().getSimpleName()
+              + " that the transforms make of "
+              + delivery
+              + "; use a JSON, Avro or Protobuf converter as value.converter");
+    }
+    return value;
+  }
+
+  /** Kafka's Cast makes Base64 of bytes. For StringConverter, a body that is text stays itself. */
+  SourceRecord withoutBase64(@Nullable Object before, SourceRecord copy) {
+    if (!textLetters
+        || !(before instanceof byte[])
+        || !(copy.value() instanceof String)
+        || !StandIns.stockCaller().equals("Cast$Value")) {
+      return copy;
+    }
+    String text = HeaderText.of(before);
+    if (text == null) {
+      throw ConnectErrors.data(NO_TEXT.detail());
+    }
+    return copy.newRecord(
+        copy.topic(),
+        copy.kafkaPartition(),
+        copy.keySchema(),
+        copy.key(),
+        copy.valueSchema(),
+        text,
+        copy.timestamp());
   }
 
   /** The same for a dead letter, which then has to be {@link #encoded}. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the topic of a message, and says beforehand why its record may not or cannot go there: what
- * Kafka refuses afterwards fails the task. Used by the engine's thread alone.
+ * Kafka refuses afterwards fails the task. Only the engine's thread asks Kafka.
  */
 final class TopicChoice {
   private final TopicTemplate template;
@@ -25,8 +25,8 @@ final class TopicChoice {
   /** Null where nothing is known of the topics. */
   private final @Nullable TopicStates states;
 
-  /** The last name that the settings allow; null before the first. */
-  private @Nullable String lastAllowed;
+  /** The last name that the settings allow; null before the first. Any thread. */
+  private volatile @Nullable String lastAllowed;
 
   TopicChoice(SourceConfig config, @Nullable TopicStates states) {
     this.template = config.topic();

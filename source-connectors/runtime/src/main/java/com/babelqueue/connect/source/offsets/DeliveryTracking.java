@@ -119,6 +119,9 @@ public interface DeliveryTracking {
   /** Runs the acknowledgements that were put off in the hope of a flagged redelivery. */
   default void awaitNoRedeliveryFlag() {}
 
+  /** The task stops over this message, and Connect may take its record for written. Any thread. */
+  default void unwritten(TrackedDelivery message) {}
+
   /** The connection has failed, perhaps because the broker has crashed. */
   default void connectionLost() {}
 
@@ -136,8 +139,9 @@ public interface DeliveryTracking {
    * Records for a transaction that is aborted only to store their offsets. Task's thread.
    *
    * @param like what they hold beside their offsets
+   * @param busy whether records wait, of whichever queue
    */
-  default List<SourceRecord> corrections(SourceRecord like) {
+  default List<SourceRecord> corrections(SourceRecord like, boolean busy) {
     return List.of();
   }
 

@@ -39,9 +39,6 @@ final class Doubt {
   /** By identity, in the order of their deliveries. */
   private final Map<String, Entry> entries = new LinkedHashMap<>();
 
-  /** See {@link Evidence#followed}. */
-  private boolean followed;
-
   /** Whether the broker may have forgotten that it has delivered them. */
   private boolean mayComeAsNew;
 
@@ -58,11 +55,10 @@ final class Doubt {
   /** Whether only those are left whose redelivery keeps no order. */
   private boolean ended;
 
-  private Doubt(long start, long since, boolean ofThisTask, boolean followed) {
+  private Doubt(long start, long since, boolean ofThisTask) {
     this.start = start;
     this.since = since;
     this.ofThisTask = ofThisTask;
-    this.followed = followed;
   }
 
   /**
@@ -71,7 +67,7 @@ final class Doubt {
    * @param followed whether its {@link Evidence#followed} still holds
    */
   static Doubt ofOffset(StoredOffset offset, long now, boolean followed) {
-    Doubt doubt = new Doubt(offset.start(), now, false, followed);
+    Doubt doubt = new Doubt(offset.start(), now, false);
     // The later message would come before any new one.
     doubt.mayComeAsNew = followed;
     doubt.unconfirmed = offset.evidence().equals(Evidence.NONE);
@@ -83,8 +79,8 @@ final class Doubt {
    *
    * @param rolledBack whether the broker is known to have lost acknowledgements
    */
-  static Doubt ofConnection(long start, long now, boolean followed, boolean rolledBack) {
-    Doubt doubt = new Doubt(start, now, true, followed);
+  static Doubt ofConnection(long start, long now, boolean rolledBack) {
+    Doubt doubt = new Doubt(start, now, true);
     doubt.mayComeAsNew = rolledBack;
     return doubt;
   }
@@ -114,7 +110,7 @@ final class Doubt {
    *
    * @return null without evidence that it is
    */
-  @Nullable Match take(Delivery delivery, String identity, Trust trust) {
+  @Nullable Match take(Delivery delivery, String identity, Repeats repeats) {
     Entry entry = find(delivery, identity);
     if (entry == null) {
       return null;
@@ -123,10 +119,8 @@ final class Doubt {
     entries.compute(message.identity, (same, taken) -> entry.later);
     boolean certain = entry.owed && delivery.isRedelivered();
     boolean assumed =
-        trust.isUnique(message, followed)
+        repeats.isUnique(message)
             && (delivery.isRedelivered() ? isInOrder(delivery, message) : isExpected(message));
-    // What follows an owed message may be new.
-    followed &= !entry.owed;
     if (!certain && !assumed) {
       // It may be a repeat. The next task must not find these in an offset and skip it after all.
       keep(other -> other.owed || other.message.hasId != message.hasId);
@@ -160,7 +154,6 @@ final class Doubt {
    */
   void passedBy(Delivery other, boolean hasId) {
     newIdsCame |= hasId;
-    followed &= !hasId;
     if (other.isRedelivered()) {
       passed = true;
       passedById |= hasId;
@@ -173,7 +166,6 @@ final class Doubt {
     if (!ended) {
       ended = true;
       newIdsCame = true;
-      followed = false;
       keep(entry -> entry.owed || MessageIdentity.isOfSender(entry.message.identity));
     }
   }
@@ -214,7 +206,6 @@ final class Doubt {
 
   /** Another connection has left messages on the queue, which may be equal to these. */
   void mixWithLater() {
-    followed = false;
     for (Entry entry : entries.values()) {
       entry.owed = false;
       entry.later = null;
@@ -243,16 +234,6 @@ final class Doubt {
 
   boolean isEmpty() {
     return entries.isEmpty();
-  }
-
-  /** Says of which messages it may be assumed that no other is equal. */
-  interface Trust {
-    /**
-     * Whether a redelivery that equals the message may be taken for it.
-     *
-     * @param followed whether a later message is known, which would come before any equal one
-     */
-    boolean isUnique(RecordedMessage message, boolean followed);
   }
 
   /**

@@ -1,8 +1,10 @@
 package com.babelqueue.connect.source.offsets;
 
 import com.babelqueue.connect.broker.idempotency.Deduplicator.Verdict;
+import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
+import com.babelqueue.connect.source.settings.ExactlyOnceSettings;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -34,7 +36,9 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   private static final Duration UPDATES_SAVED = BETWEEN_UPDATES.multipliedBy(9);
 
   /** After so long without a message an offset is corrected however many were before. */
-  private static final Duration IDLE = Duration.ofSeconds(1);
+  private static final Duration IDLE = Duration.ofMillis(700);
+
+  private static final EscapingLogger LOG = EscapingLogger.of(ExactlyOnceTracking.class);
 
   /** By {@link Delivery#queue}. */
   private final Map<String, QueueOffset> queues = new ConcurrentHashMap<>();
@@ -54,9 +58,9 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   private volatile int mostUnsaved;
 
   /**
-   * When a message without a number was last settled, in epoch ms; written by the engine's thread.
+   * Whether the user has set {@code identical.messages}, or the engine's thread has asked for it.
    */
-  private volatile long settledAt;
+  private volatile boolean asked;
 
   /** Written by the engine's thread. */
   private volatile boolean recognizesContent;
@@ -74,6 +78,9 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   public void read(SourceConfig config) {
     OffsetRules rules = OffsetRules.of(config);
     connector = config.connectorName();
+    if (config.originals().containsKey(ExactlyOnceSettings.IDENTICAL_MESSAGES.key())) {
+      asked = true;
+    }
     mostUnsaved = rules.brokerForgets() ? UNSAVED : 0;
     List<String> names = new ArrayList<>(config.deliveryQueues());
     names.removeAll(queues.keySet());
@@ -139,6 +146,15 @@ final class ExactlyOnceTracking implements DeliveryTracking {
             || !envelopeId.isBlank();
     QueueOffset queue = queue(message);
     queue.record(message, hasId);
+    if (!hasId && !asked) {
+      asked = true;
+      LOG.warn(
+          "Connector {} reads messages without an id from {}, so after a crash a new one can be taken for an"
+              + " equal one in Kafka, and lost. Does every message have an id of its own, if only in its"
+              + " body? Then set identical.messages=may-lose, otherwise may-duplicate",
+          connector,
+          delivery.queue());
+    }
     if (!recognizesContent && !MessageIdentity.hasNumber(delivery)) {
       recognizesContent = true;
     }
@@ -166,9 +182,7 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   public void settled(TrackedDelivery message, boolean forGood) {
     QueueOffset queue = queue(message);
     queue.settled(recorded(message), message, forGood);
-    if (recognizesContent) {
-      settledAt = clock.millis();
-    }
+
     unsaved.add(queue);
     if (unsaved.size() > mostUnsaved) {
       unsaved.remove().forgetOldestSettled();
@@ -192,7 +206,7 @@ final class ExactlyOnceTracking implements DeliveryTracking {
 
   /**
    * Records for a transaction that is to be aborted: Connect stores their offsets all the same
-   * (CONNECT-23), and who reads committed records never sees them. Called when nothing else comes.
+   * (CONNECT-23), and who reads committed records never sees them.
    *
    * <p>The last offset names messages that are settled since then. If one of them is sent again,
    * byte for byte, and the task dies before it is in Kafka, its next delivery would be taken for
@@ -203,14 +217,12 @@ final class ExactlyOnceTracking implements DeliveryTracking {
    * @return empty when there is no need, or there were too many lately
    */
   @Override
-  public List<SourceRecord> corrections(SourceRecord like) {
+  public List<SourceRecord> corrections(SourceRecord like, boolean busy) {
     long now = clock.millis();
-    boolean early = now < nextUpdate;
-    if (early && now - settledAt < IDLE.toMillis()) {
-      return List.of();
-    }
+    boolean early = busy || now < nextUpdate;
     List<SourceRecord> updates =
         queues.values().stream()
+            .filter(queue -> !early || now - queue.storedAt() >= IDLE.toMillis())
             .map(QueueOffset::update)
             .filter(Objects::nonNull)
             .map(

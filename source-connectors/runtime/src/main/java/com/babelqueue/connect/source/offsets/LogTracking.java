@@ -2,10 +2,16 @@ package com.babelqueue.connect.source.offsets;
 
 import com.babelqueue.connect.source.StoredPosition;
 import java.time.Clock;
+import java.util.AbstractMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Stores how far a stream was read (SOURCE-12). In a transaction that alone is exactly-once. */
 final class LogTracking extends AtLeastOnceTracking {
+  /** By queue, the first position that no offset may pass; written by Connect's threads. */
+  private final Map<String, Long> unwritten = new ConcurrentHashMap<>();
+
   LogTracking(Clock clock) {
     super(clock);
   }
@@ -15,8 +21,29 @@ final class LogTracking extends AtLeastOnceTracking {
   public Map.Entry<Map<String, String>, Map<String, Object>> offsetOf(
       TrackedDelivery message, boolean last) {
     Long position = message.delivery().position();
-    return position == null
-        ? super.offsetOf(message, last)
-        : StoredPosition.of(message.delivery().queue(), last ? position + 1 : position);
+    if (position == null) {
+      return super.offsetOf(message, last);
+    }
+    String queue = message.delivery().queue();
+    long next = last ? position + 1 : position;
+    // Connect reads it when it stores it, by which time it has reported all earlier records.
+    return Map.entry(
+        StoredPosition.of(queue, next).getKey(),
+        new AbstractMap<>() {
+          @Override
+          public Set<Entry<String, Object>> entrySet() {
+            return StoredPosition.of(queue, Math.min(next, unwritten.getOrDefault(queue, next)))
+                .getValue()
+                .entrySet();
+          }
+        });
+  }
+
+  @Override
+  public void unwritten(TrackedDelivery message) {
+    Long position = message.delivery().position();
+    if (position != null) {
+      unwritten.merge(message.delivery().queue(), position, Math::min);
+    }
   }
 }

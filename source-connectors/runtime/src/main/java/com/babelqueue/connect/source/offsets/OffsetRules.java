@@ -14,9 +14,15 @@ import java.util.Map;
  * @param mayDuplicate see {@link ExactlyOnceSettings#IDENTICAL_MESSAGES}
  * @param mayDrop whether a message with a record may be acknowledged although Connect stores no
  *     offset for it (CONNECT-20)
+ * @param corrects whether the task can store an offset without a record
  */
 record OffsetRules(
-    int mostNamed, int leastSettled, boolean brokerForgets, boolean mayDuplicate, boolean mayDrop) {
+    int mostNamed,
+    int leastSettled,
+    boolean brokerForgets,
+    boolean mayDuplicate,
+    boolean mayDrop,
+    boolean corrects) {
   /** Beyond those in flight: a lost connection leaves some of which nobody heard the end. */
   private static final int MOST_IN_DOUBT = 2_000;
 
@@ -30,8 +36,7 @@ record OffsetRules(
         SETTLED + inFlight / config.deliveryQueues().size(),
         config.mayLoseAcknowledgements(),
         ExactlyOnceSettings.IDENTICAL_MESSAGES.of(config) == IdenticalMessages.MAY_DUPLICATE,
-        !settings.getOrDefault("transforms", "").isBlank()
-            || settings.getOrDefault("errors.tolerance", "").strip().equalsIgnoreCase("all")
-            || config.idempotency().enabled());
+        config.hasTransforms() || config.idempotency().enabled(),
+        settings.getOrDefault(ExactlyOnce.BOUNDARY, "").strip().equalsIgnoreCase("connector"));
   }
 }

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.offsets;
 
 import com.babelqueue.connect.broker.idempotency.Deduplicator.Verdict;
+import com.babelqueue.connect.source.Callers;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.offsets.StoredOffset.Evidence;
@@ -15,7 +16,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
-import org.apache.kafka.connect.transforms.Transformation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,9 +41,6 @@ final class QueueOffset {
 
   private static final Duration BETWEEN_SWEEPS = Duration.ofMinutes(1);
 
-  private static final StackWalker CALLERS =
-      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
-
   private final String queue;
   private final Map<String, String> partition;
   private final long start;
@@ -62,6 +59,9 @@ final class QueueOffset {
 
   /** How far the last offset reaches that Connect stored. */
   private long stored;
+
+  /** When that was, in epoch ms. */
+  private long storedAt;
 
   /** That offset, if it names messages without a number. */
   private @Nullable StoredOffset lastUnnumbered;
@@ -339,6 +339,10 @@ final class QueueOffset {
     return messages.stream().filter(message -> message.isNumbered() == numbers).toList();
   }
 
+  synchronized long storedAt() {
+    return storedAt;
+  }
+
   /** How many messages may come again of which no delivery is here. */
   synchronized long inDoubt() {
     return numbered.inDoubt() + unnumbered.inDoubt();
@@ -353,6 +357,7 @@ final class QueueOffset {
     stored = position;
     lacksDoubtful = false;
     long now = clock.millis();
+    storedAt = now;
     List<RecordedMessage> unsaved =
         rules.brokerForgets() && (!corrects || settled.areDoubtful(now))
             ? settled.named(now)
@@ -374,12 +379,6 @@ final class QueueOffset {
     StoredOffset offset = new StoredOffset(start, since, clock.instant(), messages, evidence);
     lastUnnumbered = messages.size() > numbers ? offset : null;
     return offset;
-  }
-
-  private static boolean isOfATransform(StackWalker.StackFrame frame) {
-    return Transformation.class.isAssignableFrom(frame.getDeclaringClass())
-        || org.apache.kafka.connect.transforms.predicates.Predicate.class.isAssignableFrom(
-            frame.getDeclaringClass());
   }
 
   /**
@@ -406,7 +405,7 @@ final class QueueOffset {
     @Override
     public Set<Entry<String, Object>> entrySet() {
       if (fields == null) {
-        if (CALLERS.walk(frames -> frames.anyMatch(QueueOffset::isOfATransform))) {
+        if (!Callers.transform().isEmpty()) {
           List<String> own = identity == null ? List.of() : List.of(identity);
           return new StoredOffset(start, start, clock.instant(), own).toMap().entrySet();
         }

@@ -9,7 +9,7 @@ import java.util.Map;
  * repeat another, so none of its messages counts as unique any more. Guarded by the lock of its
  * {@link QueueOffset}.
  */
-final class Repeats implements Doubt.Trust {
+final class Repeats {
   /**
    * Ids count as unique again after so many without a repeat: a producer that once sent a message
    * twice, having missed its confirmation, must not cost the queue its guarantee for ever.
@@ -105,11 +105,12 @@ final class Repeats implements Doubt.Trust {
     return message.hasId || !mayDuplicate;
   }
 
-  @Override
-  public boolean isUnique(RecordedMessage message, boolean followed) {
-    return message.hasId
-        ? idsUntilUnique == 0 && (followed || !mayDuplicate)
-        : !contentRepeats && !mayDuplicate && !(backlog && sampled < SAMPLE);
+  /** Whether a redelivery that equals the message may be taken for it. */
+  boolean isUnique(RecordedMessage message) {
+    return !mayDuplicate
+        && (message.hasId
+            ? idsUntilUnique == 0
+            : !contentRepeats && !(backlog && sampled < SAMPLE));
   }
 
   /** What an offset says beside the messages that it names. */

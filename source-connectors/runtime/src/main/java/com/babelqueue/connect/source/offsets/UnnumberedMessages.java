@@ -151,8 +151,8 @@ final class UnnumberedMessages {
    */
   int sessionOver(long now, List<RecordedMessage> unsaved, boolean rolledBack) {
     List<RecordedMessage> closed = received.stream().filter(one -> !one.isOpen()).toList();
-    Following following = following(closed, one -> one.acknowledged);
-    Doubt doubt = Doubt.ofConnection(start, now, following.reliably(), rolledBack);
+
+    Doubt doubt = Doubt.ofConnection(start, now, rolledBack);
     Set<String> unwritten = following(closed, RecordedMessage::isWithConnect).first();
     for (List<RecordedMessage> part : List.of(unsaved, closed)) {
       for (RecordedMessage message : part) {
@@ -217,12 +217,15 @@ final class UnnumberedMessages {
   Named named(long position, List<RecordedMessage> settled) {
     dropUnwritten();
     Following following = following(received, one -> one.isWrittenBy(position));
+    // An offset that stays would have a later, equal message skipped, however much later.
+    boolean soonReplaced = rules.corrects() || (following.any() && !rules.mayDrop());
     List<String> all = new ArrayList<>();
     List<String> withoutId = new ArrayList<>();
     for (Iterable<RecordedMessage> part : List.of(settled, ofThisStart(), received)) {
       for (RecordedMessage message : part) {
         if (message.isWrittenBy(position)
-            && repeats.isUnique(message, following.reliably())
+            && repeats.isUnique(message)
+            && (message.hasId || soonReplaced)
             && !following.first().contains(message.identity)) {
           (message.hasId ? all : withoutId).add(message.identity);
         }

@@ -22,11 +22,10 @@ public final class ExactlyOnceSettings {
       Setting.oneOf("identical.messages", IdenticalMessages.MAY_LOSE)
           .low(
               "Identical messages",
-              "With exactly.once.support=required on RabbitMQ queues, Redis lists and Artemis: what"
-                  + " to do after a crash if only its content says that a message is in Kafka"
-                  + " already. may-lose: skip it, unless the queue has had two equal messages; the"
-                  + " first such repeat can be lost. may-duplicate: write it again, unless it has an"
-                  + " id and the order of redeliveries agrees.");
+              "With exactly.once.support=required on RabbitMQ queues, Redis lists and Artemis: does"
+                  + " every message have an id of its own? If so, set may-lose: after a crash, a"
+                  + " redelivery that equals a message in Kafka is skipped, which can lose a queue's"
+                  + " first repeat. If not, set may-duplicate: it is written again, and nothing is lost.");
 
   public static final String REQUIRED = "required";
 

@@ -87,6 +87,7 @@ public final class EngineWalk {
     Map<String, String> props = TestSourceConfig.settings(settings);
     if (stored != null) {
       props.put("exactly.once.support", "required");
+      props.putIfAbsent("transaction.boundary", "connector");
     }
     SourceConfig config = new TestSourceConfig(props);
     Clock clock =
@@ -184,7 +185,7 @@ public final class EngineWalk {
    * What the task has Connect abort when its queue is quiet, with transaction.boundary=connector.
    */
   public List<SourceRecord> corrections() {
-    return tracking.corrections(new SourceRecord(null, null, "orders", null, null));
+    return tracking.corrections(new SourceRecord(null, null, "orders", null, null), false);
   }
 
   /** Lets incomplete settlement batches go. */

@@ -107,7 +107,11 @@ final class OffsetSimulation {
     this.seed = seed;
     this.random = new Random(seed * 0x9E3779B97F4A7C15L);
     this.inFlight = List.of(2, 6, 20).get(random.nextInt(3));
-    this.corrects = random.nextBoolean();
+    // Without corrections, a crash may duplicate distinct messages that have no ids.
+    this.corrects =
+        random.nextBoolean()
+            || (scenario.values() == 0
+                && (scenario.ids() == Ids.NONE || scenario.ids() == Ids.SOME));
     broker.withSettlementBatch(1 + random.nextInt(4)).withSettlementThreads(random.nextInt(2));
     if (scenario.broker() != Broker.PULSAR) {
       broker.numberNothing();
@@ -295,6 +299,8 @@ final class OffsetSimulation {
                 "on-worker-" + worker,
                 "message.format",
                 "raw",
+                "transaction.boundary",
+                corrects ? "connector" : "poll",
                 "max.in.flight.messages",
                 Integer.toString(inFlight)));
     scenario.settings().forEach((key, value) -> settings.addAll(List.of(key, value)));

@@ -73,7 +73,9 @@ class OffsetGoldenTest {
   private ExactlyOnceTracking start() {
     ExactlyOnceTracking offsets = new ExactlyOnceTracking(kafka, new LongAdder(), CLOCK);
     offsets.read(
-        new TestSourceConfig(TestSourceConfig.settings("exactly.once.support", "required")));
+        new TestSourceConfig(
+            TestSourceConfig.settings(
+                "exactly.once.support", "required", "transaction.boundary", "connector")));
     return offsets;
   }
 

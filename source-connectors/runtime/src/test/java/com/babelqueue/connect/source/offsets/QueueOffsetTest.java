@@ -42,7 +42,7 @@ class QueueOffsetTest {
         "orders",
         stored,
         any -> false,
-        new OffsetRules(2_010, 3, true, false, false),
+        new OffsetRules(2_010, 3, true, false, false, true),
         forgotten,
         new TickingClock(ticker));
   }
@@ -119,7 +119,12 @@ class QueueOffsetTest {
     offsets.read(
         new TestSourceConfig(
             TestSourceConfig.settings(
-                "scripted.queues", "orders", "exactly.once.support", "required")));
+                "scripted.queues",
+                "orders",
+                "exactly.once.support",
+                "required",
+                "transaction.boundary",
+                "connector")));
 
     List<Integer> updates = new ArrayList<>();
     for (int minute = 0; minute < 3; minute++) {
@@ -131,7 +136,7 @@ class QueueOffsetTest {
         offsets.record(delivery, "");
         new HashMap<>(offsets.offsetOf(delivery, true).getValue());
         offsets.settled(delivery, true);
-        for (SourceRecord update : offsets.corrections(ANY)) {
+        for (SourceRecord update : offsets.corrections(ANY, false)) {
           new HashMap<>(update.sourceOffset());
           updates.set(minute, updates.get(minute) + 1);
         }
@@ -445,5 +450,51 @@ class QueueOffsetTest {
 
     assertThat(StoredOffset.of(new HashMap<>(last)).messages()).hasSizeLessThanOrEqualTo(2_010);
     assertThat(forgotten.sum()).isPositive();
+  }
+
+  /** The first of two messages is in Kafka and acknowledged, and the queue is sent it again. */
+  @ParameterizedTest
+  @CsvSource({
+    "poll, may-lose, '', other, false",
+    "connector, may-lose, '', other, false",
+    "connector, may-duplicate, id, orders, false",
+    "poll, may-lose, id, other, true"
+  })
+  void aMessageThatIsSentAgainAfterASecondIsSkippedOnlyByATrustedId(
+      String boundary, String identical, String id, String queueOfNext, boolean skipped) {
+    TransactionsOfConnect kafka = new TransactionsOfConnect();
+    TestSourceConfig config =
+        new TestSourceConfig(
+            TestSourceConfig.settings(
+                "scripted.queues",
+                "orders,other",
+                "transaction.boundary",
+                boundary,
+                "identical.messages",
+                identical));
+    ExactlyOnceTracking task = new ExactlyOnceTracking(kafka, forgotten, new TickingClock(ticker));
+    task.read(config);
+    TestDelivery first = deliverAlike(false);
+    TestDelivery next = read(queueOfNext, 1, 0, reading -> reading.body(new byte[1]));
+    List<SourceRecord> records = new ArrayList<>();
+    for (TestDelivery delivery : List.of(first, next)) {
+      task.skips(delivery, () -> {});
+      task.record(delivery, id);
+      var place = task.offsetOf(delivery, true);
+      records.add(new SourceRecord(place.getKey(), place.getValue(), "orders", null, null));
+    }
+    kafka.abort(records.subList(0, 1));
+    task.settled(first, true);
+    ticker.advance(Duration.ofSeconds(1));
+    if (boundary.equals("connector") && queueOfNext.equals("other")) {
+      task.settled(next, true);
+      kafka.abort(task.corrections(ANY, true));
+    }
+
+    ExactlyOnceTracking afterCrash =
+        new ExactlyOnceTracking(kafka, forgotten, new TickingClock(ticker));
+    afterCrash.read(config);
+
+    assertThat(afterCrash.skips(deliverAlike(true), () -> {})).isEqualTo(skipped);
   }
 }

@@ -1,0 +1,256 @@
+package com.babelqueue.connect.source.engine;
+
+import com.babelqueue.connect.broker.kafka.ConverterCheck;
+import com.babelqueue.connect.broker.metrics.ErrorCounter;
+import com.babelqueue.connect.logging.ConnectErrors;
+import com.babelqueue.connect.source.SourceConfig;
+import com.babelqueue.connect.source.SourceConfig.DroppedRecords;
+import com.babelqueue.connect.source.engine.InFlightMessage.Drop;
+import com.babelqueue.connect.source.mapping.RecordProgress.Step;
+import com.babelqueue.connect.source.offsets.DeliveryTracking;
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out why Connect drops a record, which it does not say (CONNECT-5): by how far the record
+ * got, and by Connect's error counters. It acts before Connect takes the next record, whose offset
+ * could pass the message. Owned by the task's thread, but for {@link #accepts}.
+ */
+public final class RecordWatch {
+  private final DeliveryTracking tracking;
+  private final boolean tolerant;
+
+  /** Whether the settings call for following each record through the transforms. */
+  private final boolean follows;
+
+  private final boolean settles;
+
+  /**
+   * Whether the user has set {@code dropped.records}, and so decided about drops of unknown cause.
+   */
+  private final boolean decided;
+
+  /** Whether the offset of a later record counts a message as written. */
+  private final boolean offsetsPass;
+
+  /** Rises when a transform or converter fails for good. */
+  private final ErrorCounter errors;
+
+  /** Rises with each failed attempt, the producer's too. */
+  private final ErrorCounter failures;
+
+  private OptionalLong errorsSeen = OptionalLong.empty();
+  private OptionalLong failuresSeen = OptionalLong.empty();
+
+  /** The record that Connect is at, until it is judged. */
+  private @Nullable BridgeSourceRecord current;
+
+  private @Nullable BridgeSourceRecord replacement;
+
+  /** False once Kafka has a value that is no address; written by the producer's thread. */
+  private volatile boolean mayWriteAddresses;
+
+  /** Written by either thread. */
+  private volatile @Nullable RuntimeException failure;
+
+  /** Watches the records of one task. */
+  public RecordWatch(SourceConfig config, DeliveryTracking tracking) {
+    Map<String, String> settings = config.originalsStrings();
+    this.tracking = tracking;
+    this.tolerant = ConverterCheck.toleratesErrors(settings);
+    this.mayWriteAddresses = ConverterCheck.mayWriteAddresses(settings);
+    this.follows = tolerant || (mayWriteAddresses && config.hasTransforms());
+    this.settles = config.droppedRecords() == DroppedRecords.SETTLE;
+    this.decided = settings.containsKey(SourceConfig.DROPPED_RECORDS.key());
+    this.offsetsPass = config.isExactlyOnce() || config.hasLogs();
+    this.errors = new ErrorCounter(config.connectorName(), config.taskId(), "total-record-errors");
+    this.failures =
+        new ErrorCounter(config.connectorName(), config.taskId(), "total-record-failures");
+  }
+
+  /** Fails the task if going on could lose a message. */
+  public void check() {
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  /** What a poll returns for these records. */
+  public List<SourceRecord> watch(List<SourceRecord> records) {
+    if (records instanceof AbortedBatch) {
+      return records;
+    }
+    errorsSeen = errors.count();
+    if (tolerant) {
+      failuresSeen = failures.count();
+    }
+    return new Batch(records);
+  }
+
+  /**
+   * Takes Connect's report of a record, on the task's thread or the producer's.
+   *
+   * @return false if the engine must not hear of it, so that the message stays unsettled
+   */
+  public boolean accepts(
+      SourceRecord record, @Nullable RecordMetadata metadata, boolean onTaskThread) {
+    if (!(record instanceof BridgeSourceRecord own)) {
+      return true;
+    }
+    if (metadata != null) {
+      return !mayWriteAddresses || isIntact(own, metadata.serializedValueSize());
+    }
+    if (tolerant && !onTaskThread) {
+      refused(own, Drop.BATCH_REFUSED);
+    } else if (onTaskThread && Objects.equals(own, current)) {
+      judge(true);
+    }
+    return failure == null;
+  }
+
+  /** A record that a transform built by itself is out of sight, and so is an unknown converter. */
+  private boolean isIntact(BridgeSourceRecord record, int size) {
+    if (record.progress().mayBeGarbled(size)) {
+      stop(
+          record,
+          "value.converter seems to write Java's text for its value, such as [B@7b4ceb or {a=1}. Use"
+              + " ByteArrayConverter or JsonConverter; under exactly-once also delete the connector's offsets");
+      return false;
+    }
+    if (record.progress().provesChain(size)) {
+      mayWriteAddresses = false;
+    }
+    return true;
+  }
+
+  /** Under exactly-once a drop is reported only after the commit, so this cannot wait for that. */
+  private void judge(boolean dropped) {
+    BridgeSourceRecord record = current;
+    current = null;
+    if (record == null) {
+      return;
+    }
+    Step step = record.progress().end();
+    if (!tolerant || (step == Step.PRODUCER && !dropped)) {
+      return;
+    }
+    OptionalLong errorsBefore = errorsSeen;
+    OptionalLong failuresBefore = failuresSeen;
+    errorsSeen = errors.count();
+    failuresSeen = failures.count();
+    boolean failed = !errorsSeen.equals(errorsBefore);
+    if (step != Step.TRANSFORMS || failed || (dropped && !failuresSeen.equals(failuresBefore))) {
+      // A converter or Kafka may have an outage, which is better waited for where that is possible.
+      if (settles && (offsetsPass || (step == Step.TRANSFORMS && failed))) {
+        replacement = record.replace();
+      }
+      if (replacement == null) {
+        refused(record, Drop.REFUSED);
+      }
+    } else if (record.message().replaced) {
+      refused(record, Drop.REFUSED);
+    } else if (errorsSeen.isEmpty() && decided) {
+      record.message().drop = Drop.UNKNOWN;
+    } else if (errorsSeen.isEmpty()) {
+      stop(
+          record,
+          "on a worker without JMX metrics a failed record looks like a filtered one. Set"
+              + " errors.tolerance=none, or add JmxReporter to the worker's metric.reporters");
+    }
+  }
+
+  private void refused(BridgeSourceRecord record, Drop cause) {
+    record.message().drop = cause;
+    if (offsetsPass) {
+      stop(
+          record,
+          "a transform, a converter or Kafka refused its record, and no dead letter could take its"
+              + " place. errors.log.enable=true logs the cause; fix that and restart the task");
+    }
+  }
+
+  private void stop(BridgeSourceRecord record, String reason) {
+    tracking.unwritten(record.message());
+    if (failure == null) {
+      failure =
+          ConnectErrors.data(
+              "The task stops at " + record.message() + ", which stays on its queue: " + reason);
+    }
+  }
+
+  /** The records of one poll. Connect is done with each when it asks for the next (CONNECT-28). */
+  private final class Batch extends AbstractList<SourceRecord> {
+    private final List<SourceRecord> records;
+
+    Batch(List<SourceRecord> records) {
+      this.records = records;
+    }
+
+    @Override
+    public SourceRecord get(int index) {
+      return records.get(index);
+    }
+
+    @Override
+    public int size() {
+      return records.size();
+    }
+
+    /** Connect goes on with the rest after a retriable error of its producer. */
+    @Override
+    public List<SourceRecord> subList(int from, int to) {
+      return new Batch(new ArrayList<>(records.subList(from, to)));
+    }
+
+    @Override
+    public Iterator<SourceRecord> iterator() {
+      return new Iterator<>() {
+        private int next;
+
+        @Override
+        public boolean hasNext() {
+          judge(false);
+          if (replacement != null) {
+            records.add(next, replacement);
+            replacement = null;
+          }
+          if (next == records.size() && !tolerant) {
+            refuseSkips();
+          }
+          check();
+          return next < records.size();
+        }
+
+        @Override
+        public SourceRecord next() {
+          SourceRecord record = records.get(next++);
+          if (follows) {
+            current = (BridgeSourceRecord) record;
+            current.progress().begin();
+          }
+          return record;
+        }
+      };
+    }
+
+    /** Older workers skip a record after a retriable error even without tolerance (KAFKA-18073). */
+    private void refuseSkips() {
+      if (errorsSeen.isPresent() && errors.count().orElse(0) > errorsSeen.getAsLong()) {
+        records.forEach(
+            record ->
+                stop(
+                    (BridgeSourceRecord) record,
+                    "Connect skipped a record of its batch after a retriable error, such as a schema"
+                        + " registry's timeout. Restart the task, and raise errors.retry.timeout"));
+      }
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package com.babelqueue.connect.source.mapping;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Map;
+import org.apache.kafka.connect.data.Struct;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far Connect has got with a record, shared by the copies that transforms make of it
+ * (CONNECT-28). Owned by the task's thread; the producer's reads {@link #mayBeGarbled} afterwards.
+ */
+public final class RecordProgress {
+  /** What Connect has done with the record. */
+  public enum Step {
+    /** Connect is not at this record, or the settings leave nothing to watch for. */
+    UNWATCHED,
+    /** Also final if a transform filtered it, failed on it, or built a record of its own. */
+    TRANSFORMS,
+    CONVERTERS,
+    PRODUCER
+  }
+
+  /** Of Java's text for a byte array, such as {@code [B@7b4ceb}; one in 30,000 is shorter. */
+  private static final int SHORTEST_ADDRESS = 8;
+
+  static final int LONGEST_ADDRESS = 11;
+
+  Step step = Step.UNWATCHED;
+
+  /** The length of the last value that was seen if that was a byte array, otherwise -1. */
+  private int bytes = -1;
+
+  /** That value if it has fields, and no converter was seen to take it. */
+  private @Nullable Object structure;
+
+  /** Connect takes the record. */
+  public void begin() {
+    step = Step.TRANSFORMS;
+  }
+
+  /** Connect is done with it; returns the last step. */
+  public Step end() {
+    Step last = step;
+    step = Step.UNWATCHED;
+    return last;
+  }
+
+  void saw(@Nullable Object value) {
+    bytes = value instanceof byte[] array ? array.length : -1;
+    boolean hasFields =
+        value instanceof Struct || (value instanceof Map<?, ?> map && !map.isEmpty());
+    structure = hasFields && step == Step.TRANSFORMS ? value : null;
+  }
+
+  /** Whether a value of this size in Kafka may be Java's text for the last one that was seen. */
+  public boolean mayBeGarbled(int size) {
+    return structure != null
+        ? size == structure.toString().getBytes(UTF_8).length
+        : bytes >= 0 && size != bytes && size >= SHORTEST_ADDRESS && size <= LONGEST_ADDRESS;
+  }
+
+  /** Whether any other size shows that transforms and converter fit together. */
+  public boolean provesChain(int size) {
+    return structure != null || (bytes >= 0 && size > LONGEST_ADDRESS);
+  }
+}

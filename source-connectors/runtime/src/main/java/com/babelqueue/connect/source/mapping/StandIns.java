@@ -1,0 +1,46 @@
+package com.babelqueue.connect.source.mapping;
+
+import com.babelqueue.connect.source.Callers;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a dead letter pass Kafka's transforms of fields, which fail on bytes and text. They are
+ * shown something that they accept, and their copy is discarded. Stateless.
+ */
+final class StandIns {
+  private static final String STOCK = "org.apache.kafka.connect.transforms.";
+
+  /** The others let null pass, which SetSchemaMetadata needs. */
+  private static final Set<String> NEED_A_MAP =
+      Set.of("MaskField$Value", "HeaderFrom$Value", "ValueToKey");
+
+  private StandIns() {}
+
+  /** The value to show the calling transform; null if it gets the dead letter itself. */
+  static @Nullable SchemaAndValue of(SourceRecord letter) {
+    String name = stockCaller();
+    if (name.equals("ExtractField$Key")) {
+      return hasFields(letter.key()) ? null : SchemaAndValue.NULL;
+    }
+    // HoistField takes bytes, and some converters need the Struct that it makes.
+    if (!name.contains("Value") || name.equals("HoistField$Value") || hasFields(letter.value())) {
+      return null;
+    }
+    return NEED_A_MAP.contains(name) ? new SchemaAndValue(null, Map.of()) : SchemaAndValue.NULL;
+  }
+
+  /** The simple name of the calling transform if it is Kafka's, otherwise empty. */
+  static String stockCaller() {
+    String name = Callers.transform();
+    return name.startsWith(STOCK) ? name.substring(STOCK.length()) : "";
+  }
+
+  private static boolean hasFields(@Nullable Object operand) {
+    return operand instanceof Map || operand instanceof Struct;
+  }
+}
