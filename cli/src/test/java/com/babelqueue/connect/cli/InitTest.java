@@ -18,6 +18,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What init writes. */
@@ -108,5 +109,20 @@ class InitTest {
   void namesTheBrokersThatItKnows() {
     assertThat(InProcess.piped("init", "source", "kafka").failure(2))
         .contains("rabbitmq", "artemis");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "rabbitmq --exactly-once, may-duplicate, true",
+    "redis --set exactly.once.support=required, may-duplicate, true",
+    "artemis --exactly-once --unique-ids yes, may-lose, false",
+    "sqs --exactly-once, '', false"
+  })
+  void exactlyOnceAsksForIdsWhereTheBrokerNumbersNothing(
+      String words, String identical, boolean asks) throws IOException {
+    Run run = InProcess.piped((Object[]) ("init source " + words).split(" ", -1)).exits(0);
+
+    assertThat(run.json().path("config").path("identical.messages").asText()).isEqualTo(identical);
+    assertThat(run.toString().contains("Does every message")).isEqualTo(asks);
   }
 }

@@ -47,6 +47,8 @@ public final class InitCommand implements Callable<Integer> {
   /** What the examples call their queue and their topic. */
   private static final String EXAMPLE = "orders";
 
+  private static final String EXACTLY_ONCE = "exactly.once.support";
+  private static final String IDENTICAL = "identical.messages";
   private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
 
   /** In lower case, as the help and the shell's completion show them. */
@@ -62,6 +64,11 @@ public final class InitCommand implements Callable<Integer> {
     pulsar,
     redis,
     artemis
+  }
+
+  enum Answer {
+    yes,
+    no
   }
 
   private final Context context;
@@ -104,6 +111,15 @@ public final class InitCommand implements Callable<Integer> {
 
   @Option(names = "--region", paramLabel = "REGION", description = "The AWS region of SQS.")
   @Nullable String region;
+
+  @Option(names = "--exactly-once", description = "Turn exactly-once on for a source.")
+  boolean exactlyOnce;
+
+  @Option(
+      names = "--unique-ids",
+      paramLabel = "yes|no",
+      description = "For exactly-once: does every message have an id of its own? Default: no.")
+  @Nullable Answer uniqueIds;
 
   @Option(
       names = "--set",
@@ -151,6 +167,11 @@ public final class InitCommand implements Callable<Integer> {
     if (region != null && broker != Broker.sqs) {
       throw new ParameterException(spec.commandLine(), "--region is for sqs only; use --address");
     }
+    if (exactlyOnce && direction == Direction.sink) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--exactly-once is for sources; for a sink use --set delivery.guarantee=...");
+    }
     Map<String, String> config = config(queueName, topicName);
     String subject = topicName.contains("${") ? queueName : topicName;
     String connector =
@@ -197,9 +218,36 @@ public final class InitCommand implements Callable<Integer> {
     config.put(direction == Direction.source ? "kafka.topic" : "topics", topicName);
     config.computeIfPresent(
         DEAD_LETTER_TOPIC, (key, value) -> first(topicName) + value.substring(EXAMPLE.length()));
+    if (exactlyOnce) {
+      config.put(EXACTLY_ONCE, "required");
+      config.put("transaction.boundary", "connector");
+    }
     config.putAll(settings);
+    decideOnIdenticalMessages(config);
     config.values().removeIf(String::isEmpty);
     return config;
+  }
+
+  private void decideOnIdenticalMessages(Map<String, String> config) {
+    boolean unnumbered =
+        switch (broker) {
+          case rabbitmq -> !config.containsKey("rabbitmq.stream.offset");
+          case redis -> !"stream".equalsIgnoreCase(config.get("redis.queue.type"));
+          case artemis -> true;
+          default -> false;
+        };
+    if (!unnumbered
+        || !"required".equalsIgnoreCase(config.get(EXACTLY_ONCE))
+        || config.containsKey(IDENTICAL)) {
+      return;
+    }
+    config.put(IDENTICAL, uniqueIds == Answer.yes ? "may-lose" : "may-duplicate");
+    if (uniqueIds == null) {
+      context
+          .terminal()
+          .note(
+              "Does every message have an id of its own? Then add --unique-ids yes. Without that, a crash can duplicate messages, and loses none.");
+    }
   }
 
   private Map<String, String> example() throws IOException {
