@@ -2,7 +2,9 @@ package com.babelqueue.connect.sink;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.kafka.KafkaWriter;
+import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
 import com.babelqueue.connect.broker.metrics.WorkerMetrics;
 import com.babelqueue.connect.config.PluginVersion;
@@ -38,6 +40,9 @@ public abstract class BridgeSinkTask extends SinkTask {
   /** Null until {@code start}. */
   private MetricsRegistration registration;
 
+  /** Null with {@code errors.tolerance=all}, and until {@code start}. */
+  private @Nullable ErrorCounter skipped;
+
   /** Parses this task's settings. */
   protected abstract SinkConfig configure(Map<String, String> props);
 
@@ -62,6 +67,9 @@ public abstract class BridgeSinkTask extends SinkTask {
     Clock clock = Clock.systemUTC();
     Sender sender = sender(config, clock);
     kafka = open(config);
+    if (!ConverterCheck.toleratesErrors(props)) {
+      skipped = new ErrorCounter(config.connectorName(), config.taskId(), "total-record-errors");
+    }
     engine =
         new SinkEngine(
             config,
@@ -99,10 +107,20 @@ public abstract class BridgeSinkTask extends SinkTask {
   @Override
   public final void put(Collection<SinkRecord> records) {
     try {
+      refuseSkips();
       engine.put(records);
     } catch (RuntimeException e) {
       metrics.failed(e);
       throw ConnectErrors.unexpected(e);
+    }
+  }
+
+  /** Older workers skip a record after a retriable error even without tolerance (KAFKA-18073). */
+  private void refuseSkips() {
+    if (skipped != null && !engine.hasFailed() && skipped.count().orElse(0) > 0) {
+      throw ConnectErrors.fatal(
+          "Connect skipped a record after a retriable error, such as a schema registry's timeout. No"
+              + " offset has passed it. Restart the task, and raise errors.retry.timeout");
     }
   }
 

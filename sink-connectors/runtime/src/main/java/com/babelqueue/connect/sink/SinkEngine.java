@@ -251,6 +251,11 @@ final class SinkEngine {
         });
   }
 
+  /** Whether the next put throws. */
+  boolean hasFailed() {
+    return failure.isPresent();
+  }
+
   void open(Collection<TopicPartition> partitions) {
     offsets.forget(partitions);
     backPressure.opened(partitions);

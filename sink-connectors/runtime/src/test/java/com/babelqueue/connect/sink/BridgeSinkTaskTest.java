@@ -4,6 +4,7 @@ import static com.babelqueue.connect.sink.Records.ORDERS_0;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.babelqueue.connect.harness.ConnectErrorMetrics;
 import java.lang.management.ManagementFactory;
 import java.time.Clock;
 import java.util.List;
@@ -50,6 +51,20 @@ class BridgeSinkTaskTest {
     task.stop();
     assertThat(beans.isRegistered(name)).isFalse();
     assertThat(sender.connected).isFalse();
+  }
+
+  @Test
+  void aRecordThatAnOlderWorkerSkipsFailsTheTask() {
+    try (ConnectErrorMetrics errors = new ConnectErrorMetrics("skip: odd", 2)) {
+      start("skip: odd");
+      task.put(Records.of(ORDERS_0, 0, "a"));
+      errors.recordFailed();
+
+      assertThatThrownBy(() -> task.put(Records.of(ORDERS_0, 2, "c")))
+          .hasMessageContaining("errors.retry.timeout");
+      assertThat(sender.holds).containsExactly("orders:a");
+      task.stop();
+    }
   }
 
   @Test

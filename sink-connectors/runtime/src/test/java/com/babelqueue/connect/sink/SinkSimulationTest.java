@@ -24,13 +24,14 @@ class SinkSimulationTest {
 
   private final List<Long> queue = new ArrayList<>();
   private final ScriptedKafka kafka = new ScriptedKafka();
+  private final Random random = new Random();
   private String guarantee = "at-least-once";
   private SinkWalk walk;
   private long position;
   private long committed;
   private long remembered = -1;
 
-  /** An outage that lets the task connect. */
+  /** An outage that lets the task connect, and now and then send. */
   private boolean failing;
 
   /** Whether the broker has rejected a message of this call, and returns the rest. */
@@ -38,7 +39,7 @@ class SinkSimulationTest {
 
   @RepeatedTest(100)
   void outagesAndCrashesLoseReorderAndBlameNothing(RepetitionInfo repetition) {
-    Random random = new Random(repetition.getCurrentRepetition() * 0x9E3779B97F4A7C15L);
+    random.setSeed(repetition.getCurrentRepetition() * 0x9E3779B97F4A7C15L);
     boolean exact = random.nextBoolean();
     guarantee = exact ? "exactly-once" : "at-least-once";
     kafka.mute = true;
@@ -61,6 +62,7 @@ class SinkSimulationTest {
       poll(3, 31);
     }
 
+    assertThat(queue).as("nothing is lost").containsAll(offsets(false));
     assertThat(exact ? queue : queue.stream().distinct().toList()).isEqualTo(offsets(false));
     assertThat(
             kafka.holds.stream()
@@ -97,7 +99,7 @@ class SinkSimulationTest {
     walk.sender.onSend =
         labels -> {
           returning = false;
-          walk.sender.breakAfter = failing ? 0 : -1;
+          walk.sender.breakAfter = failing && random.nextInt(4) > 0 ? 0 : -1;
         };
     walk.sender.reaction = this::store;
     position = committed;
