@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.harness.ConnectErrorMetrics;
 import com.babelqueue.connect.source.engine.EngineWalk;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
@@ -19,6 +21,8 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The whole task with its real threads, called as Connect calls it. */
 class BridgeSourceTaskTest {
@@ -104,6 +108,24 @@ class BridgeSourceTaskTest {
     assertThat(broker.readyBodies())
         .as("cut off")
         .isEqualTo(EngineWalk.bodies(records.subList(1, 2)));
+  }
+
+  /** An older worker skips without tolerance (KAFKA-18073), and one without JMX counts nothing. */
+  @ParameterizedTest
+  @CsvSource({"none, bridge, errors.retry.timeout", "all, other, metric.reporters"})
+  void aDropThatMayBeAFailureStopsTheTask(String tolerance, String counted, String remedy)
+      throws Exception {
+    try (ConnectErrorMetrics errors = new ConnectErrorMetrics(counted, 0)) {
+      broker.sendMany(1);
+      task.start(TestSourceConfig.settings("errors.tolerance", tolerance, "transforms", "any"));
+      Iterator<SourceRecord> records = task.pollSome().iterator();
+      errors.recordFailed();
+      task.commitRecord(records.next(), null);
+
+      assertThatThrownBy(records::hasNext).hasMessageContaining(remedy);
+      task.stop();
+      assertThat(broker.readyCount()).isEqualTo(1);
+    }
   }
 
   /** SOURCE-11: the task goes on, and nothing comes twice. */

@@ -222,6 +222,12 @@ public final class ConverterCheck {
                   + " predicates.dead.name=bq-error-reason, %1$spredicate=dead and %1$snegate=true")
               .formatted(prefix));
     }
+    for (String prefix : new TransformChain(props).filterDeadLetters()) {
+      warnings.put(
+          prefix + "type",
+          prefix
+              + "type also discards the dead letters that its predicate matches. To keep them, put it before the transform with behavior=route");
+    }
     return warnings;
   }
 

@@ -94,6 +94,17 @@ public final class TransformChain {
     return value;
   }
 
+  /** Whether the last transform casts every value to a string. */
+  public boolean endsInText() {
+    return steps.stream()
+        .skip(Math.max(0, steps.size() - 1))
+        .anyMatch(
+            step ->
+                step.name().equals("Cast$Value")
+                    && step.is("spec", "", "string")
+                    && step.is("predicate", "", ""));
+  }
+
   /** The names that each RegexRouter without a predicate gives a topic, in their order. */
   public List<String> renamesOf(String topic) {
     List<String> names = new ArrayList<>(List.of(topic));
@@ -113,13 +124,20 @@ public final class TransformChain {
    * may fail on it or route it back. A source itself keeps Connect's own from doing so.
    */
   List<String> endangerDeadLetters(boolean sink) {
-    return steps.stream()
-        .dropWhile(step -> !step.is("behavior", "", "route"))
-        .skip(1)
+    return behindRouting()
         .filter(step -> step.get("predicate", "").isEmpty())
         .filter(step -> step.name().contains(".") || (sink && NEED_FIELDS.contains(step.name())))
         .map(Step::prefix)
         .toList();
+  }
+
+  /** The prefixes of the filters that get those dead letters. */
+  List<String> filterDeadLetters() {
+    return behindRouting().filter(step -> step.name().equals("Filter")).map(Step::prefix).toList();
+  }
+
+  private Stream<Step> behindRouting() {
+    return steps.stream().dropWhile(step -> !step.is("behavior", "", "route")).skip(1);
   }
 
   /** Reports transforms whose headers the converter cannot write. */

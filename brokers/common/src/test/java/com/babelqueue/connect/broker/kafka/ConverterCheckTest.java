@@ -55,6 +55,7 @@ class ConverterCheckTest {
     "Filter, errors.tolerance=all topics=a errors.deadletterqueue.topic.name=b, ''",
     "ParseJson behavior=route > com.example.Mask, a=b, transforms.t1.type",
     "ParseJson behavior=route > com.example.Mask predicate=p, a=b, ''",
+    "ParseJson behavior=route > Filter predicate=p, a=b, transforms.t1.type",
     "ParseJson behavior=route > MaskField$Value, a=b, ''",
     "ParseJson behavior=route > MaskField$Value, topics=a, transforms.t1.type"
   })

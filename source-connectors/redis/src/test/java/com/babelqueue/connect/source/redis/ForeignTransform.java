@@ -24,8 +24,7 @@ public final class ForeignTransform implements Transformation<SourceRecord> {
         record.value() instanceof byte[] bytes
             ? new String(bytes, UTF_8)
             : String.valueOf(record.value());
-    boolean deadLetter = record.headers().lastWithName("bq-error-reason") != null;
-    if (does.equals("fail") && text.contains("33") && !deadLetter) {
+    if (does.equals("fail") && text.contains("33")) {
       throw new DataException("not this one");
     }
     return switch (does) {

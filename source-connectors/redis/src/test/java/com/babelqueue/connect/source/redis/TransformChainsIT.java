@@ -21,6 +21,7 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -104,6 +105,8 @@ class TransformChainsIT {
     "decode rebuild, String, '', TTTTTT",
     "nothing cast, String, '', TTTTTT",
     "rebuild, String, '', QQQQQQ",
+    "rebuild, String, once, QQQQQQ",
+    "fail rebuild, ByteArray, all, [TQ]{2}Q[TQ]{3}",
     "route extract, String, '', QQQQQQ",
     "route rebuild, String, '', Q[DQ]QQQQ",
     "route insert, Json, '', TDTTTT",
@@ -175,6 +178,21 @@ class TransformChainsIT {
     assertThat(values(name + ".dlq"))
         .containsExactlyInAnyOrderElementsOf(
             bodies.stream().filter(body -> body.endsWith("x")).toList());
+  }
+
+  @Test
+  void maxDeliveriesEndsARunOfRefusedRecordsThatFillsTheTask() throws Exception {
+    kafka.createTopic(name, 1, Map.of("cleanup.policy", "compact"));
+    kafka.createTopic(name + ".dlq", 1, Map.of());
+    broker.send(name, List.of("a", "b", "{\"id\":1}"));
+    Map<String, String> settings = settings("", "ByteArray", "all");
+    put(settings, "", "kafka.key=body.id max.in.flight.messages=2 max.deliveries=1");
+    rest.put(name, settings);
+
+    Await.until("the queue is empty", LIMIT, () -> broker.unsettled(name) == 0);
+
+    assertThat(values(name)).containsExactly("{\"id\":1}");
+    assertThat(values(name + ".dlq")).containsExactlyInAnyOrder("a", "b");
   }
 
   /** CONNECT-15: such a worker says nothing of dropped records until it has written another. */
@@ -253,6 +271,13 @@ class TransformChainsIT {
             broker.unsettled(name) == 0
                 || rest.status(name).tasks().get(0).state().equals("FAILED")
                 || (Long) TaskCounters.of(name).get("Dropped") > 2 * broker.unsettled(name));
+    if (!values(name).isEmpty()
+        && values(name).stream().allMatch(value -> value.startsWith("[B@"))
+        && values(name + ".dlq").isEmpty()) {
+      assertThat(rest.offsets(name))
+          .as("what the next task would skip")
+          .allMatch(stored -> Objects.toString(stored.offset().get("messages"), "").isEmpty());
+    }
     rest.delete(name);
 
     // In this order, since the task moves messages from its own list back to the queue.
@@ -284,7 +309,9 @@ class TransformChainsIT {
 
   private static List<String> values(String topic) {
     try (TopicReader reader = kafka.committedReader(topic)) {
-      return reader.drain(LIMIT).stream().map(record -> new String(record.value(), UTF_8)).toList();
+      return reader.drain(LIMIT).stream()
+          .map(record -> record.value() == null ? "" : new String(record.value(), UTF_8))
+          .toList();
     }
   }
 

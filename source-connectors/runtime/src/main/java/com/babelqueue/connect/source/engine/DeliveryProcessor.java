@@ -33,7 +33,7 @@ final class DeliveryProcessor {
   /** With the backoff between them, so many attempts take about as long as a {@link #HOLD}. */
   private static final int ATTEMPTS_IN_A_GROUP = 10;
 
-  /** A refused record is tried again every 32 s at least. */
+  /** A refused record waits up to 32 s for its next attempt. */
   private static final int RETRY_DOUBLINGS = 5;
 
   private final String name;
@@ -204,7 +204,9 @@ final class DeliveryProcessor {
       warn(
           message,
           Poison.OF_REFUSED,
-          "stays unacknowledged and is tried again in " + delay.toSeconds() + " s");
+          "stays unacknowledged and is tried again in "
+              + delay.toSeconds()
+              + " s; max.deliveries can end that");
     } else if (message.delivery().isNearDeliveryLimit(message.retries)) {
       // A transform may drop the dead letter too, so each attempt waits longer.
       metrics.droppedForNow(
@@ -228,7 +230,7 @@ final class DeliveryProcessor {
   /** Kafka has all records of the message. */
   void written(InFlightMessage message) {
     drops.written(message);
-    if (message.replaced) {
+    if (message.replaced && !message.deadLetter) {
       metrics.deadLettered.increment();
       warn(message, Poison.OF_REFUSED, "went to its dead-letter topic");
     }

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
+import com.babelqueue.connect.broker.kafka.TransformChain;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.source.SourceConfig;
@@ -66,8 +67,9 @@ public final class RecordWatch {
     Map<String, String> settings = config.originalsStrings();
     this.tracking = tracking;
     this.tolerant = ConverterCheck.toleratesErrors(settings);
-    this.mayWriteAddresses = ConverterCheck.mayWriteAddresses(settings);
-    this.follows = tolerant || (mayWriteAddresses && config.hasTransforms());
+    boolean mayGarble = ConverterCheck.mayWriteAddresses(settings);
+    this.mayWriteAddresses = mayGarble && !new TransformChain(settings).endsInText();
+    this.follows = tolerant || (mayGarble && config.hasTransforms());
     this.settles = config.droppedRecords() == DroppedRecords.SETTLE;
     this.decided = settings.containsKey(SourceConfig.DROPPED_RECORDS.key());
     this.offsetsPass = config.isExactlyOnce() || config.hasLogs();
@@ -105,6 +107,12 @@ public final class RecordWatch {
     if (!(record instanceof BridgeSourceRecord own)) {
       return true;
     }
+    if (metadata != null && own.progress().isHidden()) {
+      stop(
+          own,
+          "a transform fails on its dead letter. Let dead letters pass it, with the predicate HasHeaderKey for bq-error-reason");
+      return false;
+    }
     if (metadata != null) {
       return !mayWriteAddresses || isIntact(own, metadata.serializedValueSize());
     }
@@ -122,7 +130,8 @@ public final class RecordWatch {
       stop(
           record,
           "value.converter seems to write Java's text for its value, such as [B@7b4ceb or {a=1}. Use"
-              + " ByteArrayConverter or JsonConverter; under exactly-once also delete the connector's offsets");
+              + " ByteArrayConverter or JsonConverter. If the values in the topic are right, end the"
+              + " transforms with Cast$Value and spec=string");
       return false;
     }
     if (record.progress().provesChain(size)) {
@@ -139,6 +148,9 @@ public final class RecordWatch {
       return;
     }
     Step step = record.progress().end();
+    if (mayWriteAddresses && record.progress().isAtRisk()) {
+      tracking.unverified(record.message());
+    }
     if (!tolerant || (step == Step.PRODUCER && !dropped)) {
       return;
     }

@@ -52,9 +52,20 @@ public final class MessageRecord extends SourceRecord {
     return progress;
   }
 
-  /** The dead letter to take its place after a failure; null if it is one, or none is wanted. */
+  /**
+   * What takes its place after a failure: its dead letter, and then one that the transforms see
+   * without a value, which nearly all let pass. Null after that, or if no dead letter is wanted.
+   */
   public @Nullable MessageRecord replacement() {
-    return deadLetter ? null : mapper.letterOfRefused(delivery);
+    if (!deadLetter) {
+      return mapper.letterOfRefused(delivery);
+    }
+    if (progress.hides) {
+      return null;
+    }
+    MessageRecord letter = new MessageRecord(content, delivery, mapper);
+    letter.progress.hides = true;
+    return letter;
   }
 
   /** Connect converts the headers first. */
@@ -81,15 +92,16 @@ public final class MessageRecord extends SourceRecord {
     if (progress.step == Step.CONVERTERS) {
       Object value = mapper.values.forConverter(content.value(), delivery);
       progress.saw(value);
+      progress.converted = true;
       return value;
     }
     SchemaAndValue standIn = standIn();
-    return standIn == null ? content.value() : standIn.value();
+    return standIn != null ? standIn.value() : isHidden() ? null : content.value();
   }
 
   @Override
   public @Nullable Schema valueSchema() {
-    return standIn() == null ? content.valueSchema() : null;
+    return standIn() == null && !isHidden() ? content.valueSchema() : null;
   }
 
   @Override
@@ -100,6 +112,10 @@ public final class MessageRecord extends SourceRecord {
   @Override
   public @Nullable Schema keySchema() {
     return standIn() == null ? content.keySchema() : null;
+  }
+
+  private boolean isHidden() {
+    return progress.hides && progress.step == Step.TRANSFORMS;
   }
 
   private @Nullable SchemaAndValue standIn() {
@@ -125,13 +141,14 @@ public final class MessageRecord extends SourceRecord {
         standIn() != null
             || (!topic().equals(copy.topic()) && mapper.routesRecordsTo(copy.topic(), delivery));
     SourceRecord kept = discarded ? content : copy;
+    SourceRecord body = progress.hides ? content : kept;
     return copy.newRecord(
         kept.topic(),
         kept.kafkaPartition(),
         kept.keySchema(),
         kept.key(),
-        kept.valueSchema(),
-        kept.value(),
+        body.valueSchema(),
+        body.value(),
         kept.timestamp(),
         new PutAsideHeaders(kept.headers()));
   }

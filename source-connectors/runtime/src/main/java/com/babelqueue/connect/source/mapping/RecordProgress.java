@@ -28,6 +28,12 @@ public final class RecordProgress {
 
   Step step = Step.UNWATCHED;
 
+  /** Whether the transforms are shown no value. */
+  boolean hides;
+
+  /** Whether the value converter has read the value. */
+  boolean converted;
+
   /** The length of the last value that was seen if that was a byte array, otherwise -1. */
   private int bytes = -1;
 
@@ -63,5 +69,15 @@ public final class RecordProgress {
   /** Whether any other size shows that transforms and converter fit together. */
   public boolean provesChain(int size) {
     return structure != null || (bytes >= 0 && size > LONGEST_ADDRESS);
+  }
+
+  /** Whether the last value that was seen is one that StringConverter would garble. */
+  public boolean isAtRisk() {
+    return bytes >= 0 || structure != null;
+  }
+
+  /** Whether the transforms were shown no value, and the converters have not read the real one. */
+  public boolean isHidden() {
+    return hides && !converted;
   }
 }

@@ -122,6 +122,9 @@ public interface DeliveryTracking {
   /** The task stops over this message, and Connect may take its record for written. Any thread. */
   default void unwritten(TrackedDelivery message) {}
 
+  /** Its record may turn out garbled, so no offset may count it as written. Task's thread. */
+  default void unverified(TrackedDelivery message) {}
+
   /** The connection has failed, perhaps because the broker has crashed. */
   default void connectionLost() {}
 

@@ -312,4 +312,9 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   public long inDoubt() {
     return queues.values().stream().mapToLong(QueueOffset::inDoubt).sum();
   }
+
+  @Override
+  public void unverified(TrackedDelivery message) {
+    queue(message).leaveUnnamed(recorded(message));
+  }
 }

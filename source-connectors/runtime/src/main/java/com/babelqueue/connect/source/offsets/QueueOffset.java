@@ -339,6 +339,11 @@ final class QueueOffset {
     return messages.stream().filter(message -> message.isNumbered() == numbers).toList();
   }
 
+  /** See {@link DeliveryTracking#unverified}. */
+  synchronized void leaveUnnamed(RecordedMessage message) {
+    message.unnamed = true;
+  }
+
   synchronized long storedAt() {
     return storedAt;
   }
@@ -362,7 +367,8 @@ final class QueueOffset {
         rules.brokerForgets() && (!corrects || settled.areDoubtful(now))
             ? settled.named(now)
             : List.of();
-    List<RecordedMessage> unsettled = numbered.named(position);
+    List<RecordedMessage> unsettled =
+        numbered.named(position).stream().filter(message -> !message.unnamed).toList();
     List<String> messages = new ArrayList<>();
     only(unsaved, true).stream()
         .skip(Math.max(0, unsaved.size() + unsettled.size() - MOST_IDENTITIES))

@@ -35,6 +35,9 @@ final class RecordedMessage {
   /** Whether a delivery of it would be taken for a new message. */
   boolean forgotten;
 
+  /** Whether offsets leave it out, so that the next task writes it again. */
+  boolean unnamed;
+
   /** Of a numbered message: a checksum of its body; null where an offset gave the number alone. */
   @Nullable Long checksum;
 

@@ -224,6 +224,7 @@ final class UnnumberedMessages {
     for (Iterable<RecordedMessage> part : List.of(settled, ofThisStart(), received)) {
       for (RecordedMessage message : part) {
         if (message.isWrittenBy(position)
+            && !message.unnamed
             && repeats.isUnique(message)
             && (message.hasId || soonReplaced)
             && !following.first().contains(message.identity)) {
