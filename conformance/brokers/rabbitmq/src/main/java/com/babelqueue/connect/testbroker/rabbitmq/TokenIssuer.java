@@ -128,11 +128,14 @@ public final class TokenIssuer implements AutoCloseable {
   }
 
   private String token() {
+    // Rounded up, with a second to spare: the renewal of so short a token begins only a second
+    // early.
+    long expiry = Instant.now().plus(life).getEpochSecond() + 2;
     String claims =
         """
         {"sub": "%s", "aud": ["rabbitmq"], "exp": %d, "scope": ["rabbitmq.tag:management",
          "rabbitmq.configure:*/*", "rabbitmq.write:*/*", "rabbitmq.read:*/*"]}"""
-            .formatted(CLIENT, Instant.now().plus(life).getEpochSecond());
+            .formatted(CLIENT, expiry);
     String signed = TOKEN_START + "." + BASE64.encodeToString(claims.getBytes(UTF_8));
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
