@@ -37,6 +37,9 @@ final class Deployment implements AutoCloseable {
   private static final String FENCED =
       "ProducerFenced|InvalidProducerEpoch|InvalidTxnState|was replaced";
 
+  /** A race within Connect and its producer; see "Cost and operation" in docs/exactly-once.md. */
+  private static final String LATE_OFFSET = "OffsetStorageWriter is already flushing";
+
   /** The settings of a transform that renames topics, for a pattern and its replacement. */
   interface Router extends BiFunction<String, String, Map<String, String>> {}
 
@@ -167,7 +170,7 @@ final class Deployment implements AutoCloseable {
 
   /**
    * Connect fails a task whose transactional producer was fenced, and may give the assignment back
-   * to just that one; an operator restarts it. No task may fail for another reason.
+   * to just that one; an operator restarts it. No task may fail for a reason of its own.
    */
   private Set<String> busyWorkers() {
     Set<String> busy = new HashSet<>();
@@ -181,11 +184,13 @@ final class Deployment implements AutoCloseable {
                 if (task.state().equals("RUNNING")) {
                   busy.add(task.worker());
                 } else if (task.state().equals("FAILED")) {
-                  assertThat(fault.isOrderly())
+                  assertThat(fault.isOrderly() && !task.trace().contains(LATE_OFFSET))
                       .as("%s fails %s: %s", fault, name, task.trace())
                       .isFalse();
-                  assertThat(task.trace()).as("why %s failed", name).containsPattern(FENCED);
-                  System.out.println("[deployment] restarting the fenced task of " + name);
+                  assertThat(task.trace())
+                      .as("why %s failed", name)
+                      .containsPattern(FENCED + "|" + LATE_OFFSET);
+                  System.out.println("[deployment] restarting " + name + " after " + task.trace());
                   workers.rest().restartTask(name, task.id());
                 }
               }
