@@ -33,7 +33,8 @@ class SuiteTestsTest {
   void write() throws IOException {
     Files.writeString(
         directory.resolve("manifest.json"),
-        "{\"schema_version\":1,\"broker\":{\"gate\":{\"rule\":1,\"cases\":"
+        "{\"schema_version\":1,\"description\":\"a\",\"broker\":{\"description\":\"b\","
+            + "\"gate\":{\"description\":\"c\",\"rule\":1,\"cases\":"
             + "[{\"name\":\"a\",\"x\":1},{\"name\":\"b\",\"x\":2}]}},\"other\":{\"cases\":[{}]}}");
     suite = Suite.load(directory);
   }

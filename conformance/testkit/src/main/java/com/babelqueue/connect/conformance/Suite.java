@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  * So nothing in a manifest can be passed over unseen. Immutable; for any thread.
  */
 public final class Suite {
+  /** A key that only explains, wherever it stands. */
+  static final String DESCRIPTION = "description";
+
   private static final String MANIFEST = "manifest.json";
   private static final String VERSION = "schema_version";
   private static final String MESH = "mesh";
@@ -79,6 +82,9 @@ public final class Suite {
   }
 
   private void open(String name, JsonNode value) {
+    if (value.isTextual() && ("." + name).endsWith("." + DESCRIPTION)) {
+      return;
+    }
     boolean leaf = !value.isObject() || value.has("cases") || value.has("envelope_file");
     if (leaf || value.valueStream().noneMatch(JsonNode::isObject)) {
       blocks.add(new Block(name, value));

@@ -69,12 +69,15 @@ public final class SuiteTests {
   /**
    * The tests of one suite in a container that is named like it.
    *
-   * @throws SuiteException when the suite has no block of the chosen group
+   * @throws SuiteException when neither this suite nor the project's own has a block of the chosen
+   *     group
    */
   public DynamicContainer of(Suite suite) {
     List<DynamicNode> blocks =
         suite.blocks().stream().filter(chosen).map(block -> node(suite, block)).toList();
-    if (blocks.isEmpty()) {
+    // An early version of the public suite lacks some groups.
+    if (blocks.isEmpty()
+        && Suite.load(SuiteDirectories.own()).blocks().stream().noneMatch(chosen)) {
       throw new SuiteException("no block of the chosen group in " + suite);
     }
     return dynamicContainer(suite.toString(), blocks);
