@@ -130,4 +130,23 @@ class DeadLettersIT {
         .containsExactly(poison, poison);
     cluster.rest().delete("odd-in");
   }
+
+  @Test
+  void weRedriveTheBodyOfTheSdksPoisonRecord() {
+    cluster.createTopics("unread", "unread.dlq");
+    Address kafka = cluster.kafkaAddress();
+    List<String> bodies = List.of("not json", "{ \"job\": \"urn:x\", \"attempts\": \"many\" }");
+    bodies.forEach(body -> python.produceText(kafka, "unread", body));
+    python.produce(kafka, "unread", Order.plain(TRACE + 9));
+    python.consume(kafka, "unread", 1, "--dead-letter");
+    assertThat(cluster.records("unread.dlq", 2))
+        .allMatch(letter -> RecordText.text(letter.value()).contains("dead_letter"));
+
+    cluster.startReinjector("unread-back", "redrive", "unread.dlq", "message.format", "auto");
+
+    assertThat(
+            cluster.records("unread", 5).stream().skip(3).map(one -> RecordText.text(one.value())))
+        .isEqualTo(bodies);
+    cluster.rest().delete("unread-back");
+  }
 }

@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.kafka.CarriedRecord;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
+import com.babelqueue.connect.envelope.PoisonRecord;
 import com.babelqueue.connect.sink.reinject.deadletter.StoredDeadLetter.State;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -222,13 +223,20 @@ public final class DeadLetterJoiner {
       List<Long> offsets, Written written, CarriedRecord content, long bytes, State state) {
     byte[] body = content.value();
     Envelope envelope = body == null ? null : scanner.scan(body);
+    // With headers that explain it, the body is the message's own, whatever it looks like.
+    byte[] original =
+        envelope == null || content.headers().stream().anyMatch(one -> Diagnosis.owns(one.key()))
+            ? null
+            : PoisonRecord.original(envelope);
     next.accept(
         new StoredDeadLetter(
             partition,
             offsets,
             written.timestamp(),
-            content,
-            bytes,
+            original == null
+                ? content
+                : CarriedRecord.of(content.key(), original, content.headers()),
+            original == null ? bytes : original.length,
             state,
             envelope,
             Diagnosis.of(content, envelope),

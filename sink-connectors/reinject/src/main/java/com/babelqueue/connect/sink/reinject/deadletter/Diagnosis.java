@@ -122,16 +122,18 @@ public record Diagnosis(
 
   private static JsonNode block(Envelope envelope) {
     try (JsonParser parser = JSON.createParser(envelope.body())) {
+      JsonNode last = MissingNode.getInstance();
       parser.nextToken();
       while (parser.nextToken() == JsonToken.FIELD_NAME) {
         boolean found = parser.currentName().equals("dead_letter");
         parser.nextToken();
         if (found) {
-          return JSON.readTree(parser);
+          last = JSON.readTree(parser);
+        } else {
+          parser.skipChildren();
         }
-        parser.skipChildren();
       }
-      return MissingNode.getInstance();
+      return last;
     } catch (IOException e) {
       // Beyond the parser's limits; the scanner has found the reason all the same.
       return MissingNode.getInstance();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param timestamp when it was written, in ms since the epoch; null if the record has none
  * @param content key, body and headers; without a body unless it is {@link State#WHOLE}
  * @param bytes the size of the body, or of the parts that are there
- * @param envelope what the scanner found in the body, acceptable or not; null without a body
+ * @param envelope what the scanner found in the stored body, acceptable or not; null without a body
  * @param converted the record as a typed source's converter wrote it, without a value where it is a
  *     part; null for all others
  */
@@ -41,6 +41,16 @@ public record StoredDeadLetter(
   /** The offset of its first record, by which it is known. */
   public long offset() {
     return offsets.get(0);
+  }
+
+  /** As it goes back into its topic: in its converter's or its SDK's form, where it has one. */
+  public CarriedRecord stored() {
+    if (converted != null) {
+      return converted;
+    }
+    return envelope == null
+        ? content
+        : CarriedRecord.of(content.key(), envelope.body(), content.headers());
   }
 
   /** Null unless the body names one. */

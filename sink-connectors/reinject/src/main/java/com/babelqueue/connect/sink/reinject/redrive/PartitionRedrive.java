@@ -151,10 +151,7 @@ public final class PartitionRedrive {
         new RedriveReport.Example(partition, letter.offset(), letter.diagnosis().origin());
     ProducerRecord<byte[], byte[]> record = decision.record();
     if (record == null && putsBack()) {
-      putBack(
-          Objects.requireNonNull(decision.skip()),
-          source,
-          Objects.requireNonNullElse(letter.converted(), letter.content()));
+      putBack(Objects.requireNonNull(decision.skip()), source, letter.stored());
     } else if (record == null) {
       skip(Objects.requireNonNull(decision.skip()), source);
     } else if (run.isDryRun()) {

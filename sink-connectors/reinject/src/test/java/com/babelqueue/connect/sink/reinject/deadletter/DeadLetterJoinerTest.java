@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.kafka.CarriedRecord;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Dead letters in each format that a release has written, and in none. */
@@ -49,6 +51,30 @@ class DeadLetterJoinerTest {
         .extracting(StoredDeadLetter::diagnosis)
         .hasSize(3)
         .containsOnly(new Diagnosis("too_large", "poison", "9 (of 8) bytes", "kafka:orders", ""));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"raw":"not json",BLOCK} | not json
+          {"raw":"",BLOCK} | ''
+          {"raw":"/2E=","raw_encoding":"base64",BLOCK} | ÿa
+          { "job": 5, "n": 1e400 ,BLOCK} | { "job": 5, "n": 1e400 }
+          {BLOCK,"raw":1} | {"raw":1}
+          {BLOCK} | {}
+          """)
+  void anSdksPoisonRecordHoldsTheBodyThatItReceived(String form, String body) {
+    String stored = form.replace("BLOCK", "\"dead_letter\":{\"reason\":\"poison\"}");
+    add(stored);
+    add(stored, "bq-error-reason=missing_urn");
+
+    assertThat(letters)
+        .extracting(letter -> new String(letter.content().value(), StandardCharsets.ISO_8859_1))
+        .containsExactly(body, stored);
+    assertThat(letters.get(0).stored().value()).asString(UTF_8).isEqualTo(stored);
+    assertThat(letters.get(0).diagnosis().reason()).isEqualTo("poison");
   }
 
   @Test
