@@ -152,8 +152,8 @@ public final class Envelope {
   /**
    * Begins a change of the body's bytes.
    *
-   * @throws IllegalStateException when the body is not one unambiguous JSON object ({@link
-   *     Refusal#MALFORMED_JSON} to {@link Refusal#DUPLICATE_KEY}): such a body is carried as it is
+   * @throws IllegalStateException when the body is not one JSON object ({@link
+   *     Refusal#MALFORMED_JSON} to {@link Refusal#NOT_AN_OBJECT}): such a body is carried as it is
    *     (POI-2)
    */
   public EnvelopeEdit edit() {

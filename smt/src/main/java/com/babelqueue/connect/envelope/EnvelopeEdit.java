@@ -83,7 +83,7 @@ public final class EnvelopeEdit {
     spliceUrn(splices, removed);
     Member block = outline.find("dead_letter");
     if (removeDeadLetter && block != null) {
-      removed.add(block);
+      removed.addAll(outline.findAll("dead_letter"));
     }
     if (removeForbiddenKeys) {
       collectForbidden(outline.root(), false, removed);
@@ -101,11 +101,13 @@ public final class EnvelopeEdit {
       return;
     }
     Member job = outline.find("job");
+    removed.addAll(outline.findAll("urn"));
     if (job == null) {
+      removed.remove(urn);
       splices.replace(urn.keyStart(), keyEnd(urn), "\"job\"");
       return;
     }
-    removed.add(urn);
+
     if (!isGoodText(job)) {
       splices.replace(
           job.valueStart(),

@@ -12,20 +12,6 @@ final class EnvelopeReading {
   /** So many digits, and a sign, fit a long whatever they are. */
   private static final int SAFE_DIGITS = 18;
 
-  private static final int JOB = 1;
-  private static final int URN = 1 << 1;
-  private static final int TRACE_ID = 1 << 2;
-  private static final int DATA = 1 << 3;
-  private static final int META = 1 << 4;
-  private static final int ATTEMPTS = 1 << 5;
-  private static final int DEAD_LETTER = 1 << 6;
-  private static final int ID = 1 << 7;
-  private static final int QUEUE = 1 << 8;
-  private static final int LANG = 1 << 9;
-  private static final int SCHEMA_VERSION = 1 << 10;
-  private static final int CREATED_AT = 1 << 11;
-  private static final int FORBIDDEN_SHIFT = 12;
-
   private static final JsonNames ROOT_NAMES =
       JsonNames.of(
           "job", "urn", "trace_id", "data", "meta", "attempts", "dead_letter", "timestamp");
@@ -60,11 +46,9 @@ final class EnvelopeReading {
 
   private @Nullable String job;
   private @Nullable String urn;
-  private boolean jobMistyped;
   private boolean metaIsObject;
   private boolean attemptsMistyped;
-  private boolean duplicateKey;
-  private int seen;
+  private int forbidden;
   private @Nullable Refusal broken;
 
   EnvelopeReading(byte[] body, boolean emptyListAsData) {
@@ -93,9 +77,9 @@ final class EnvelopeReading {
   private void readRoot(JsonReader reader) throws BrokenJson {
     for (String name = reader.nextOf(ROOT_NAMES); name != null; name = reader.nextOf(ROOT_NAMES)) {
       switch (name) {
-        case "job" -> readJob(reader);
-        case "urn" -> urn = trimmed(reader, URN);
-        case "trace_id" -> traceId = text(reader, TRACE_ID);
+        case "job" -> job = trimmed(reader);
+        case "urn" -> urn = trimmed(reader);
+        case "trace_id" -> traceId = text(reader);
         case "data" -> readData(reader);
         case "meta" -> readMeta(reader);
         case "attempts" -> readAttempts(reader);
@@ -106,14 +90,7 @@ final class EnvelopeReading {
     }
   }
 
-  private void readJob(JsonReader reader) throws BrokenJson {
-    JsonType type = reader.type();
-    jobMistyped = type != JsonType.STRING && type != JsonType.NULL;
-    job = trimmed(reader, JOB);
-  }
-
   private void readData(JsonReader reader) throws BrokenJson {
-    mark(DATA);
     JsonType type = reader.type();
     int start = reader.valueStart();
     reader.finishValue();
@@ -134,7 +111,13 @@ final class EnvelopeReading {
   }
 
   private void readMeta(JsonReader reader) throws BrokenJson {
-    mark(META);
+    // Of a repeated key the last one counts, and with none of an earlier one's members (DEC-3).
+    id = null;
+    queue = null;
+    lang = null;
+    schemaVersion = 0;
+    createdAt = ABSENT;
+    forbidden &= ForbiddenKey.TIMESTAMP.mask();
     metaIsObject = reader.type() == JsonType.OBJECT;
     if (!metaIsObject) {
       reader.finishValue();
@@ -142,15 +125,13 @@ final class EnvelopeReading {
     }
     for (String name = reader.nextOf(META_NAMES); name != null; name = reader.nextOf(META_NAMES)) {
       switch (name) {
-        case "id" -> id = text(reader, ID);
-        case "queue" -> queue = text(reader, QUEUE);
-        case "lang" -> lang = text(reader, LANG);
+        case "id" -> id = text(reader);
+        case "queue" -> queue = text(reader);
+        case "lang" -> lang = text(reader);
         case "schema_version" -> {
-          mark(SCHEMA_VERSION);
           schemaVersion = (int) Math.min(Math.max(integer(reader, 0), 0), Integer.MAX_VALUE);
         }
         case "created_at" -> {
-          mark(CREATED_AT);
           long value = integer(reader, ABSENT);
           createdAt = value <= 0 || value == Long.MAX_VALUE ? ABSENT : value;
         }
@@ -164,14 +145,14 @@ final class EnvelopeReading {
   }
 
   private void readAttempts(JsonReader reader) throws BrokenJson {
-    mark(ATTEMPTS);
     JsonType type = reader.type();
     attemptsMistyped = type != JsonType.INTEGER && type != JsonType.NULL;
     attempts = (int) Math.min(Math.max(integer(reader, 0), 0), Integer.MAX_VALUE);
   }
 
   private void readDeadLetter(JsonReader reader) throws BrokenJson {
-    mark(DEAD_LETTER);
+    deadLetterReason = null;
+    deadLetterOriginalQueue = null;
     deadLettered = reader.type() == JsonType.OBJECT;
     if (!deadLettered) {
       reader.finishValue();
@@ -189,23 +170,13 @@ final class EnvelopeReading {
   }
 
   private void readForbidden(JsonReader reader, ForbiddenKey key) throws BrokenJson {
-    mark(key.mask() << FORBIDDEN_SHIFT);
+    forbidden |= key.mask();
     reader.finishValue();
   }
 
-  private void mark(int key) {
-    duplicateKey |= (seen & key) != 0;
-    seen |= key;
-  }
-
-  private @Nullable String trimmed(JsonReader reader, int key) throws BrokenJson {
-    String text = text(reader, key);
+  private @Nullable String trimmed(JsonReader reader) throws BrokenJson {
+    String text = text(reader);
     return text == null ? null : AsciiWhitespace.trim(text);
-  }
-
-  private @Nullable String text(JsonReader reader, int key) throws BrokenJson {
-    mark(key);
-    return text(reader);
   }
 
   /** The current value as text; null when it is no string or blank. */
@@ -242,23 +213,19 @@ final class EnvelopeReading {
 
   /** The identity of the message (ALIAS-1 to ALIAS-4); null when it has none. */
   @Nullable String identity() {
-    if (jobMistyped) {
-      return null;
-    }
+
     return job != null ? job : urn;
   }
 
   int forbiddenKeys() {
-    return seen >>> FORBIDDEN_SHIFT;
+    return forbidden;
   }
 
   @Nullable Refusal refusal() {
     if (broken != null) {
       return broken;
     }
-    if (duplicateKey) {
-      return Refusal.DUPLICATE_KEY;
-    }
+
     if (identity() == null) {
       return Refusal.MISSING_URN;
     }

@@ -42,6 +42,7 @@ final class JsonOutline {
       JsonType type = reader.readValue();
       int valueStart = reader.valueStart();
       if (members == root && type == JsonType.OBJECT && name.equals("meta")) {
+        meta.clear();
         readMembers(reader, meta);
       } else {
         reader.finishValue();
@@ -63,15 +64,17 @@ final class JsonOutline {
     return meta;
   }
 
-  /**
-   * The top-level member of that name, which an editable envelope has at most once; null if none.
-   */
+  /** The last top-level member of that name, which is the one that counts; null if none. */
   @Nullable Member find(String name) {
-    for (Member member : root) {
-      if (member.name().equals(name)) {
-        return member;
+    for (int i = root.size() - 1; i >= 0; i--) {
+      if (root.get(i).name().equals(name)) {
+        return root.get(i);
       }
     }
     return null;
+  }
+
+  List<Member> findAll(String name) {
+    return root.stream().filter(member -> member.name().equals(name)).toList();
   }
 }

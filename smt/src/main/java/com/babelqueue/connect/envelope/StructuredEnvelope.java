@@ -83,7 +83,11 @@ public final class StructuredEnvelope {
       return;
     }
     if (!(root.get("job") instanceof String job) || AsciiWhitespace.isBlank(job)) {
-      root.set("job", root.schema("job"), root.get("urn"));
+      Schema own = root.schema("job");
+      root.set(
+          "job",
+          own != null && own.type() == Schema.Type.STRING ? own : root.schema("urn"),
+          root.get("urn"));
     }
     root.remove("urn");
   }

@@ -43,10 +43,10 @@ class AcceptanceTest {
         "NONE,              '\"\"',            ",
         "NONE,              null,              ",
         "NONE,              7,                 ",
-        "7,                 '\"urn:b\"',       ",
-        "true,              '\"urn:b\"',       ",
-        "[],                '\"urn:b\"',       ",
-        "{},                '\"urn:b\"',       ",
+        "7,                 '\"urn:b\"',       urn:b",
+        "true,              '\"urn:b\"',       urn:b",
+        "[],                '\"urn:b\"',       urn:b",
+        "{},                '\"urn:b\"',       urn:b",
       })
   void resolvesTheIdentity(String job, String urn, String expected) {
     EnvelopeText text = new EnvelopeText().without("job");

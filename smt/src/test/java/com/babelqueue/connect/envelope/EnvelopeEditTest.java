@@ -143,7 +143,7 @@ class EnvelopeEditTest {
         "{'job':'j'}|{'job':'j'}",
         "{'urn':' '}|{'urn':' '}",
         "{'urn':7,'job':''}|{'urn':7,'job':''}",
-        "{'job':7,'urn':'u'}|{'job':7,'urn':'u'}",
+        "{'job':7,'urn':'u'}|{'job':'u'}",
       })
   void writesTheIdentityAsJob(String before, String after) {
     assertThat(edit(json(before), EnvelopeEdit::urnToJob)).isEqualTo(json(after));

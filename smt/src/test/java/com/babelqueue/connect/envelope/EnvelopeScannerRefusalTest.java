@@ -152,36 +152,48 @@ class EnvelopeScannerRefusalTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"job", "urn", "trace_id", "data", "meta", "attempts", "dead_letter", "timestamp"})
-  void refusesDuplicateContractKeys(String key) {
-    String text = new EnvelopeText().text();
-    String twice = "\"" + key + "\":null,\"" + key + "\":null}";
-    assertThat(scan(text.substring(0, text.length() - 1) + "," + twice).refusal())
-        .isEqualTo(Refusal.DUPLICATE_KEY);
+  void anEarlierValueOfAKeyChangesNothing(String key) {
+    String plain =
+        new EnvelopeText()
+            .with("urn", "\"urn:b\"")
+            .with("dead_letter", "{}")
+            .with("timestamp", "1")
+            .withoutMeta("id")
+            .text();
+    for (String earlier :
+        List.of("9", "\"urn:old\"", "{\"id\":\"old\",\"ts\":1,\"reason\":\"old\"}")) {
+      Envelope twice = scan("{\"" + key + "\":" + earlier + "," + plain.substring(1));
+
+      assertThat(twice.refusal()).isNull();
+      assertThat(fields(twice)).isEqualTo(fields(scan(plain)));
+      assertThat(redriven(twice)).isEqualTo(redriven(scan(plain)));
+    }
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "id",
-        "queue",
-        "lang",
-        "schema_version",
-        "created_at",
-        "max_retries",
-        "attempts",
-        "source",
-        "ts"
-      })
-  void refusesDuplicateMetaKeys(String key) {
-    String meta = "{\"schema_version\":1,\"" + key + "\":1,\"\\u" + hex(key.charAt(0));
-    meta += key.substring(1) + "\":1}";
+  private static List<Object> fields(Envelope one) {
+    return Arrays.asList(
+        one.urn(),
+        one.traceId(),
+        one.id(),
+        one.attempts(),
+        one.deadLetterReason(),
+        one.forbiddenKeys(),
+        new String(PayloadReader.bytes(one), UTF_8));
+  }
+
+  private static Object redriven(Envelope one) {
+    return JsonScalars.tree(
+        one.edit().attempts(5).removeDeadLetter().removeForbiddenKeys().urnToJob().toBytes());
+  }
+
+  @Test
+  void theLastKeyOfMetaCountsHoweverItIsWritten() {
+    String meta = "{\"schema_version\":2,\"id\":\"a\",\"\\u0069d\":\"b\",\"schema_version\":1}";
+
     Envelope envelope = scanner.scan(new EnvelopeText().with("meta", meta).bytes());
-    assertThat(envelope.refusal()).isEqualTo(Refusal.DUPLICATE_KEY);
-    assertThatThrownBy(envelope::edit).isInstanceOf(IllegalStateException.class);
-  }
 
-  private static String hex(char c) {
-    return String.format(java.util.Locale.ROOT, "%04x", (int) c);
+    assertThat(envelope.refusal()).isNull();
+    assertThat(envelope.id()).isEqualTo("b");
   }
 
   @Test

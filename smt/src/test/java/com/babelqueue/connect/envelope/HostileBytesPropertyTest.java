@@ -38,7 +38,7 @@ class HostileBytesPropertyTest {
     }
     Envelope envelope = scanner.scan(body);
     boolean decodes = envelope.refusal() == null || envelope.refusal().isAfterDecoding();
-    if (decodes || envelope.refusal() == Refusal.DUPLICATE_KEY) {
+    if (decodes) {
       assertThat(isUtf8(body) && isJson(body)).isTrue();
     }
     if (decodes) {

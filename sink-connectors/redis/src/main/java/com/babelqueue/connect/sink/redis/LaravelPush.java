@@ -8,7 +8,6 @@ import com.babelqueue.connect.broker.redis.ListEnd;
 import com.babelqueue.connect.broker.validation.JobIdLists;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
-import com.babelqueue.connect.envelope.Refusal;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.Send;
@@ -60,9 +59,7 @@ final class LaravelPush extends ListPush {
       return envelope.edit().attempts(message.attempts()).toBytes();
     }
     Envelope plain = SCANNER.scan(message.body());
-    return plain.urn() == null || plain.refusal() == Refusal.DUPLICATE_KEY
-        ? null
-        : plain.edit().attempts(plain.attempts()).toBytes();
+    return plain.urn() == null ? null : plain.edit().attempts(plain.attempts()).toBytes();
   }
 
   @Override

@@ -76,15 +76,7 @@ class LaravelPushTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "",
-        "[]",
-        "{\"order\":1}",
-        "{\"job\":1}",
-        "{\"job\":\"a\"",
-        "{\"job\":\"a\",\"attempts\":0,\"attempts\":null}"
-      })
+  @ValueSource(strings = {"", "[]", "{\"order\":1}", "{\"job\":1}", "{\"job\":\"a\""})
   void rejectsWhatIsNoJob(String body) throws Exception {
     try (OpenSender sender = open("own")) {
       SendProbe sent = raw(body);
