@@ -31,7 +31,8 @@ public final class DeadLetterHeaders {
 
   /**
    * {@code base64} where the value, or all parts together, is the Base64 text of what it would
-   * otherwise be; only with StringConverter, which cannot write other bytes than UTF-8.
+   * otherwise be; only with StringConverter, which cannot write other bytes than UTF-8. Or the
+   * {@link PoisonRecord#encoding} of a poison record.
    */
   public static final String ENCODING = "bq-error-encoding";
 

@@ -23,15 +23,21 @@ public final class Envelope {
   private final int maxDepth;
   private final @Nullable Refusal refusal;
 
-  Envelope(EnvelopeReading reading, int maxDepth) {
+  Envelope(EnvelopeReading reading, int maxDepth, boolean lenient) {
     this.reading = reading;
     this.maxDepth = maxDepth;
-    this.refusal = reading.refusal();
+    Refusal found = reading.refusal();
+    this.refusal = lenient && found != null && decodes() ? null : found;
   }
 
   /** Whether a consumer may handle this message (A1 to A6). */
   public boolean isAcceptable() {
     return refusal == null;
+  }
+
+  /** Whether an SDK's worker would give it to a handler, acceptable or not (ACC-4). */
+  public boolean decodes() {
+    return reading.identity() != null && EnvelopeTypes.match(reading.body, maxDepth);
   }
 
   /** Why the envelope is not acceptable; null when it is. */
@@ -124,15 +130,20 @@ public final class Envelope {
   }
 
   /**
-   * One sentence for each forbidden key, containing its pointer and nothing of its value (DEC-5).
+   * One sentence for each key that is ignored, containing its pointer and nothing of its value
+   * (DEC-5).
    */
   public List<String> warnings() {
-    if (reading.forbiddenKeys() == 0) {
+    String identity = reading.identityWarning();
+    if (reading.forbiddenKeys() == 0 && identity == null) {
       return List.of();
     }
     List<String> warnings = new ArrayList<>();
     for (ForbiddenKey key : forbiddenKeys()) {
       warnings.add(key.warning());
+    }
+    if (identity != null) {
+      warnings.add(identity);
     }
     return Collections.unmodifiableList(warnings);
   }

@@ -46,6 +46,7 @@ final class EnvelopeReading {
 
   private @Nullable String job;
   private @Nullable String urn;
+  private boolean jobMistyped;
   private boolean metaIsObject;
   private boolean attemptsMistyped;
   private int forbidden;
@@ -77,7 +78,10 @@ final class EnvelopeReading {
   private void readRoot(JsonReader reader) throws BrokenJson {
     for (String name = reader.nextOf(ROOT_NAMES); name != null; name = reader.nextOf(ROOT_NAMES)) {
       switch (name) {
-        case "job" -> job = trimmed(reader);
+        case "job" -> {
+          jobMistyped = reader.type() != JsonType.STRING;
+          job = trimmed(reader);
+        }
         case "urn" -> urn = trimmed(reader);
         case "trace_id" -> traceId = text(reader);
         case "data" -> readData(reader);
@@ -215,6 +219,16 @@ final class EnvelopeReading {
   @Nullable String identity() {
 
     return job != null ? job : urn;
+  }
+
+  /** Null unless one of {@code job} and {@code urn} is ignored for the other. */
+  @Nullable String identityWarning() {
+    if (jobMistyped) {
+      return "Key /job is no string and is ignored";
+    }
+    return job != null && urn != null
+        ? "Key /urn is ignored beside /job and is not written again"
+        : null;
   }
 
   int forbiddenKeys() {

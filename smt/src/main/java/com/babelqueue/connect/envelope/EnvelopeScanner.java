@@ -18,6 +18,7 @@ public final class EnvelopeScanner {
 
   private final int maxDepth;
   private final boolean emptyListAsData;
+  private final boolean lenient;
 
   /** A scanner that accepts 512 levels and refuses a list as {@code data}. */
   public EnvelopeScanner() {
@@ -33,11 +34,21 @@ public final class EnvelopeScanner {
    *     producers wrote it (A4)
    */
   public EnvelopeScanner(int maxDepth, boolean emptyListAsData) {
+    this(maxDepth, emptyListAsData, false);
+  }
+
+  private EnvelopeScanner(int maxDepth, boolean emptyListAsData, boolean lenient) {
     if (maxDepth < 2) {
       throw new IllegalArgumentException("maxDepth must be at least 2: " + maxDepth);
     }
     this.maxDepth = maxDepth;
     this.emptyListAsData = emptyListAsData;
+    this.lenient = lenient;
+  }
+
+  /** A scanner that also accepts whatever the SDKs' workers give to a handler (ACC-4). */
+  public EnvelopeScanner lenient() {
+    return new EnvelopeScanner(maxDepth, emptyListAsData, true);
   }
 
   /**
@@ -54,7 +65,8 @@ public final class EnvelopeScanner {
     if (broken != Refusal.MALFORMED_JSON && !Utf8.isValid(body)) {
       broken = Refusal.INVALID_UTF8;
     }
-    return new Envelope(broken == null ? reading : new EnvelopeReading(body, broken), maxDepth);
+    return new Envelope(
+        broken == null ? reading : new EnvelopeReading(body, broken), maxDepth, lenient);
   }
 
   private @Nullable Refusal read(EnvelopeReading reading) {

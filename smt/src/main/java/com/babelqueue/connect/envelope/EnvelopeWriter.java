@@ -165,7 +165,8 @@ public final class EnvelopeWriter {
     /**
      * Adds an unknown key to {@code meta}, after the known ones.
      *
-     * @throws IllegalArgumentException when the key is known (UNK-3) or forbidden (FORB-3)
+     * @throws IllegalArgumentException when the key is known (UNK-3), forbidden (FORB-3) or
+     *     repeated
      */
     public Draft meta(String key, @Nullable Object value) {
       for (ForbiddenKey forbidden : ForbiddenKey.values()) {
@@ -175,6 +176,9 @@ public final class EnvelopeWriter {
       }
       if (META_KEYS.contains(key)) {
         throw new IllegalArgumentException("meta." + key + " has its own setting");
+      }
+      if (extraMeta.containsKey(key)) {
+        throw new IllegalArgumentException("meta." + key + " is given twice");
       }
       extraMeta.put(key, value);
       return this;

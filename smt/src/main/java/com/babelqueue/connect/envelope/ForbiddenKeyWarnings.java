@@ -1,26 +1,26 @@
 package com.babelqueue.connect.envelope;
 
 import com.babelqueue.connect.logging.EscapingLogger;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Set;
 import org.apache.kafka.connect.connector.ConnectRecord;
 
 /**
- * Says in the log that forbidden keys are taken out of envelopes: once for each of the five keys,
- * with the first record that had it (FORB-1, FORB-7). Owned by the thread of one transform.
+ * Says in the log that forbidden keys are taken out of envelopes: once for each key, with the first
+ * record that had it (FORB-1, FORB-7). Owned by the thread of one transform.
  */
 public final class ForbiddenKeyWarnings {
   private static final EscapingLogger LOG = EscapingLogger.of(ForbiddenKeyWarnings.class);
 
-  private final Set<ForbiddenKey> reported = EnumSet.noneOf(ForbiddenKey.class);
+  private final Set<String> reported = new HashSet<>();
 
   /** Reports the keys of an envelope that no envelope before had. */
   public void report(Envelope envelope, ConnectRecord<?> record) {
-    for (ForbiddenKey key : envelope.forbiddenKeys()) {
-      if (reported.add(key)) {
+    for (String warning : envelope.warnings()) {
+      if (reported.add(warning)) {
         LOG.warn(
             "{}; first found at {}, more of them are not reported",
-            key.warning(),
+            warning,
             RecordLocation.of(record));
       }
     }

@@ -35,6 +35,15 @@ public final class JsonMembers {
    *     message completes "the body"
    */
   public static @Nullable JsonMembers of(byte[] json) {
+    return read(json, false);
+  }
+
+  /** As {@link #of}, but of a repeated name the last one counts (DEC-3). */
+  public static @Nullable JsonMembers lastOf(byte[] json) {
+    return read(json, true);
+  }
+
+  private static @Nullable JsonMembers read(byte[] json, boolean mayRepeat) {
     Refusal refusal = SCANNER.scan(json).refusal();
     if (refusal == Refusal.NOT_AN_OBJECT) {
       return null;
@@ -42,13 +51,13 @@ public final class JsonMembers {
     if (refusal != null && refusal.compareTo(Refusal.NOT_AN_OBJECT) < 0) {
       throw new IllegalArgumentException("is no JSON that can be read: " + refusal.code());
     }
-    return ofObject(json);
+    return ofObject(json, mayRepeat);
   }
 
-  private static JsonMembers ofObject(byte[] json) {
+  private static JsonMembers ofObject(byte[] json, boolean mayRepeat) {
     Map<String, Member> members = new LinkedHashMap<>();
     for (Member member : JsonOutline.of(json, EnvelopeScanner.DEFAULT_MAX_DEPTH).root()) {
-      if (members.put(member.name(), member) != null) {
+      if (members.put(member.name(), member) != null && !mayRepeat) {
         throw new IllegalArgumentException("has a name more than once in one object");
       }
     }
@@ -85,6 +94,8 @@ public final class JsonMembers {
    */
   public @Nullable JsonMembers object(String name) {
     Member member = members.get(name);
-    return member == null || member.type() != JsonType.OBJECT ? null : ofObject(slice(member));
+    return member == null || member.type() != JsonType.OBJECT
+        ? null
+        : ofObject(slice(member), false);
   }
 }

@@ -3,11 +3,9 @@ package com.babelqueue.connect.envelope;
 import com.babelqueue.connect.envelope.PayloadText.Fragment;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +34,7 @@ public final class JsonScalars {
     }
     try {
       reader.readValue();
-      String found = walk(reader, path, null, JsonScalars::scalar);
+      String found = walk(reader, path, JsonScalars::scalar);
       reader.finish();
       return found;
     } catch (BrokenJson e) {
@@ -45,8 +43,7 @@ public final class JsonScalars {
   }
 
   /**
-   * One member of an object, or item of an array. This is stricter than {@link #at}, as {@link
-   * JsonMembers} is: a name that occurs twice makes the whole object unreadable.
+   * One member of an object, or item of an array.
    *
    * @param step a name, or a position counted from 0
    * @return a String for a string, and a {@link Fragment} for any other value; null for JSON's
@@ -56,7 +53,7 @@ public final class JsonScalars {
     JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
     try {
       reader.readValue();
-      Object found = walk(reader, List.of(step), new HashSet<>(), at -> textOrFragment(json, at));
+      Object found = walk(reader, List.of(step), at -> textOrFragment(json, at));
       reader.finish();
       return found != null && Utf8.isValid(json) ? found : null;
     } catch (BrokenJson e) {
@@ -64,16 +61,9 @@ public final class JsonScalars {
     }
   }
 
-  /**
-   * Reads the value that the reader has begun to its end, and what the path names in it.
-   *
-   * @param names gathers the value's own names where none may occur twice; else null
-   */
+  /** Reads the value that the reader has begun to its end, and what the path names in it. */
   private static <T> @Nullable T walk(
-      JsonReader reader,
-      List<String> path,
-      @Nullable Set<String> names,
-      Function<JsonReader, @Nullable T> read)
+      JsonReader reader, List<String> path, Function<JsonReader, @Nullable T> read)
       throws BrokenJson {
     if (path.isEmpty()) {
       reader.finishValue();
@@ -86,12 +76,10 @@ public final class JsonScalars {
     T found = null;
     for (int i = 0; object ? reader.nextMember() : reader.nextItem(); i++) {
       String step = object ? reader.name() : Integer.toString(i);
-      if (object && names != null && !names.add(step)) {
-        throw new BrokenJson(Refusal.DUPLICATE_KEY);
-      }
+
       reader.readValue();
       if (step.equals(path.get(0))) {
-        found = walk(reader, path.subList(1, path.size()), null, read);
+        found = walk(reader, path.subList(1, path.size()), read);
       } else {
         reader.finishValue();
       }

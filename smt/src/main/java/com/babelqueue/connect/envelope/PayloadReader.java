@@ -67,9 +67,11 @@ public final class PayloadReader {
         new StructReader(inexactNumbers == InexactNumbers.ROUND, dropsUnknown, needsUtf8);
   }
 
-  /** A copy of the bytes of {@code data}. */
+  /** A copy of the bytes of {@code data}; an empty object where there is none (ACC-4). */
   public static byte[] bytes(Envelope envelope) {
-    return Arrays.copyOfRange(envelope.body(), envelope.dataStart(), envelope.dataEnd());
+    return envelope.dataStart() < 0
+        ? new byte[] {'{', '}'}
+        : Arrays.copyOfRange(envelope.body(), envelope.dataStart(), envelope.dataEnd());
   }
 
   /**

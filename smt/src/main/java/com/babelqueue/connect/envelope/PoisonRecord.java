@@ -3,53 +3,118 @@ package com.babelqueue.connect.envelope;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.envelope.JsonOutline.Member;
-import java.util.Arrays;
 import java.util.Base64;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the dead letter that an SDK makes of a body that is no envelope (POI-4): an object with a
- * {@code dead_letter} block added, or any other body as the member {@code raw}. Stateless.
+ * The dead letter that an SDK makes of a body that is no envelope (POI-4): an object with a {@code
+ * dead_letter} block added, or any other body as the member {@code raw}. Immutable.
  */
 public final class PoisonRecord {
-  private PoisonRecord() {}
+  private static final String SPLICED = "spliced";
+  private static final String WRAPPED = "wrapped";
+  private static final String BLOCK = "dead_letter";
+  private static final EnvelopeScanner SCANNER = new EnvelopeScanner();
 
-  /** The body that the SDK received; null if this is no such dead letter. */
+  private final String json;
+  private final String encoding;
+
+  private PoisonRecord(String json, String encoding) {
+    this.json = json;
+    this.encoding = encoding;
+  }
+
+  /** Writes one. */
+  public static PoisonRecord of(byte[] body, DeadLetter block) {
+    String member = '"' + BLOCK + "\":" + block.toJson();
+    Refusal refusal = SCANNER.scan(body).refusal();
+    if (refusal == null || refusal.isAfterDecoding()) {
+      JsonOutline outline = JsonOutline.of(body, EnvelopeScanner.DEFAULT_MAX_DEPTH);
+      // Strict parsers refuse the escape of half a surrogate pair.
+      if (outline.find(BLOCK) == null
+          && UTF_8.newEncoder().canEncode(JsonText.decode(body, 0, body.length))) {
+        StringBuilder object = new StringBuilder(new String(body, UTF_8));
+        object.insert(object.lastIndexOf("}"), outline.root().isEmpty() ? member : "," + member);
+        return new PoisonRecord(object.toString(), SPLICED);
+      }
+    }
+    StringBuilder wrapper = new StringBuilder("{\"raw\":");
+    if (Utf8.isValid(body)) {
+      JsonText.quote(wrapper, new String(body, UTF_8));
+    } else {
+      JsonText.quote(wrapper, Base64.getEncoder().encodeToString(body));
+      wrapper.append(",\"raw_encoding\":\"base64\"");
+    }
+    return new PoisonRecord(wrapper + "," + member + "}", WRAPPED);
+  }
+
+  public byte[] value() {
+    return json.getBytes(UTF_8);
+  }
+
+  /**
+   * The value of {@link DeadLetterHeaders#ENCODING}: an object's own members may look like a
+   * wrapper.
+   */
+  public String encoding() {
+    return encoding;
+  }
+
+  /** The body that an SDK received; null if this is no such dead letter. */
   public static byte @Nullable [] original(Envelope letter) {
-    if (letter.isAcceptable()
-        || !DeadLetter.Reason.POISON.text().equals(letter.deadLetterReason())) {
+    if (!isPoison(letter) || letter.decodes()) {
       return null;
     }
-    byte[] body = letter.body();
-    List<Member> members = JsonOutline.of(body, EnvelopeScanner.DEFAULT_MAX_DEPTH).root();
-    Map<String, String> texts = new HashMap<>();
-    for (Member member : members) {
-      if (member.type() == JsonType.STRING) {
-        texts.put(
-            member.name(), JsonText.decode(body, member.valueStart() + 1, member.valueEnd() - 1));
-      }
+    byte[] raw = unwrapped(letter.body());
+    return raw == null ? withoutBlock(letter) : raw;
+  }
+
+  /** The same for a dead letter of a connector, whose header gives its {@link #encoding}. */
+  public static byte @Nullable [] original(Envelope letter, @Nullable String encoding) {
+    if (!isPoison(letter)) {
+      return null;
     }
-    String raw = texts.get("raw");
-    if (raw != null && members.size() == 2) {
+    if (SPLICED.equals(encoding)) {
+      return withoutBlock(letter);
+    }
+    return WRAPPED.equals(encoding) ? unwrapped(letter.body()) : null;
+  }
+
+  private static boolean isPoison(Envelope letter) {
+    return DeadLetter.Reason.POISON.text().equals(letter.deadLetterReason());
+  }
+
+  private static byte @Nullable [] unwrapped(byte[] body) {
+    JsonMembers members = Objects.requireNonNull(JsonMembers.lastOf(body));
+    String raw = members.text("raw");
+    if (raw == null) {
+      return null;
+    }
+    if (members.names().size() == 2) {
       return raw.getBytes(UTF_8);
     }
-    if (raw != null && members.size() == 3 && "base64".equals(texts.get("raw_encoding"))) {
-      try {
-        return Base64.getDecoder().decode(raw);
-      } catch (IllegalArgumentException e) {
-        // No SDK wrote these members, so they are the object's own.
-      }
+    try {
+      return members.names().size() == 3 && "base64".equals(members.text("raw_encoding"))
+          ? Base64.getDecoder().decode(raw)
+          : null;
+    } catch (IllegalArgumentException e) {
+      // No SDK wrote these members, so they are the object's own.
+      return null;
     }
-    Member last = members.get(members.size() - 1);
-    if (!last.name().equals("dead_letter") || body[last.keyStart() - 1] != ',') {
+  }
+
+  private static byte[] withoutBlock(Envelope letter) {
+    byte[] body = letter.body();
+    JsonOutline outline = JsonOutline.of(body, EnvelopeScanner.DEFAULT_MAX_DEPTH);
+    Member block = Objects.requireNonNull(outline.find(BLOCK));
+    int start = outline.root().size() == 1 ? block.keyStart() : block.keyStart() - 1;
+    if (start < block.keyStart() && body[start] != ',') {
       return letter.edit().removeDeadLetter().toBytes();
     }
-    // An edit would also take the white space before the closing brace.
-    byte[] original = Arrays.copyOf(body, last.keyStart());
-    original[original.length - 1] = '}';
-    return original;
+    // An edit would also take the white space before the comma.
+    Splices splices = new Splices(body);
+    splices.replace(start, block.valueEnd(), "");
+    return splices.apply();
   }
 }

@@ -41,7 +41,7 @@ final class MeshMessage {
   /** The members of a JSON text; null when it is no object. */
   static @Nullable JsonMembers members(byte[] json) throws MeshViolation {
     try {
-      return JsonMembers.of(json);
+      return JsonMembers.lastOf(json);
     } catch (IllegalArgumentException e) {
       throw new MeshViolation("has a value that " + e.getMessage());
     }

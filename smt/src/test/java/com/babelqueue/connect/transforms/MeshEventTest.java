@@ -127,6 +127,7 @@ class MeshEventTest extends MeshEventCases {
         "{\"headers\":{\"x-rate\":1}}",
         "{\"headers\":7,\"x-schema\":1}",
         "[1,2]",
+        "{\"a\":1,\"a\":2}",
         "7",
         "null"
       })
@@ -136,7 +137,7 @@ class MeshEventTest extends MeshEventCases {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "{canary", "{} canary", "{\"a\":1,\"a\":\"canary\"}"})
+  @ValueSource(strings = {"", "{canary", "{} canary"})
   void refusesABodyThatIsNoJson(String body) {
     assertRefused(record(SUBJECT, body, headers), "validate", "has a value that ");
   }

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.interop;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.SystemTest;
@@ -148,5 +149,37 @@ class DeadLettersIT {
             cluster.records("unread", 5).stream().skip(3).map(one -> RecordText.text(one.value())))
         .isEqualTo(bodies);
     cluster.rest().delete("unread-back");
+  }
+
+  @Test
+  void aSinksPoisonInTheSdksFormatReturnsAsItWas() {
+    cluster.createTopics("shaped", "shaped.dlq", "shaped-saved");
+    List<String> bodies = List.of("not json", " {\"raw\":\"x\"} ");
+    bodies.forEach(body -> python.produceText(cluster.kafkaAddress(), "shaped", body));
+    cluster.startSink(
+        "shaped-out",
+        cluster.broker(BrokerKind.REDIS),
+        "shaped",
+        "shaped",
+        "poison.sdk.format",
+        "true",
+        "kafka.bootstrap.servers",
+        cluster.kafka().bootstrapServers());
+    assertThat(cluster.records("shaped.dlq", 2).get(0).value())
+        .asString(UTF_8)
+        .startsWith("{\"raw\":\"not json\",\"dead_letter\":{\"reason\":\"poison\"");
+    cluster.startReinjector(
+        "shaped-back",
+        "redrive",
+        "shaped.dlq",
+        "message.format",
+        "auto",
+        "redrive.topic",
+        "shaped-saved");
+    assertThat(cluster.records("shaped-saved", 2))
+        .map(one -> RecordText.text(one.value()))
+        .isEqualTo(bodies);
+    cluster.rest().delete("shaped-back");
+    cluster.rest().delete("shaped-out");
   }
 }

@@ -39,6 +39,14 @@ public enum MessageFormat {
               "Whether an envelope may have \"data\":[], which PHP SDKs before 1.17 write for an empty"
                   + " payload. The body is delivered unchanged.");
 
+  public static final Setting<Boolean> NONCONFORMING =
+      Setting.flag("envelope.accept.nonconforming", false)
+          .low(
+              "Accept nonconforming envelopes",
+              "Whether to accept all that the SDKs' workers give to a handler: also envelopes without trace_id,"
+                  + " data or meta, or with another meta.schema_version. The body is delivered unchanged. The version gate"
+                  + " still applies, and transforms do not take such a body for an acceptable envelope.");
+
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}:]*)}");
 
   /** How {@code schema_version} ends. */
@@ -48,7 +56,9 @@ public enum MessageFormat {
 
   /** The scanner that a connector's settings ask for. */
   public static EnvelopeScanner scanner(AbstractConfig config) {
-    return new EnvelopeScanner(EnvelopeScanner.DEFAULT_MAX_DEPTH, EMPTY_LIST.of(config));
+    EnvelopeScanner scanner =
+        new EnvelopeScanner(EnvelopeScanner.DEFAULT_MAX_DEPTH, EMPTY_LIST.of(config));
+    return NONCONFORMING.of(config) ? scanner.lenient() : scanner;
   }
 
   /** Reports each template with a variable that no message in this format has a value for. */

@@ -7,9 +7,12 @@ import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.config.TopicTemplate;
+import com.babelqueue.connect.envelope.PoisonRecord;
+import com.babelqueue.connect.envelope.Refusal;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
@@ -20,6 +23,13 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 public abstract class BridgeConfig extends RotatableConfig {
   /** Which task of the connector this is; set by the connector, never by a user. */
   public static final String TASK_ID = "task.id";
+
+  private static final Setting<Boolean> SDK_POISON =
+      Setting.flag("poison.sdk.format", false)
+          .low(
+              "Poison in the SDKs' format",
+              "Whether a body that is no acceptable envelope is written to dead.letter.topic as the BabelQueue SDKs write it:"
+                  + " as JSON with a dead_letter block. Otherwise the body stays unchanged. Headers give the reason either way.");
 
   /** Senders ask for it with each message, and {@link #originals} copies all settings. */
   private final String connectorName;
@@ -59,7 +69,11 @@ public abstract class BridgeConfig extends RotatableConfig {
   protected static ConfigSection messagesSection(ConfigDef def) {
     return new ConfigSection(def, "Messages")
         .add(MessageFormat.SETTING)
-        .addWith(Map.of(MessageFormat.SETTING, "babelqueue|auto"), MessageFormat.EMPTY_LIST);
+        .addWith(
+            Map.of(MessageFormat.SETTING, "babelqueue|auto"),
+            MessageFormat.EMPTY_LIST,
+            MessageFormat.NONCONFORMING,
+            SDK_POISON);
   }
 
   /** The connector's name; {@code unnamed} where Connect has not said. */
@@ -89,5 +103,11 @@ public abstract class BridgeConfig extends RotatableConfig {
   /** Whether the connector has transforms. */
   public final boolean hasTransforms() {
     return !originalsStrings().getOrDefault("transforms", "").isBlank();
+  }
+
+  /** Whether a dead letter with this reason code is written as a {@link PoisonRecord}. */
+  public final boolean writesPoisonRecord(String reason) {
+    return SDK_POISON.of(this)
+        && Stream.of(Refusal.values()).anyMatch(refusal -> refusal.code().equals(reason));
   }
 }

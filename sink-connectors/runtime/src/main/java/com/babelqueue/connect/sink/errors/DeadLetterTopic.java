@@ -7,6 +7,7 @@ import com.babelqueue.connect.envelope.DeadLetter;
 import com.babelqueue.connect.envelope.DeadLetter.Reason;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.envelope.Envelope;
+import com.babelqueue.connect.envelope.PoisonRecord;
 import com.babelqueue.connect.sink.RecordOrigin;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.SinkMetrics;
@@ -29,6 +30,7 @@ final class DeadLetterTopic implements ErrantRecordHandler {
 
   private static final String BROKER = "kafka";
 
+  private final SinkConfig config;
   private final TopicTemplate template;
   private final List<String> workTopics;
   private final KafkaWrites writes;
@@ -36,6 +38,7 @@ final class DeadLetterTopic implements ErrantRecordHandler {
   private final Clock clock;
 
   DeadLetterTopic(SinkConfig config, KafkaWrites writes, SinkMetrics metrics, Clock clock) {
+    this.config = config;
     this.template = config.deadLetterTopic();
     this.workTopics = SinkConfig.WORK_TOPICS.of(config);
     this.writes = writes;
@@ -55,7 +58,7 @@ final class DeadLetterTopic implements ErrantRecordHandler {
     String topic = work.deadLetterTopic(template, errant.origin());
     ProducerRecord<byte[], byte[]> letter =
         errant.envelope() == null
-            ? explained(carried, errant).to(topic)
+            ? explained(inFormat(carried, errant, work), errant).to(topic)
             : annotated(carried, errant, errant.envelope(), reason, work.name(), topic);
     return writes.add(
         errant.origin(),
@@ -71,6 +74,27 @@ final class DeadLetterTopic implements ErrantRecordHandler {
     return carried.to(
         WorkTopic.of(carried, errant.origin(), workTopics)
             .deadLetterTopic(template, errant.origin()));
+  }
+
+  private CarriedRecord inFormat(CarriedRecord carried, ErrantRecord errant, WorkTopic work) {
+    byte[] body = carried.value();
+    if (body == null
+        || !config.writesPoisonRecord(errant.error().reason())
+        || carried.header(DeadLetterHeaders.ENCODING) != null) {
+      return carried;
+    }
+    PoisonRecord record =
+        PoisonRecord.of(
+            body,
+            new DeadLetter(
+                Reason.POISON,
+                errant.error().toString(),
+                null,
+                clock.millis(),
+                work.name(),
+                errant.attempts()));
+    return CarriedRecord.of(carried.key(), record.value(), carried.headers())
+        .set(DeadLetterHeaders.ENCODING, record.encoding());
   }
 
   private static CarriedRecord explained(CarriedRecord carried, ErrantRecord errant) {
@@ -93,7 +117,7 @@ final class DeadLetterTopic implements ErrantRecordHandler {
     DeadLetter block =
         new DeadLetter(reason, errant.error().toString(), null, clock.millis(), work, attempts);
     // FORB-6: what was decoded and is published again is stripped, as in a retry or a redrive.
-    byte[] body = envelope.edit().deadLetter(block).removeForbiddenKeys().toBytes();
+    byte[] body = envelope.edit().deadLetter(block).removeForbiddenKeys().urnToJob().toBytes();
     return new RepublishedRecord(carried, envelope, attempts)
         .with(ContractHeaders.ORIGINAL_TOPIC, work)
         .withOutOfBand(name -> !LEFT_BEHIND.contains(name))

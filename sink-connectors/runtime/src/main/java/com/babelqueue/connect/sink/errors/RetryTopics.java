@@ -92,7 +92,7 @@ final class RetryTopics implements ErrantRecordHandler {
 
   private static ProducerRecord<byte[], byte[]> republished(
       CarriedRecord carried, Envelope envelope, int next, String delay, String work, String topic) {
-    byte[] body = envelope.edit().attempts(next).removeForbiddenKeys().toBytes();
+    byte[] body = envelope.edit().attempts(next).removeForbiddenKeys().urnToJob().toBytes();
     return new RepublishedRecord(carried, envelope, next)
         .with(ContractHeaders.DELAY, delay)
         .with(ContractHeaders.ORIGINAL_TOPIC, work)

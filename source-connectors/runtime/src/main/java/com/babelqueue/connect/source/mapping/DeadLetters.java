@@ -1,7 +1,9 @@
 package com.babelqueue.connect.source.mapping;
 
 import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.envelope.DeadLetter;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
+import com.babelqueue.connect.envelope.PoisonRecord;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
 import java.nio.ByteBuffer;
@@ -26,6 +28,8 @@ final class DeadLetters {
 
   private static final NativeHeader BASE64 = new NativeHeader(DeadLetterHeaders.ENCODING, "base64");
 
+  private final SourceConfig config;
+  private final Clock clock;
   private final RecordHeaders headers;
   private final TopicChoice topics;
   private final RecordValues values;
@@ -42,6 +46,8 @@ final class DeadLetters {
       TopicChoice topics,
       RecordValues values,
       Clock clock) {
+    this.config = config;
+    this.clock = clock;
     this.headers = headers;
     this.topics = topics;
     this.values = values;
@@ -55,7 +61,22 @@ final class DeadLetters {
   SourceRecord whole(InboundMessage message, Poison poison) {
     Delivery delivery = message.delivery();
     List<NativeHeader> carried = headers.all(message);
-    SchemaAndValue value = values.ofLetter(delivery.body());
+    byte[] body = delivery.body();
+    if (config.writesPoisonRecord(poison.code()) && !values.areLettersTyped()) {
+      PoisonRecord record =
+          PoisonRecord.of(
+              body,
+              new DeadLetter(
+                  DeadLetter.Reason.POISON,
+                  poison.detail(),
+                  null,
+                  clock.millis(),
+                  delivery.queue(),
+                  Math.max(0, delivery.deliveryCount() - 1)));
+      body = record.value();
+      carried = with(carried, new NativeHeader(DeadLetterHeaders.ENCODING, record.encoding()));
+    }
+    SchemaAndValue value = values.ofLetter(body);
     if (value == null) {
       value = RecordValues.encoded(delivery.body());
       carried = with(carried, BASE64);

@@ -223,11 +223,16 @@ public final class DeadLetterJoiner {
       List<Long> offsets, Written written, CarriedRecord content, long bytes, State state) {
     byte[] body = content.value();
     Envelope envelope = body == null ? null : scanner.scan(body);
-    // With headers that explain it, the body is the message's own, whatever it looks like.
-    byte[] original =
-        envelope == null || content.headers().stream().anyMatch(one -> Diagnosis.owns(one.key()))
-            ? null
-            : PoisonRecord.original(envelope);
+    byte[] original = null;
+    if (envelope != null && content.headers().stream().anyMatch(one -> Diagnosis.owns(one.key()))) {
+      // With headers that explain it, the body is the message's own unless they say otherwise.
+      original = PoisonRecord.original(envelope, content.header(DeadLetterHeaders.ENCODING));
+    } else if (envelope != null && envelope.isDeadLettered()) {
+      // Whoever added the block may have accepted more than the contract asks for.
+      envelope = scanner.lenient().scan(envelope.body());
+      boolean bySink = envelope.isAcceptable() && Diagnosis.isBySink(envelope);
+      original = bySink ? null : PoisonRecord.original(envelope);
+    }
     next.accept(
         new StoredDeadLetter(
             partition,

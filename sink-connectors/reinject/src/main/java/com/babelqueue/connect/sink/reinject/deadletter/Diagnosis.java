@@ -112,12 +112,15 @@ public record Diagnosis(
             error,
             topic.isEmpty() ? orElse(envelope.deadLetterOriginalQueue(), UNKNOWN) : KAFKA + topic,
             orElse(envelope.id(), ""));
-    // The SDKs write an exception's message, which holds no code.
-    boolean bySink =
-        block.path("lang").asText().equals("java")
-            && block.path("exception").isNull()
-            && error.contains(" (");
-    return bySink ? plain.ofSink(error, category) : plain;
+    return isBySink(envelope) ? plain.ofSink(error, category) : plain;
+  }
+
+  /** The SDKs write an exception's message, which holds no code. */
+  static boolean isBySink(Envelope letter) {
+    JsonNode block = block(letter);
+    return block.path("lang").asText().equals("java")
+        && block.path("exception").isNull()
+        && block.path("error").asText("").contains(" (");
   }
 
   private static JsonNode block(Envelope envelope) {

@@ -53,6 +53,11 @@ public record StoredDeadLetter(
         : CarriedRecord.of(content.key(), envelope.body(), content.headers());
   }
 
+  /** Whether the body was taken out of a poison record, so that it returns as it is. */
+  public boolean isRestored() {
+    return envelope != null && envelope.body() != content.value();
+  }
+
   /** Null unless the body names one. */
   public @Nullable String urn() {
     return envelope == null ? null : envelope.urn();

@@ -75,7 +75,7 @@ public final class Redrive {
 
   Decision decide(StoredDeadLetter letter, Ledger ledger) {
     Envelope envelope = letter.envelope();
-    boolean acceptable = envelope != null && isEnvelope(envelope);
+    boolean acceptable = envelope != null && !letter.isRestored() && isEnvelope(envelope);
     if (wasRedriven(ledger, letter.partition(), letter.offset())) {
       return new Decision(null, Skip.ALREADY_REDRIVEN);
     }
