@@ -14,7 +14,9 @@
 
   <properties>
     <report.kind>complete</report.kind>
+    <babelqueue.conformance.dir/>
     <babelqueue.conformance.public/>
+    <babelqueue.conformance.published/>
   </properties>
 
   <dependencies>
@@ -49,7 +51,9 @@
                 <argument>-Xmx256m</argument>
                 <argument>-XX:+UseSerialGC</argument>
                 <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-Dbabelqueue.conformance.dir=${babelqueue.conformance.dir}</argument>
                 <argument>-Dbabelqueue.conformance.public=${babelqueue.conformance.public}</argument>
+                <argument>-Dbabelqueue.conformance.published=${babelqueue.conformance.published}</argument>
                 <argument>-classpath</argument>
                 <classpath/>
                 <argument>com.babelqueue.connect.conformance.report.ReportMain</argument>
@@ -57,6 +61,7 @@
                 <argument>${project.build.directory}</argument>
                 <argument>${report.kind}</argument>
                 <argument>${maven.build.timestamp}</argument>
+                <argument>${project.version}</argument>
               </arguments>
             </configuration>
           </execution>

@@ -1,9 +1,12 @@
 package com.babelqueue.connect.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import com.babelqueue.connect.envelope.DeadLetter;
 import com.babelqueue.connect.envelope.Envelope;
+import com.babelqueue.connect.envelope.EnvelopeEdit;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
 import com.babelqueue.connect.envelope.EnvelopeWriter;
 import com.babelqueue.connect.envelope.ForbiddenKey;
@@ -14,7 +17,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import org.junit.jupiter.api.Assumptions;
 
 /** The blocks that need no broker: reading, changing and making envelopes. */
 final class EnvelopeBlocks {
@@ -35,7 +41,7 @@ final class EnvelopeBlocks {
       return;
     }
     assertThat(envelope.refusal()).as("refusal").isNull();
-    JsonNode written = Suite.parse(body);
+    JsonNode written = Suite.parseBody(body);
     for (Map.Entry<String, JsonNode> expected : fields.object("expect").properties()) {
       JsonNode value = expected.getValue();
       switch (expected.getKey()) {
@@ -81,10 +87,70 @@ final class EnvelopeBlocks {
     assertThat(SCANNER.scan(changed).attempts()).isEqualTo(expected);
     assertThat(new String(changed, StandardCharsets.UTF_8))
         .isEqualTo(TopLevelNumber.replaced(body, "attempts", expected));
-    JsonNode written = Suite.parse(changed);
-    for (Map.Entry<String, JsonNode> kept : fields.object("expect_preserved").properties()) {
-      assertSame(written.at(kept.getKey()), kept.getValue());
+    assertThat(envelope.warnings()).isEmpty();
+    EnvelopeEdit again = SCANNER.scan(changed).edit().removeForbiddenKeys().urnToJob();
+    if (fields.has("apply_dead_letter")) {
+      JsonNode block = fields.object("apply_dead_letter");
+      DeadLetter.Reason reason =
+          DeadLetter.Reason.valueOf(block.get("reason").asText().toUpperCase(Locale.ROOT));
+      again.deadLetter(
+          DeadLetter.of(reason, null, 1, block.get("original_queue").asText(), expected));
     }
+    assertWrittenAgain(fields, again.toBytes());
+  }
+
+  static void assertWrittenAgain(Fields fields, byte[] body) {
+    JsonNode written = Suite.parseBody(body);
+    Map.of("expect_preserved", "", "expect_envelope", "", "expect_dead_letter", "/dead_letter/")
+        .forEach(
+            (key, prefix) -> {
+              if (fields.has(key)) {
+                fields
+                    .object(key)
+                    .forEachEntry(
+                        (pointer, value) -> assertSame(written.at(prefix + pointer), value));
+              }
+            });
+    if (fields.has("expect_absent_after_reencode")) {
+      assertThat(fields.value("expect_absent_after_reencode"))
+          .allMatch(pointer -> written.at(pointer.asText()).isMissingNode());
+    }
+  }
+
+  /** Block {@code extension_write}: keys of the producer's own in {@code meta} survive a retry. */
+  static void extend(Case c) {
+    assertWrittenAgain(
+        c.fields(),
+        SCANNER.scan(write(c.fields())).edit().attempts(1).removeForbiddenKeys().toBytes());
+  }
+
+  /** Block {@code encode_reject}: no envelope is made with a forbidden, known or repeated key. */
+  static void refuseToWrite(Case c) {
+    Fields fields = c.fields();
+    Assumptions.assumeFalse(fields.has("extras_top"), "the writer takes no top-level keys");
+    assertThat(fields.text("expect")).isEqualTo("reject");
+    fields.passOver("offending_key");
+    assertThatThrownBy(() -> write(fields)).isInstanceOf(IllegalArgumentException.class);
+  }
+
+  private static byte[] write(Fields fields) {
+    fields.passOver("name");
+    EnvelopeWriter.Draft draft =
+        new EnvelopeWriter(Clock.systemUTC())
+            .envelope(fields.text("urn"))
+            .queue(fields.text("queue"))
+            .data(asMap(fields.object("data")));
+    if (fields.has("meta_entries")) {
+      fields
+          .value("meta_entries")
+          .forEach(
+              entry ->
+                  draft.meta(
+                      entry.get(0).asText(), MAPPER.convertValue(entry.get(1), Object.class)));
+    } else {
+      asMap(fields.object(fields.has("meta") ? "meta" : "extras_meta")).forEach(draft::meta);
+    }
+    return draft.toBytes();
   }
 
   /** Block {@code data_shape}: an empty payload is written as an object, a list is refused. */
@@ -125,19 +191,22 @@ final class EnvelopeBlocks {
     Envelope envelope = SCANNER.scan(body);
 
     assertThat(envelope.refusal()).as("refusal").isNull();
-    assertThat(envelope.forbiddenKeys()).extracting(ForbiddenKey::pointer).containsOnly(forbidden);
+    assertThat(envelope.forbiddenKeys())
+        .extracting(ForbiddenKey::pointer)
+        .isEqualTo(forbidden.equals("/urn") ? List.of() : List.of(forbidden));
     assertThat(envelope.warnings()).singleElement().asString().contains(forbidden);
-    assertThat(envelope.attempts()).isEqualTo(Suite.parse(body).path("attempts").intValue());
+    assertThat(envelope.attempts()).isEqualTo(Suite.parseBody(body).path("attempts").intValue());
 
-    byte[] again = envelope.edit().removeForbiddenKeys().toBytes();
-    JsonNode expected = Suite.parse(body);
+    byte[] again = envelope.edit().removeForbiddenKeys().urnToJob().toBytes();
+    assertWrittenAgain(fields, again);
+    JsonNode expected = Suite.parseBody(body);
     for (JsonNode absent : fields.value("expect_absent_after_reencode")) {
-      assertThat(Suite.parse(again).at(absent.textValue()).isMissingNode()).isTrue();
+      assertThat(Suite.parseBody(again).at(absent.textValue()).isMissingNode()).isTrue();
       int slash = absent.textValue().lastIndexOf('/');
       ((ObjectNode) expected.at(absent.textValue().substring(0, slash)))
           .remove(absent.textValue().substring(slash + 1));
     }
-    assertSame(Suite.parse(again), expected);
+    assertSame(Suite.parseBody(again), expected);
     assertThat(SCANNER.scan(again).warnings()).isEmpty();
   }
 
@@ -147,7 +216,7 @@ final class EnvelopeBlocks {
   }
 
   private static JsonNode data(Envelope envelope) {
-    return Suite.parse(dataText(envelope).getBytes(StandardCharsets.UTF_8));
+    return Suite.parseBody(dataText(envelope).getBytes(StandardCharsets.UTF_8));
   }
 
   private static String dataText(Envelope envelope) {

@@ -53,14 +53,15 @@ class SuiteTestsTest {
   }
 
   @Test
-  void failsOnABlockWithoutARunnerByItsName() {
+  void failsOnABlockOfOurOwnWithoutARunnerByItsName() {
+    suite = Suite.load(SuiteDirectories.own());
     DynamicTest test =
         tests(new SuiteTests(Map.of("other", c -> {}), Map.of(), results()))
-            .get("broker.gate is unknown");
+            .get("roundtrip is unknown");
 
     assertThatThrownBy(() -> test.getExecutable().execute())
         .isInstanceOf(SuiteException.class)
-        .hasMessageContaining("broker.gate");
+        .hasMessageContaining("roundtrip");
   }
 
   @Test
@@ -158,11 +159,11 @@ class SuiteTestsTest {
             "other/{} ELSEWHERE",
             "broker.gate/a FAILED",
             "broker.gate/b FAILED",
-            "other/ UNKNOWN");
+            "other/{} ELSEWHERE");
     assertThat(ResultFile.read(directory.resolve("kept/cluster.jsonl")))
         .extracting(CaseResult::reason)
         .startsWith("", "cannot be", "o")
-        .endsWith("no runner knows the block");
+        .endsWith("no runner here knows the section");
   }
 
   /** How many of the tests end otherwise than well. */

@@ -1,8 +1,14 @@
 package com.babelqueue.connect.conformance;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.babelqueue.connect.envelope.DeadLetter;
+import com.babelqueue.connect.envelope.EnvelopeScanner;
+import com.babelqueue.connect.envelope.PoisonRecord;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.TestFactory;
@@ -42,6 +48,9 @@ class UnitConformanceTest {
     runners.put("forbidden_keys", EnvelopeBlocks::forbid);
     runners.put("payload_schema", PayloadSchemaBlocks.judge(directory));
     runners.put("payload_schema_unicode", PayloadSchemaBlocks.judge(directory));
+    runners.put("extension_write", EnvelopeBlocks::extend);
+    runners.put("encode_reject", EnvelopeBlocks::refuseToWrite);
+    runners.putAll(PoisonBlocks.runners(UnitConformanceTest::deadLetterOf));
     runners.put("mesh", MeshBlock::event);
     runners.put("kafka.property_projection", KafkaProjectionBlock::project);
     runners.putAll(AttemptsBlocks.runners());
@@ -49,5 +58,14 @@ class UnitConformanceTest {
       runners.put(broker + ".schema_version_gate", GateBlocks::gate);
     }
     return runners;
+  }
+
+  private static Optional<byte[]> deadLetterOf(byte[] body) {
+    EnvelopeScanner scanner = new EnvelopeScanner().lenient();
+    PoisonRecord letter =
+        PoisonRecord.of(body, DeadLetter.of(DeadLetter.Reason.POISON, null, 1, "orders", 0));
+    assertThat(PoisonRecord.original(scanner.scan(letter.value()), letter.encoding()))
+        .isEqualTo(body);
+    return scanner.scan(body).isAcceptable() ? Optional.empty() : Optional.of(letter.value());
   }
 }

@@ -66,7 +66,7 @@ final class WorkerEnvelopeBlocks {
           .allMatch(header -> header.key().startsWith("bq-error-"));
       return;
     }
-    JsonNode body = Suite.parse(record.value());
+    JsonNode body = Suite.parseBody(record.value());
     for (Map.Entry<String, JsonNode> expected : fields.object("expect").properties()) {
       JsonNode value = expected.getValue();
       switch (expected.getKey()) {
@@ -104,10 +104,31 @@ final class WorkerEnvelopeBlocks {
 
     assertThat(new String(changed, StandardCharsets.UTF_8))
         .isEqualTo(TopLevelNumber.replaced(body, "attempts", expected));
-    JsonNode written = Suite.parse(changed);
-    for (Map.Entry<String, JsonNode> kept : fields.object("expect_preserved").properties()) {
-      assertSame(written.at(kept.getKey()), kept.getValue());
+    if (fields.has("apply_dead_letter")) {
+      JsonNode block = fields.object("apply_dead_letter");
+      Fixture failed =
+          Fixture.withHeader(
+              c, body, "__connect.errors.topic", block.get("original_queue").asText());
+      changed =
+          worker
+              .run(
+                  FORM,
+                  List.of(transform("AnnotateDeadLetter", "header.type", FORM.type())),
+                  List.of(failed))
+              .record(c.name())
+              .value();
+    } else if (fields.has("expect_absent_after_reencode")) {
+      changed =
+          worker
+              .record(
+                  suite,
+                  c,
+                  FORM,
+                  List.of(chain.get(0), transform("NormalizeEnvelope")),
+                  WorkerEnvelopeBlocks::onceMore)
+              .value();
     }
+    EnvelopeBlocks.assertWrittenAgain(fields, changed);
     if (fields.has("producer_schema_valid")) {
       List<Map<String, String>> strict =
           List.of(transform("ValidateEnvelope", "schema", "producer", "behavior", "route"));
@@ -118,7 +139,7 @@ final class WorkerEnvelopeBlocks {
   }
 
   private static Fixture onceMore(Case c) {
-    int attempts = Suite.parse(c.file(c.fields().text("file"))).path("attempts").intValue();
+    int attempts = Suite.parseBody(c.file(c.fields().text("file"))).path("attempts").intValue();
     return Fixture.withHeader(
         c, c.file(c.fields().text("file")), "bq-attempts", Integer.toString(attempts + 1));
   }
@@ -135,7 +156,7 @@ final class WorkerEnvelopeBlocks {
         List<Map<String, String>> chain =
             List.of(transform("WrapPayload", "urn", urn, "queue", queue));
         byte[] envelope = worker.run(FORM, chain, List.of(fixture)).record(c.name()).value();
-        JsonNode written = Suite.parse(envelope);
+        JsonNode written = Suite.parseBody(envelope);
         assertThat(written.path("job").textValue()).isEqualTo(urn);
         assertThat(written.at("/meta/queue").textValue()).isEqualTo(queue);
         assertThat(written.path("data").toString())
@@ -157,7 +178,7 @@ final class WorkerEnvelopeBlocks {
     Fields fields = c.fields();
     fields.passOver("name");
     assertThat(fields.text("expect")).as("the only known outcome").isEqualTo("warn");
-    JsonNode expected = Suite.parse(c.file(fields.text("file")));
+    JsonNode expected = Suite.parseBody(c.file(fields.text("file")));
     String forbidden = fields.text("forbidden_key");
     assertThat(expected.at(forbidden).isMissingNode()).as("absent before").isFalse();
     List<Map<String, String>> chain = List.of(transform("NormalizeEnvelope"));
@@ -169,7 +190,8 @@ final class WorkerEnvelopeBlocks {
       ((ObjectNode) expected.at(absent.textValue().substring(0, slash)))
           .remove(absent.textValue().substring(slash + 1));
     }
-    assertSame(Suite.parse(again), expected);
+    assertSame(Suite.parseBody(again), expected);
+    EnvelopeBlocks.assertWrittenAgain(fields, again);
   }
 
   /** The chain asks for a valid envelope as well, and finds its messages by a predicate. */

@@ -76,7 +76,9 @@ public final class Case {
     } catch (AssertionError e) {
       throw new AssertionError(title + ": " + e.getMessage(), e);
     }
-    fields.failOnUnread();
-    shared.failOnUnread();
+    if (!suite.allowsUnknownKeys()) {
+      fields.failOnUnread();
+      shared.failOnUnread();
+    }
   }
 }

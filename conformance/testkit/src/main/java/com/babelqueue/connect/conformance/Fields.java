@@ -22,7 +22,7 @@ public final class Fields {
     this.place = place;
     this.members = members;
     members.fieldNames().forEachRemaining(unread::add);
-    unread.remove(Suite.DESCRIPTION);
+    unread.removeAll(Suite.EXPLAINING);
   }
 
   /** Whether the key is there, whatever its value; asking is not reading. */

@@ -6,11 +6,13 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -22,11 +24,14 @@ import java.util.stream.Stream;
  * So nothing in a manifest can be passed over unseen. Immutable; for any thread.
  */
 public final class Suite {
-  /** A key that only explains, wherever it stands. */
-  static final String DESCRIPTION = "description";
+  /** Keys that only explain, wherever they stand. */
+  static final Set<String> EXPLAINING =
+      Set.of("description", "source", "note", "notes", "comment", "$comment");
 
   private static final String MANIFEST = "manifest.json";
   private static final String VERSION = "schema_version";
+  private static final String SECTIONS = "sections";
+  private static final String SUITE_VERSION = "conformance_version";
   private static final String MESH = "mesh";
   private static final JsonMapper JSON =
       JsonMapper.builder()
@@ -40,8 +45,14 @@ public final class Suite {
   private final Path directory;
   private final List<Block> blocks = new ArrayList<>();
 
+  private final ObjectNode manifest;
+
   private Suite(Path directory) {
     this.directory = directory;
+    if (!(parse(file(MANIFEST)) instanceof ObjectNode object)) {
+      throw new SuiteException(MANIFEST + " is no JSON object");
+    }
+    this.manifest = object;
   }
 
   /**
@@ -51,15 +62,17 @@ public final class Suite {
    */
   public static Suite load(Path directory) {
     Suite suite = new Suite(directory.toAbsolutePath().normalize());
-    if (!(parse(suite.file(MANIFEST)) instanceof ObjectNode manifest)) {
-      throw new SuiteException(MANIFEST + " is no JSON object");
-    }
+    ObjectNode manifest = suite.manifest;
     JsonNode version = manifest.remove(VERSION);
     if (version == null || !version.isInt() || version.intValue() != 1) {
       throw new SuiteException(MANIFEST + ": " + VERSION + " is not 1 but " + version);
     }
-    for (Map.Entry<String, JsonNode> part : manifest.properties()) {
-      suite.open(part.getKey(), part.getValue());
+    if (manifest.has(SECTIONS)) {
+      manifest.get(SECTIONS).fieldNames().forEachRemaining(suite::openSection);
+    } else {
+      manifest.properties().stream()
+          .filter(part -> !Set.of(SUITE_VERSION, "exceptions").contains(part.getKey()))
+          .forEach(part -> suite.open(part.getKey(), part.getValue()));
     }
     suite.addMesh();
     if (suite.blocks.isEmpty()) {
@@ -81,8 +94,53 @@ public final class Suite {
     }
   }
 
+  /** Reads a message body, in which the last of a repeated key counts. */
+  public static JsonNode parseBody(byte[] json) {
+    try {
+      return JSON.reader()
+          .without(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
+          .readTree(json);
+    } catch (IOException e) {
+      throw new SuiteException("not JSON: " + e.getMessage(), e);
+    }
+  }
+
+  /** A section may have cases of its own beside its blocks. */
+  private void openSection(String name) {
+    if (!(manifest.path(name).deepCopy() instanceof ObjectNode section)) {
+      blocks.add(new Block(name, manifest.path(name)));
+      return;
+    }
+    if (section.has("cases")) {
+      blocks.add(new Block(name, section));
+    }
+    for (Map.Entry<String, JsonNode> part : manifest.get(name).properties()) {
+      if (part.getValue().isObject() && !part.getKey().equals("schema")) {
+        blocks.add(new Block(name + "." + part.getKey(), section.remove(part.getKey())));
+      }
+    }
+  }
+
+  /** The version that the suite gives itself; the first ones give none. */
+  public String version() {
+    return Files.exists(directory.resolve("CONFORMANCE_VERSION"))
+        ? new String(file("CONFORMANCE_VERSION"), StandardCharsets.UTF_8).strip()
+        : manifest.path(SUITE_VERSION).asText("0.0.0");
+  }
+
+  /** Whether it is this project's, so that all of it must have a runner. */
+  boolean isOwn() {
+    return directory.startsWith(
+        SuiteDirectories.own().toAbsolutePath().normalize().resolveSibling(""));
+  }
+
+  /** Published suites with a map of sections ask a runner to ignore keys that it does not know. */
+  boolean allowsUnknownKeys() {
+    return manifest.has(SECTIONS) && !isOwn();
+  }
+
   private void open(String name, JsonNode value) {
-    if (value.isTextual() && ("." + name).endsWith("." + DESCRIPTION)) {
+    if (value.isTextual() && EXPLAINING.contains(name.substring(name.lastIndexOf('.') + 1))) {
       return;
     }
     boolean leaf = !value.isObject() || value.has("cases") || value.has("envelope_file");

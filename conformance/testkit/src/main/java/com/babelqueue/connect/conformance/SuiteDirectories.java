@@ -17,6 +17,9 @@ public final class SuiteDirectories {
   /** System property with the directory of a copy of BabelQueue's public suite. */
   public static final String PUBLIC_PROPERTY = "babelqueue.conformance.public";
 
+  /** The same for a suite of any version, whose values are not compared with ours. */
+  private static final String PUBLISHED_PROPERTY = "babelqueue.conformance.published";
+
   /** System property, set by the build, with the root of the checkout. */
   public static final String ROOT_PROPERTY = "babelqueue.root";
 
@@ -28,10 +31,16 @@ public final class SuiteDirectories {
     if (!chosen.isBlank()) {
       return announced(List.of(Suite.load(root().resolve(chosen))));
     }
-    return announced(
-        hasPublicSuite()
-            ? List.of(Suite.load(publicSuite()), Suite.load(own()))
-            : List.of(Suite.load(own())));
+    List<Suite> suites = new ArrayList<>();
+    for (String property : List.of(PUBLISHED_PROPERTY, PUBLIC_PROPERTY)) {
+      String copy = System.getProperty(property, "");
+      if (!copy.isBlank()) {
+        suites.add(Suite.load(root().resolve(copy)));
+      }
+    }
+    suites.add(Suite.load(own()));
+    suites.add(Suite.load(own().resolveSibling("decoding")));
+    return announced(suites);
   }
 
   /** Every suite that some module runs: those to run, and the cases of retries and redrive. */

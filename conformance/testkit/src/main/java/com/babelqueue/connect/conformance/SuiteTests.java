@@ -18,8 +18,8 @@ import org.opentest4j.TestAbortedException;
  * Turns a suite into JUnit tests, one for each case, named by block and case; a
  * {@code @TestFactory} returns what {@link #of} gives.
  *
- * <p>A block without a runner is a test that fails and names it, unless it is listed as not yet
- * covered: then the test is skipped and names what covers it. Each outcome is kept in the module's
+ * <p>A block without a runner is skipped by name, and reported as not run. In this project's own
+ * suites it fails, unless it is listed as covered elsewhere. Each outcome is kept in the module's
  * {@link ResultFile}. Immutable; for any thread, as far as the runners are.
  */
 public final class SuiteTests {
@@ -60,6 +60,11 @@ public final class SuiteTests {
     this.results = results;
   }
 
+  /** The tests of those blocks of a suite that have a runner. */
+  public Stream<DynamicNode> ofKnownBlocks(Suite suite) {
+    return suite.blocks().stream().filter(runners::containsKey).map(block -> node(suite, block));
+  }
+
   /** The same tests for the blocks of one broker only, for example {@code kafka}. */
   public SuiteTests onlyGroup(String group) {
     return new SuiteTests(
@@ -84,7 +89,12 @@ public final class SuiteTests {
   }
 
   private DynamicNode node(Suite suite, String block) {
-    String reason = coveredElsewhere.get(block);
+    String reason =
+        coveredElsewhere.getOrDefault(
+            block,
+            runners.containsKey(block) || suite.isOwn()
+                ? null
+                : "no runner here knows the section");
     if (reason != null) {
       String name = block + " is not covered here: " + reason;
       return dynamicTest(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.conformance.BlockRunner;
 import com.babelqueue.connect.conformance.Case;
+import com.babelqueue.connect.conformance.PoisonBlocks;
 import com.babelqueue.connect.conformance.Suite;
 import com.babelqueue.connect.conformance.SuiteDirectories;
 import com.babelqueue.connect.conformance.SuiteTests;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicContainer;
+import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -97,6 +99,40 @@ public abstract class SourceConformance extends SourceTest {
             });
   }
 
+  /** The blocks about poison, which are the same for every broker that takes any bytes. */
+  protected final Stream<DynamicNode> poisonBlocks() throws Exception {
+    String name = "poison";
+    broker.createQueue(name);
+    kafka.createTopic(name, 1, Map.of());
+    kafka.createTopic(name + ".dlq", 1, Map.of());
+    Map<String, String> settings = settings(name, broker.address());
+    settings.put("poison.sdk.format", "true");
+    settings.put("envelope.accept.nonconforming", "true");
+    rest().put(name, settings);
+    TopicReader dead = kafka.reader(name + ".dlq");
+    TopicReader accepted = kafka.reader(name);
+    PoisonBlocks.Reader source =
+        body -> {
+          int before = dead.readToEnd(LIMIT).size();
+          broker.send(name, new NativeMessage(body, Map.of(), Map.of()));
+          awaitEmpty(name);
+          Optional<byte[]> letter =
+              dead.readToEnd(LIMIT).stream().skip(before).map(ConsumerRecord::value).findFirst();
+          if (letter.isEmpty()) {
+            assertThat(accepted.readToEnd(LIMIT))
+                .extracting(ConsumerRecord::value)
+                .last()
+                .isEqualTo(body);
+          }
+          return letter;
+        };
+    SuiteTests tests = new SuiteTests(PoisonBlocks.runners(source), Map.of());
+    return SuiteDirectories.load().stream()
+        .flatMap(tests::ofKnownBlocks)
+        .onClose(dead::close)
+        .onClose(accepted::close);
+  }
+
   private String block(String name) {
     return group() + "." + name;
   }
@@ -169,6 +205,8 @@ public abstract class SourceConformance extends SourceTest {
     Map<String, String> settings = settings(String.join(",", queues), broker.address());
     settings.put("kafka.topic", name);
     settings.put("kafka.key", "none");
+    // Even so, what the gate refuses keeps its bytes.
+    settings.put("poison.sdk.format", "true");
     rest().put(name, settings);
     try (TopicReader accepted = kafka.reader(name);
         TopicReader dead = kafka.reader(name + ".dlq")) {

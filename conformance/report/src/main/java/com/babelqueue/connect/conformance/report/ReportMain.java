@@ -24,7 +24,7 @@ public final class ReportMain {
    * that did not run.
    *
    * @param args the root of the checkout, the folder to write to, {@code partial} for a build that
-   *     leaves modules out or else {@code complete}, and when the build started
+   *     leaves modules out or else {@code complete}, when the build started, and the version
    * @throws IOException when the report cannot be written
    */
   public static void main(String[] args) throws IOException {
@@ -34,6 +34,14 @@ public final class ReportMain {
     Report report = Report.of(suites, ResultCollector.collect(root));
     boolean partial = args[2].equals("partial");
     write(report, Path.of(args[1]), Clock.systemUTC().instant(), partial, System.out);
+    for (int i = 0; i < suites.size(); i++) {
+      Path folder = Files.createDirectories(Path.of(args[1], "results", suites.get(i).toString()));
+      Files.writeString(
+          folder.resolve("results.json"),
+          ResultsJson.of(
+                  suites.get(i), report.suites().get(i), args[4], Clock.systemUTC().instant())
+              .toPrettyString());
+    }
     // A partial report is about what has run so far, in any build.
     Instant since = partial ? Instant.MIN : Instant.parse(args[3]);
     List<TestResult> skips = TestResult.skips(root, since);

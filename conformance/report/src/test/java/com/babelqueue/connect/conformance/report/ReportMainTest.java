@@ -10,6 +10,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.conformance.CaseResult;
+import com.babelqueue.connect.conformance.Suite;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
@@ -94,5 +95,35 @@ class ReportMainTest {
         .singleElement()
         .asString()
         .startsWith("| odd&lt;&\\| | x\\|&lt;y> | not run | failed (&lt;m>) | unit: no module");
+  }
+
+  @Test
+  void resultsHoldWhatRanUnderThePublishedIds() throws IOException {
+    Results.suite(directory);
+    Path manifest;
+    try (var files = Files.walk(directory)) {
+      manifest = files.filter(file -> file.endsWith("manifest.json")).findFirst().orElseThrow();
+    }
+    Files.writeString(
+        manifest,
+"""
+{"schema_version":1,"conformance_version":"1.8.0","exceptions":[],"sections":{"s":{},"new":{}},
+ "s":{"cases":[{"name":"a"},{}],"schema":{},"one":{"x":{}},"list":{"cases":[{}]}},"new":{"cases":[{}]}}""");
+    Suite suite = Suite.load(manifest.getParent());
+    Report report =
+        Report.of(
+            List.of(suite),
+            List.of(
+                result("s", "a", UNIT, "m", PASSED),
+                result("s", "{}", CLUSTER, "m", PASSED),
+                result("s.one", "one", UNIT, "m", PASSED),
+                result("s.list", "{}", UNIT, "m", FAILED)));
+    JsonNode results = ResultsJson.of(suite, report.suites().get(0), "1.2.0", Instant.EPOCH);
+    assertThat(results.path("conformance_version").asText()).isEqualTo("1.8.0");
+    assertThat(results.at("/sections/s").fieldNames())
+        .toIterable()
+        .containsExactly("a", "s#1", "one", "list/0");
+    assertThat(results.findValuesAsText("status")).containsExactly("pass", "pass", "pass", "fail");
+    assertThat(report.counts().ranNowhere()).isEqualTo(1);
   }
 }

@@ -76,4 +76,18 @@ class LaravelQueueTest {
     }
     return OpenReceiver.of(broker, queue, pairs.toArray(new String[0]));
   }
+
+  /** In the SDKs' other layout, a worker of theirs recovers its own reservations (RED-11). */
+  @Test
+  void leavesTheReservationsOfAnSdksWorkerAlone() throws Exception {
+    broker.run(Command.RPUSH, "shared", "same");
+    broker.run(Command.RPUSH, "shared:processing", "same");
+    broker.run(Command.ZADD, "shared:processing:deadlines", LATER, "0".repeat(32) + ":same");
+    try (OpenReceiver receiver = OpenReceiver.of(broker, "shared")) {
+      assertThat(receiver.get().accept(receiver.receive(1))).isEmpty();
+    }
+    assertThat(broker.list("shared")).isEmpty();
+    assertThat(broker.run(Command.LINDEX, "shared:processing", "0")).isEqualTo("same");
+    assertThat(broker.run(Command.ZCARD, "shared:processing:deadlines")).isEqualTo("1");
+  }
 }
