@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,9 @@ public final class ContractHeaders {
   /** The work topic a retry tier's record returns to (RTY-3). */
   public static final String ORIGINAL_TOPIC = "bq-original-topic";
 
+  /** Names the sink that a retry, a dead letter or a redriven record belongs to (RTY-7). */
+  public static final String SINK = "bq-sink";
+
   /**
    * Set to 1 by a redrive that asks consumers to skip their duplicate check (HDR-10); out of band.
    */
@@ -60,11 +64,15 @@ public final class ContractHeaders {
   private ContractHeaders() {}
 
   /**
-   * Removes every {@code bq-} header, as they say nothing about a new message: its counter begins
-   * at 0, and it has neither failed nor a topic to go back to.
+   * Removes every {@code bq-} header but {@link #SINK}, as they say nothing about a new message:
+   * its counter begins at 0, and it has neither failed nor a topic to go back to.
    */
   public static void removeAll(Headers headers) {
+    Header owner = headers.lastWithName(SINK);
     removeAll(headers, PREFIX);
+    if (owner != null) {
+      headers.add(owner);
+    }
   }
 
   /** Removes every header whose name begins so. */

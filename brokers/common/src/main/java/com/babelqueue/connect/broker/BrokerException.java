@@ -20,6 +20,9 @@ public final class BrokerException extends Exception {
   private final boolean ofPlace;
   private final @Nullable String setting;
 
+  /** Set before it is thrown. */
+  private @Nullable String queue;
+
   private BrokerException(
       boolean retriable,
       boolean ofPlace,
@@ -104,5 +107,17 @@ public final class BrokerException extends Exception {
   /** The setting at fault; null for an outage. */
   public @Nullable String setting() {
     return setting;
+  }
+
+  /** The same failure as one queue's own, for a refusal that only reading that queue shows. */
+  public BrokerException ofQueue(String name) {
+    BrokerException own = new BrokerException(retriable, true, setting, getMessage(), getCause());
+    own.queue = name;
+    return own;
+  }
+
+  /** The queue at fault, as the settings name it; null if that is unknown. */
+  public @Nullable String queue() {
+    return queue;
   }
 }

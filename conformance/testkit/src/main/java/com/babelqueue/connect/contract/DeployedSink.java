@@ -136,7 +136,7 @@ final class DeployedSink extends DeployedConnector {
   long mayRepeat(Fault fault) {
     long each =
         switch (fault) {
-          case BACKLOG, PAUSE -> 0;
+          case BACKLOG, PAUSE, QUEUE_LOST -> 0;
           case KILL,
               FAILOVER,
               FREEZE,

@@ -34,6 +34,10 @@ final class DeployedSource extends DeployedConnector {
   private Ledger deadLetters;
 
   private final Set<String> unguarded = new HashSet<>();
+
+  /** A queue that gets no load; null but for {@link Fault#QUEUE_LOST}. */
+  String spare;
+
   private int highestDeliveryCount;
   private int mostInterruptions = 1;
 
@@ -155,7 +159,9 @@ final class DeployedSource extends DeployedConnector {
   @Override
   Map<String, String> ownSettings() {
     return Stage.settings(
-        kind.source.orElseThrow().apply(String.join(",", queues), link.address()));
+        kind.source
+            .orElseThrow()
+            .apply((spare == null ? "" : spare + ",") + String.join(",", queues), link.address()));
   }
 
   @Override
@@ -257,5 +263,17 @@ final class DeployedSource extends DeployedConnector {
           .as("highest delivery count of %s", name)
           .isBetween(1, fault == Fault.BACKLOG ? 2 : 2 + 2 * mostInterruptions);
     }
+  }
+
+  static DeployedSource withSpareQueue(Deployment deployment, QueueKind kind) throws Exception {
+    DeployedSource source = new DeployedSource(deployment, kind, "two-queues");
+    Ledger kept = source.queue("kept", true);
+    source.feeders.add(load -> source.send(kept, load.envelopes(source.numbers)));
+    source.spare = kind.create(source.name + "-spare");
+    return source;
+  }
+
+  void restoreSpareQueue() throws Exception {
+    send(queue("spare", true), Load.FEW.envelopes(numbers));
   }
 }

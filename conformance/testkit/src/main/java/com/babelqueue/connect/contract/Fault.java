@@ -14,6 +14,9 @@ enum Fault {
   PAUSE,
   /** A setting changes, and queues move to another task. */
   RECONFIGURE,
+
+  /** One queue of a source is missing at its start, appears, and is deleted under load. */
+  QUEUE_LOST,
   /** One worker stops, then the other, and a new one starts. */
   ROLL,
   /** The worker with all tasks dies, with messages that have arrived and are not settled. */
@@ -52,7 +55,9 @@ enum Fault {
 
   /** Kafka is not restarted under transactions: its version has KAFKA-20734. */
   boolean strikes(boolean exactlyOnce) {
-    return exactlyOnce ? this != KAFKA_RESTART && this != CHAOS : !crashesBroker();
+    return exactlyOnce
+        ? this != KAFKA_RESTART && this != CHAOS && this != QUEUE_LOST
+        : !crashesBroker();
   }
 
   /** How often it strikes. {@code -Dfaults=KILL,CUT,CUT} strikes only these. */

@@ -9,6 +9,7 @@ import com.babelqueue.connect.harness.ConnectRest;
 import com.babelqueue.connect.harness.PluginJar;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -141,6 +142,7 @@ final class FaultScript {
       case RESTART -> inTurn(connector -> workers.rest().restart(connector.name, true));
       case PAUSE -> pause();
       case RECONFIGURE -> inTurn(connector -> reconfigure(connector, 2));
+      case QUEUE_LOST -> loseQueue();
       case ROLL -> roll();
       case FREEZE, FREEZE_AND_CUT -> freeze(fault == Fault.FREEZE_AND_CUT);
       case HALF_OPEN -> halfOpen();
@@ -343,5 +345,39 @@ final class FaultScript {
     deployment.each(connector -> connector.link.dropConnections());
     deployment.each(connector -> connector.link.heal());
     workers.scaleTo(1);
+  }
+
+  private void loseQueue() throws Exception {
+    List<DeployedSource> victims = new ArrayList<>();
+    for (QueueKind kind :
+        deployment.sources.stream().map(source -> source.kind).distinct().toList()) {
+      DeployedSource source = DeployedSource.withSpareQueue(deployment, kind);
+      if (kind.broker.breakQueue(source.spare)) {
+        victims.add(source);
+        source.put();
+        source.feed(Load.FEW);
+      } else {
+        source.close();
+      }
+    }
+    deployment.settle(victims);
+    Deployment.each(victims, DeployedSource::restoreSpareQueue);
+    deployment.settle(victims);
+    Deployment.each(victims, source -> source.queues.remove(source.spare));
+    deployment.each(connector -> connector.feed(Load.FEW));
+    deployment.load(victims, Load.USUAL);
+    for (DeployedSource source : victims) {
+      source.kind.broker.breakQueue(source.spare);
+      source.release();
+    }
+    deployment.settle(victims);
+    Deployment.each(victims, source -> source.feed(Load.FEW));
+    deployment.settle(victims);
+    deployment.settle(deployment.connectors());
+    for (DeployedSource source : victims) {
+      workers.rest().delete(source.name);
+      source.close();
+      source.check(Fault.QUEUE_LOST);
+    }
   }
 }

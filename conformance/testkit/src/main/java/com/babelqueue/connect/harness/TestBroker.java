@@ -70,6 +70,11 @@ public interface TestBroker extends AutoCloseable {
    */
   void createQueue(String name) throws Exception;
 
+  /** Deletes a queue, or makes it unreadable until it is created again; false where it cannot. */
+  default boolean breakQueue(String name) throws Exception {
+    return false;
+  }
+
   /** Sends bodies in this order, with nothing beside them. */
   void send(String queue, List<String> bodies) throws Exception;
 

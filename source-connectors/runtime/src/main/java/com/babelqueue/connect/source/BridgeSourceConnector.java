@@ -84,10 +84,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     return null;
   }
 
-  /** Only where it has a {@link #listing}. */
   final QueueSearch.Broker broker() {
-    return new QueueSearch.Broker(
-        Objects.requireNonNull(listing()), this::configure, this::tryConnection);
+    return new QueueSearch.Broker(listing(), this::configure, this::tryConnection);
   }
 
   @Override

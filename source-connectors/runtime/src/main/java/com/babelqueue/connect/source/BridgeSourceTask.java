@@ -47,7 +47,7 @@ public abstract class BridgeSourceTask extends SourceTask {
   /** Owned by the task's thread; {@code commitRecord} reads it after {@code start} published it. */
   private volatile EngineThread engine;
 
-  /** Null where the settings name all queues. Owned by the task's thread. */
+  /** Null for a task with one named queue. Owned by the task's thread. */
   private @Nullable QueueSearch search;
 
   /** Owned by the task's thread. */
@@ -130,23 +130,18 @@ public abstract class BridgeSourceTask extends SourceTask {
       transactions =
           new Transactions(handoff, tracking, boundaries, props, maxInFlight, System::nanoTime);
     }
-    if (patterns.any()) {
+    if (!patterns.any()) {
+      tracking.read(config);
+    }
+    Receiver receiver = receiver(config, clock);
+    if (patterns.any() || (config.queues().size() > 1 && receiver instanceof QueueReceiver)) {
       search = new QueueSearch(patterns, connector.broker(), config, tracking::read, metrics);
       search.start();
-    } else {
-      tracking.read(config);
     }
 
     engine =
         EngineThread.start(
-            config,
-            search,
-            binding(config),
-            receiver(config, clock),
-            handoff,
-            tracking,
-            metrics,
-            clock);
+            config, search, binding(config), receiver, handoff, tracking, metrics, clock);
     LOG.info(
         "Task {} of {} started: reads {} into {}",
         config.taskId(),

@@ -3,6 +3,7 @@ package com.babelqueue.connect.source;
 import com.babelqueue.connect.broker.BrokerException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Receiver extends AutoCloseable {
   /**
-   * Sets the queues for the next {@link #open()}, when a wildcard matches other ones (SOURCE-11).
-   * Called while closed, and only for brokers that can list their queues. Does nothing by default.
+   * Sets the queues for the next {@link #open()}, when a wildcard matches other ones (SOURCE-11) or
+   * one cannot be read (SOURCE-16). Called while closed, and only for a {@link QueueReceiver} or a
+   * broker that can list its queues. Does nothing by default.
    *
    * @param config the receiver's settings, with the new queues
    */
@@ -259,6 +261,13 @@ public interface Receiver extends AutoCloseable {
    */
   default long takeDeleted() {
     return 0;
+  }
+
+  /**
+   * The queues that this receiver skips for now, each with the cause. None by default. Any thread.
+   */
+  default Map<String, String> unreadable() {
+    return Map.of();
   }
 
   /**

@@ -122,4 +122,7 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
 
   /** Bytes of messages received and not settled, now. */
   long getInFlightBytes();
+
+  /** Queues that cannot be read and are skipped while the others flow, now. */
+  long getUnreadableQueues();
 }

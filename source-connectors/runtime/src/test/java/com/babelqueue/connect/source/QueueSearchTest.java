@@ -146,12 +146,12 @@ class QueueSearchTest {
     awaitRead("orders-1", "orders-3", "orders-4");
 
     connector.unreadable = "orders-3";
-    search.refused();
+    search.refused(connector.refusal);
     Await.until("it is left", LIMIT, () -> !read().contains("orders-3"));
     assertThat(read()).contains("orders-1", "orders-4");
 
     connector.unreadable = "orders";
-    search.refused();
+    search.refused(connector.refusal);
     listing.awaitLooks(3);
     assertThat(read()).as("where all are refused, it is no queue's fault").contains("orders-1");
   }

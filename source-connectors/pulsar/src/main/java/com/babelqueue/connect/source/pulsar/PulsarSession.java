@@ -11,6 +11,7 @@ import com.babelqueue.connect.source.flow.CreditAllocator.Grant;
 import com.babelqueue.connect.source.flow.WakeupSignal;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,8 +114,14 @@ final class PulsarSession implements PushReceiver.Session {
             : Map.of(config.queues().get(0), 0));
     pins.free(clients, client);
     subscribe();
+    Iterator<String> names = topics.keySet().iterator();
     for (TopicSubscription subscription : subscriptions) {
-      subscription.await(clients, OPEN_LIMIT);
+      String topic = names.next();
+      try {
+        subscription.await(clients, OPEN_LIMIT);
+      } catch (BrokerException e) {
+        throw e.isRetriable() ? e : e.ofQueue(topic);
+      }
       subscription.warnIfEmpty();
     }
     clients.failures().prove();

@@ -205,7 +205,9 @@ final class QueueConsumer extends DefaultConsumer {
   public void handleCancel(String consumerTag) {
     buffer
         .signal()
-        .fail(BrokerException.outage("the broker cancelled the consumer of queue " + queue, null));
+        .fail(
+            BrokerException.unavailable(
+                "the broker cancelled the consumer of queue " + queue, null));
     ended.countDown();
   }
 

@@ -9,15 +9,19 @@ import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.QueueReader;
 import com.babelqueue.connect.source.SourceConfig;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -26,8 +30,9 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the queues that fit a connector's patterns and fall to this task (SOURCE-11). It looks on a
- * thread of its own, which may be blocked for as long as a broker likes.
+ * Finds the queues that a task reads: those that fit a connector's patterns and fall to it
+ * (SOURCE-11), and its {@link NamedQueues}. It looks on a thread of its own, which may be blocked
+ * for as long as a broker likes.
  *
  * <p>What one look says counts when the next one says the same: a queue that is there for a moment
  * only is none of ours, and one that is missing for a moment is not gone. While the broker does not
@@ -38,6 +43,9 @@ public final class QueueSearch implements AutoCloseable {
 
   /** After so many looks, queues that could not be read are tried again. */
   private static final int LOOKS_OF_A_REFUSAL = 15;
+
+  /** How often a task without wildcards probes a queue that it has left out. */
+  private static final Duration RETRY = Duration.ofSeconds(10);
 
   /** Connects to the broker and checks the queues that settings name. */
   @FunctionalInterface
@@ -50,12 +58,12 @@ public final class QueueSearch implements AutoCloseable {
    * test.
    */
   public record Broker(
-      QueueListing listing,
+      @Nullable QueueListing listing,
       Function<Map<String, String>, SourceConfig> configure,
       Connection connection) {}
 
   private final QueuePatterns patterns;
-  private final QueueListing listing;
+  private final NamedQueues named;
   private final Broker broker;
   private final SourceConfig config;
   private final Consumer<SourceConfig> prepare;
@@ -69,6 +77,12 @@ public final class QueueSearch implements AutoCloseable {
    * Whether the task keeps failing to connect, perhaps over one queue. Set by the engine's thread.
    */
   private final AtomicBoolean unavailable = new AtomicBoolean();
+
+  /** The latest refusal that the search has not seen. Set by the engine's thread. */
+  private final AtomicReference<@Nullable BrokerException> refusal = new AtomicReference<>();
+
+  /** The queues that are left out, each with the cause. Written by the search's thread. */
+  private volatile Map<String, String> unreadable = Map.of();
 
   private volatile boolean closed;
 
@@ -88,6 +102,7 @@ public final class QueueSearch implements AutoCloseable {
   /** Queues that the log has named as unreadable. */
   private final Set<String> reported = new HashSet<>();
 
+  private final Map<String, BrokerException> unreadableMatches = new HashMap<>();
   private int looks;
   private final OutageLog outage = new OutageLog(LOG, "Still cannot list the queues");
 
@@ -104,7 +119,15 @@ public final class QueueSearch implements AutoCloseable {
       Consumer<SourceConfig> prepare,
       TaskState metrics) {
     this.patterns = patterns;
-    this.listing = broker.listing();
+    this.named =
+        new NamedQueues(
+            patterns.any()
+                ? patterns.names().stream()
+                    .filter(queue -> QueueReader.of(queue, config) != null)
+                    .toList()
+                : config.queues(),
+            this::tryQueues);
+    this.found = patterns.any() ? null : config;
     this.broker = broker;
     this.config = config;
     this.prepare = prepare;
@@ -133,13 +156,19 @@ public final class QueueSearch implements AutoCloseable {
   }
 
   /** Hears that the broker refuses to let the task read one of them. Any thread. */
-  public void refused() {
+  public void refused(BrokerException failure) {
+    refusal.set(failure);
     refusals.release();
   }
 
   /** Hears of an outage, which may be one queue's alone; the next listing finds out. Any thread. */
   public void unavailable() {
     unavailable.set(true);
+  }
+
+  /** The queues that are left out, each with the cause. Any thread. */
+  public Map<String, String> unreadable() {
+    return unreadable;
   }
 
   /** Ends the thread, for which it does not wait. */
@@ -153,18 +182,38 @@ public final class QueueSearch implements AutoCloseable {
     try {
       boolean doubtful = false;
       while (!closed) {
-        tryToLook(unavailable.getAndSet(false) || doubtful);
+        if (patterns.any()) {
+          tryToLook(unavailable.getAndSet(false) || doubtful);
+        }
+        probeNamed();
         if (found == null) {
           // The engine connects only where there is something to read.
           metrics.connected(!outage.isOn());
         }
         doubtful =
-            refusals.tryAcquire(QueueListing.REFRESH.of(config).toMillis(), TimeUnit.MILLISECONDS);
+            refusals.tryAcquire(
+                (patterns.any() ? QueueListing.REFRESH.of(config) : RETRY).toMillis(),
+                TimeUnit.MILLISECONDS);
         refusals.drainPermits();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private void probeNamed() throws InterruptedException {
+    Set<String> matches = Objects.requireNonNullElse(known, Set.of());
+    if (named.update(refusal.getAndSet(null), matches)) {
+      read(matches);
+    }
+    Map<String, String> causes = new TreeMap<>();
+    Stream.of(unreadableMatches, named.unreadable())
+        .forEach(some -> some.forEach((queue, failure) -> causes.put(queue, failure.getMessage())));
+    unreadable = causes;
+  }
+
+  private QueueListing listing() {
+    return Objects.requireNonNull(broker.listing());
   }
 
   private void tryToLook(boolean doubtful) throws InterruptedException {
@@ -202,7 +251,7 @@ public final class QueueSearch implements AutoCloseable {
       refused.clear();
       reported.clear();
     }
-    Set<String> seen = patterns.in(listing, config);
+    Set<String> seen = patterns.in(listing(), config);
     seen.removeIf(queue -> QueueReader.of(queue, config) == null);
     Set<String> before = known;
     Set<String> fresh = new TreeSet<>(seen);
@@ -211,11 +260,12 @@ public final class QueueSearch implements AutoCloseable {
       fresh.retainAll(seenBefore);
       fresh.removeAll(before);
       now.addAll(before);
-      if (listing.showsEmptyQueues()) {
+      if (listing().showsEmptyQueues()) {
         now.removeIf(queue -> !seen.contains(queue) && !seenBefore.contains(queue));
       }
     }
     seenBefore = seen;
+    unreadableMatches.keySet().retainAll(seen);
     fresh.removeAll(refused);
     if (doubtful) {
       fresh.addAll(now);
@@ -234,10 +284,7 @@ public final class QueueSearch implements AutoCloseable {
 
   /** Has the task read these beside its share of those that are named. */
   private void read(Set<String> fitting) {
-    List<String> queues =
-        Stream.concat(patterns.names().stream(), fitting.stream())
-            .filter(queue -> QueueReader.of(queue, config) != null)
-            .toList();
+    List<String> queues = Stream.concat(named.readable().stream(), fitting.stream()).toList();
     SourceConfig now = queues.isEmpty() ? null : with(queues);
     if (now != null) {
       prepare.accept(now);
@@ -257,7 +304,13 @@ public final class QueueSearch implements AutoCloseable {
   }
 
   private SourceConfig with(List<String> queues) {
-    SourceConfig other = broker.configure().apply(patterns.with(config.originalsStrings(), queues));
+    SourceConfig other =
+        broker
+            .configure()
+            .apply(
+                patterns.any()
+                    ? patterns.with(config.originalsStrings(), queues)
+                    : QueueShares.only(config, queues));
     other.rotateCredentialsWith(config);
     return other;
   }
@@ -267,7 +320,7 @@ public final class QueueSearch implements AutoCloseable {
     if (fresh.isEmpty()) {
       return fresh;
     }
-    List<String> candidates = listing.withoutDeadLetters(config, fresh);
+    List<String> candidates = listing().withoutDeadLetters(config, fresh);
     refused.addAll(fresh.stream().filter(Predicate.not(Set.copyOf(candidates)::contains)).toList());
     Map<String, BrokerException> failures =
         new QueueProbe(this::tryQueues, known == null ? List.of() : List.copyOf(known), looks)
@@ -278,6 +331,8 @@ public final class QueueSearch implements AutoCloseable {
             refused.add(queue);
           }
         });
+    fresh.forEach(unreadableMatches::remove);
+    unreadableMatches.putAll(failures);
     List<String> news = failures.keySet().stream().filter(reported::add).toList();
     if (!news.isEmpty()) {
       LOG.warn(

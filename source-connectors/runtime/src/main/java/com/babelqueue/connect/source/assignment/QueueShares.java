@@ -49,6 +49,22 @@ public final class QueueShares {
     return configs;
   }
 
+  /** A task's settings with some of its queues, each of which keeps its reader's number. */
+  static Map<String, String> only(SourceConfig task, List<String> queues) {
+    Map<String, String> settings = new HashMap<>(task.originalsStrings());
+    settings.put(SourceConfig.TASK_SHARE + task.queuesSetting(), String.join(",", queues));
+    List<String> all = task.queues();
+    settings.computeIfPresent(
+        SourceConfig.TASK_READERS,
+        (key, readers) -> {
+          String[] each = readers.split(",", -1);
+          return queues.stream()
+              .map(queue -> each[all.indexOf(queue)])
+              .collect(Collectors.joining(","));
+        });
+    return settings;
+  }
+
   private static String readers(List<List<String>> dealt, int task) {
     return dealt.get(task).stream()
         .map(queue -> new QueueReader(count(dealt.subList(0, task), queue), count(dealt, queue)))

@@ -16,6 +16,8 @@ import com.babelqueue.connect.source.mapping.TopicCheck;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -75,6 +77,12 @@ public final class EngineThread implements Runnable {
       SourceMetrics metrics,
       Clock clock) {
     metrics.waiting(receiver::waiting);
+    metrics.unreadable(
+        () -> {
+          Map<String, String> causes = new TreeMap<>(receiver.unreadable());
+          causes.putAll(search == null ? Map.of() : search.unreadable());
+          return causes;
+        });
     metrics.inDoubt(tracking::inDoubt);
 
     TopicStates topics = topicStates(config);

@@ -106,6 +106,11 @@ final class ReceiverConnection {
     }
   }
 
+  /** Whether the connection may still settle the messages of other queues. */
+  boolean outlives(BrokerException failure) {
+    return search != null && isOpen() && failure.isOfPlace();
+  }
+
   /** A message went through. */
   void works() {
     reconnector.works();
@@ -119,7 +124,7 @@ final class ReceiverConnection {
   BrokerException lost(BrokerException failure) {
     check();
     if (search != null && (!failure.isRetriable() || failure.isOfPlace())) {
-      search.refused();
+      search.refused(failure);
     } else if (search != null && reconnector.isInOutage()) {
       search.unavailable();
     }

@@ -36,6 +36,9 @@ public final class SourceEngine {
   /** How long a stop waits for a receive call that is in progress at the broker. */
   private static final Duration DRAIN_WAIT = Duration.ofMillis(1_500);
 
+  /** How long one queue's failure waits for Kafka to acknowledge the records in flight. */
+  private static final Duration POSTPONEMENT = Duration.ofSeconds(10);
+
   private static final EscapingLogger LOG = EscapingLogger.of(SourceEngine.class);
 
   private final String name;
@@ -55,6 +58,12 @@ public final class SourceEngine {
   private final Backpressure backpressure;
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
+
+  /** One queue's failure, which ends the connection once the others' messages are settled. */
+  private @Nullable BrokerException postponed;
+
+  /** Ticker value. */
+  private long postponedAt;
 
   SourceEngine(
       SourceConfig config,
@@ -148,6 +157,16 @@ public final class SourceEngine {
       settle();
       handoff.wakeAt(settlements.missing());
       inFlight.now(ticker.getAsLong());
+      if (postponed != null) {
+        tracking.mayDeliver(queue -> false);
+        if (!watch.isDrained() && ticker.getAsLong() - postponedAt < POSTPONEMENT.toNanos()) {
+          return pause();
+        }
+        BrokerException failure = postponed;
+        drainReports();
+        settleAll();
+        throw failure;
+      }
       boolean received = backpressure.receive(this::pause);
       boolean hasCapacity = received && inFlight.isMostlyFree();
       tracking.mayDeliver(queue -> hasCapacity && receiver.hasCredit(queue));
@@ -159,7 +178,12 @@ public final class SourceEngine {
       }
       return received ? Duration.ZERO : pause();
     } catch (BrokerException e) {
-      disconnect(e);
+      if (postponed == null && connection.outlives(e)) {
+        postponed = e;
+        postponedAt = ticker.getAsLong();
+      } else {
+        disconnect(e);
+      }
       return Duration.ZERO;
     } catch (ConnectException e) {
       connection.close();
@@ -314,6 +338,7 @@ public final class SourceEngine {
   }
 
   private void disconnect(BrokerException failure) throws InterruptedException {
+    postponed = null;
     if (Thread.interrupted()) {
       // Only a stop interrupts this thread; what the client makes of it is no outage.
       throw new InterruptedException(failure.getMessage());

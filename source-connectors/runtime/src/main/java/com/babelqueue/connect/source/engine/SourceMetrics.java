@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,9 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
 
   /** Likewise. */
   private volatile LongSupplier waiting = () -> -1;
+
+  /** Likewise. */
+  private volatile Supplier<Map<String, String>> unreadable = Map::of;
 
   /** Written by the engine's thread. */
   private volatile String silentTopic = "";
@@ -282,6 +286,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
     super.failed(cause);
     inDoubt = last(inDoubt);
     waiting = last(waiting);
+    unreadable = Map::of;
   }
 
   private static LongSupplier last(LongSupplier count) {
@@ -302,5 +307,19 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   @Override
   public long getInFlightBytes() {
     return inFlightBytes.get();
+  }
+
+  /** Says who knows which queues are skipped, and why. */
+  void unreadable(Supplier<Map<String, String>> causes) {
+    unreadable = causes;
+  }
+
+  Map<String, String> unreadable() {
+    return unreadable.get();
+  }
+
+  @Override
+  public long getUnreadableQueues() {
+    return unreadable().size();
   }
 }

@@ -59,6 +59,14 @@ public final class TaskStalls {
           "writes nothing, since Connect drops its records, and retries their messages; check the"
               + " schema registry and the transforms, and set errors.log.enable=true to log the cause");
     }
+    Map<String, String> unreadable = task.unreadable();
+    if (!unreadable.isEmpty()) {
+      return Optional.of(
+          "cannot read queue "
+              + String.join(", ", unreadable.keySet())
+              + ": "
+              + unreadable.values().iterator().next());
+    }
     String topic = task.awaitedTopic;
     // A failed task stays in the metrics, and may be running on another worker by now.
     return topic.isEmpty() || task.hasFailed()

@@ -82,6 +82,7 @@ final class RecordHeaders {
     owned.addAll(ContractHeaders.PROJECTED);
     owned.add(ContractHeaders.DELAY);
     owned.add(ContractHeaders.ORIGINAL_TOPIC);
+    owned.add(ContractHeaders.SINK);
   }
 
   /** The headers of an accepted message. */

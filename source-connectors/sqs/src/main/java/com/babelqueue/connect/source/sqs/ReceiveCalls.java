@@ -64,6 +64,10 @@ final class ReceiveCalls implements AutoCloseable {
 
   private final UnreadResponses unread;
   private final Set<String> named;
+
+  /** The queues that are skipped, each with the cause. Any thread. */
+  final Map<String, String> unreadable = new ConcurrentHashMap<>();
+
   private final LongSupplier ticker;
   private final MessageReader messages;
 
@@ -266,6 +270,7 @@ final class ReceiveCalls implements AutoCloseable {
         timeout.relax();
       }
       waits.received(queue.name(), response.size());
+      unreadable.remove(queue.name());
       if (slowed.remove(queue.name()) != null) {
         LOG.info("Queue {} is read at full speed again", queue.name());
       }
@@ -313,7 +318,11 @@ final class ReceiveCalls implements AutoCloseable {
       }
       BrokerException failure = clients.failure("receiving from queue " + queue.name(), cause);
       // Only a receive shows that it is denied, or the queue's key is: no probe could leave it out.
-      if (!failure.isOfPlace() || named.contains(queue.name())) {
+      if (!failure.isOfPlace()) {
+        throw failure;
+      }
+      unreadable.put(queue.name(), failure.getMessage());
+      if (named.contains(queue.name()) && unreadable.size() >= config.queues().size()) {
         throw failure;
       }
       if (isNews(Slowdown.UNREADABLE)) {

@@ -155,6 +155,12 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
   }
 
   @Override
+  public Map<String, String> unreadable() {
+    Session current = session;
+    return current == null ? Map.of() : current.receives().unreadable;
+  }
+
+  @Override
   public long epoch() {
     return ONLY_EPOCH;
   }

@@ -130,10 +130,10 @@ final class SqsSettlement implements AutoCloseable {
     try {
       return clients.direct().changeVisibility(queue.url(), entries, timeout).failed();
     } catch (SdkException e) {
-      if (named.contains(queue.name()) || !SqsFailures.isDenied(e)) {
+      if (named.equals(Set.of(queue.name())) || !SqsFailures.isDenied(e)) {
         throw e;
       }
-      // The messages come again by themselves, and the other queues of a pattern go on.
+      // The messages come again by themselves, and the other queues go on.
       return entries.stream()
           .map(entry -> BatchResultErrorEntry.builder().id(entry.id()).code("AccessDenied").build())
           .toList();

@@ -306,4 +306,10 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
     management = new ArtemisManagement(connection);
     return true;
   }
+
+  @Override
+  public boolean breakQueue(String name) throws Exception {
+    management.call("destroyQueue", queue(name), true, true);
+    return true;
+  }
 }

@@ -323,4 +323,14 @@ public final class PulsarTestBroker implements TestBroker {
       server.stop().run();
     }
   }
+
+  @Override
+  public boolean breakQueue(String name) throws Exception {
+    Producer<byte[]> producer = producers.remove(name);
+    if (producer != null) {
+      producer.close();
+    }
+    admin().delete(name);
+    return true;
+  }
 }

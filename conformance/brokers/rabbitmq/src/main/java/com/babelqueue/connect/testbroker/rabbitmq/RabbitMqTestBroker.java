@@ -391,4 +391,10 @@ public class RabbitMqTestBroker implements TestBroker {
     connection.abort();
     server.stop().run();
   }
+
+  @Override
+  public boolean breakQueue(String name) throws Exception {
+    channel().queueDelete(name);
+    return true;
+  }
 }

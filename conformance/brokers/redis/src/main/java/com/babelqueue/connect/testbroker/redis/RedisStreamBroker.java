@@ -260,4 +260,10 @@ public final class RedisStreamBroker implements TestBroker {
   public void close() {
     redis.close();
   }
+
+  @Override
+  public boolean breakQueue(String name) throws Exception {
+    redis.client().set(name, "no queue");
+    return true;
+  }
 }

@@ -346,4 +346,10 @@ public final class RedisTestBroker implements TestBroker {
     client.close();
     server.stop().run();
   }
+
+  @Override
+  public boolean breakQueue(String name) throws Exception {
+    client.set(name, "no queue");
+    return true;
+  }
 }

@@ -347,4 +347,9 @@ public final class ServiceBusEmulator implements ServiceBusServer {
       Thread.currentThread().interrupt();
     }
   }
+
+  /** Deletes a queue; links that are attached to it stay open. */
+  public void deleteQueue(String name) {
+    run(() -> namespace.deleteQueue(name));
+  }
 }

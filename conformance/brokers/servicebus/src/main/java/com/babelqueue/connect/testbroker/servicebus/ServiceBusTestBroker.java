@@ -373,4 +373,13 @@ public final class ServiceBusTestBroker implements TestBroker {
   public void close() {
     server.close();
   }
+
+  @Override
+  public boolean breakQueue(String name) throws Exception {
+    if (!(server instanceof ServiceBusEmulator emulator)) {
+      return false;
+    }
+    emulator.deleteQueue(name);
+    return true;
+  }
 }

@@ -343,4 +343,10 @@ public final class SqsTestBroker implements TestBroker {
     client.close();
     server.stop().run();
   }
+
+  @Override
+  public boolean breakQueue(String name) throws Exception {
+    deleteQueue(name);
+    return true;
+  }
 }
