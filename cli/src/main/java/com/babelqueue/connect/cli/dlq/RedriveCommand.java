@@ -2,14 +2,18 @@ package com.babelqueue.connect.cli.dlq;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.kafka.TopicReaders;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
+import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
 import com.babelqueue.connect.sink.reinject.redrive.Ledger;
 import com.babelqueue.connect.sink.reinject.redrive.PartitionRedrive;
+import com.babelqueue.connect.sink.reinject.redrive.Recipients;
 import com.babelqueue.connect.sink.reinject.redrive.Redrive;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveSelection;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveTarget;
@@ -72,6 +76,13 @@ final class RedriveCommand extends TopicCommand {
       paramLabel = "TOPIC",
       description = "Send all to this topic instead of their own.")
   String to = "";
+
+  @Option(
+      names = "--sink",
+      order = 11,
+      paramLabel = "NAME",
+      description = "Give all to this sink instead of the one that failed; '*' for every sink.")
+  String sink = "";
 
   @Option(
       names = "--work-topic",
@@ -144,8 +155,18 @@ final class RedriveCommand extends TopicCommand {
       }
       Set<String> missing = new TreeSet<>(yes ? Set.of() : redrive.report().redriven().keySet());
       if (!missing.isEmpty()) {
-        missing.removeAll(kafka.topics());
+        OffsetSnapshot targets = OffsetSnapshot.take(kafka, missing, Set.of());
+        for (String target : missing) {
+          if (targets.isHidden(target)) {
+            summary.warn("Kafka denies access to topic " + target + ". Grant Write on it.");
+          } else if (redrive.report().repeats() && !target.contains(ReturnAddress.INFIX)) {
+            TopicReaders.warning(kafka.reader(), target, redrive.recipients().groups())
+                .ifPresent(summary::warn);
+          }
+        }
+        missing.removeIf(target -> !targets.isMissing(target));
       }
+      redrive.recipients().warnings().forEach(summary::warn);
       summary.print(stopping, missing);
       return stopping || (yes && summary.hasProblems()) ? 1 : 0;
     } finally {
@@ -165,6 +186,7 @@ final class RedriveCommand extends TopicCommand {
     return new Redrive(
         new RedriveSelection(filter, format, max == null ? 0 : max, again, !yes),
         new RedriveTarget(to, Set.copyOf(workTopics), bypass, timestamp == Timestamp.created),
+        new Recipients(sink, group -> TopicReaders.topicsOf(kafka.reader(), group)),
         kafka.writer(),
         context.clock());
   }

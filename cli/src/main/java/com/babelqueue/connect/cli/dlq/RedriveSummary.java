@@ -8,6 +8,8 @@ import com.babelqueue.connect.sink.reinject.redrive.RedriveReport;
 import com.babelqueue.connect.sink.reinject.redrive.Skip;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -20,6 +22,7 @@ final class RedriveSummary {
   private final Redrive redrive;
   private final RedriveReport report;
   private final boolean json;
+  private final List<String> warnings = new ArrayList<>();
 
   RedriveSummary(Terminal terminal, String topic, Redrive redrive, boolean json) {
     this.terminal = terminal;
@@ -31,7 +34,7 @@ final class RedriveSummary {
 
   /** Whether a dead letter that the user asked for could not be redriven. */
   boolean hasProblems() {
-    return Stream.of(Skip.NO_TARGET, Skip.INCOMPLETE, Skip.TOO_LARGE, Skip.TYPED)
+    return Stream.of(Skip.NO_SINK, Skip.NO_TARGET, Skip.INCOMPLETE, Skip.TOO_LARGE, Skip.TYPED)
         .anyMatch(report.skipped()::containsKey);
   }
 
@@ -66,6 +69,7 @@ final class RedriveSummary {
       terminal.say(Style.BOLD, "", "Left in the topic");
     }
     report.skipped().forEach(this::printSkipped);
+    warnings.forEach(warning -> terminal.say(Style.YELLOW, "", warning));
     if (interrupted) {
       terminal.say(
           Style.YELLOW, "", "Stopped before the end. Run the same command again to continue.");
@@ -75,6 +79,11 @@ final class RedriveSummary {
     if (redrive.isDryRun() && report.totalRedriven() > 0) {
       terminal.say("Nothing was written. Add --yes to redrive.");
     }
+  }
+
+  /** Adds a line to what is printed. */
+  void warn(String warning) {
+    warnings.add(warning);
   }
 
   private void printSkipped(Skip why, long count) {
@@ -105,6 +114,7 @@ final class RedriveSummary {
               : "Name a topic with --to.";
       case TYPED ->
           "It has to pass its source again: name with --to a topic that a sink returns to the queue. See docs/avro.md.";
+      case NO_SINK -> "Start that sink, or name another with --sink; --sink '*' is for every sink.";
       case INCOMPLETE -> "dlq show says where its message may be.";
       case TOO_LARGE ->
           "Raise max.message.bytes of the target topic, or save it with dlq show --body.";
@@ -122,6 +132,7 @@ final class RedriveSummary {
             .put("redriven", report.totalRedriven());
     report.redriven().forEach(result.putObject("targets")::put);
     missing.forEach(result.putArray("missing_topics")::add);
+    warnings.forEach(result.putArray("warnings")::add);
     ObjectNode left = result.putObject("left");
     report
         .skipped()

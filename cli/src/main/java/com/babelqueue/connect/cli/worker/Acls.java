@@ -124,6 +124,9 @@ final class Acls {
     if (!work.equals(topic) || topic.endsWith("*")) {
       allow(user, TOPIC, work, "Write");
     }
+    notes.add(
+        "Where a sink has a return topic, also grant Write on that"
+            + (connector.isRedrive() ? ". Grant Describe on the groups of the sinks." : "."));
     allow(user, TOPIC, topic, "Describe");
     if (connector.isRedrive()) {
       allow(user, TOPIC, TopicLedger.topicOf(topic), "Create", "Read", "Write");

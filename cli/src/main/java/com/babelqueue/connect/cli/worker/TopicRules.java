@@ -1,6 +1,8 @@
 package com.babelqueue.connect.cli.worker;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.kafka.TopicReaders;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
 import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
 import com.babelqueue.connect.config.NearestName;
@@ -125,6 +127,16 @@ final class TopicRules {
       return problems;
     }
     for (String work : connector.topicsRead(existing)) {
+      ReturnAddress back = ReturnAddress.of(work, connector.list("topics"), connector.group());
+      if (connector.isOurs()
+          && !connector.isReinjector()
+          && !connector.list("retry.tiers").isEmpty()
+          && !back.topic().contains(ReturnAddress.INFIX)) {
+        TopicReaders.warning(kafka.reader(), work, Set.of(back.group()))
+            .ifPresent(
+                warning ->
+                    problems.add(Problem.warning(connector.name(), "retry.tiers", warning, "")));
+      }
       long largest = limit(work).orElse(0L);
       for (String side : connector.sideTopics(work)) {
         limit(side)

@@ -3,6 +3,10 @@ package com.babelqueue.connect.sink;
 import com.babelqueue.connect.broker.metrics.Intake;
 import com.babelqueue.connect.sink.sending.Backlog;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
@@ -22,6 +26,13 @@ final class BackPressure {
   private final long maxBytes;
   private final long maxBlockedBytes;
   private final SinkMetrics metrics;
+
+  /** Whether there are destinations that could go on beside a blocked one. */
+  private final boolean severalDestinations;
+
+  /** Partitions that are paused on their own, each with the destination of its next record. */
+  private final Map<TopicPartition, String> deferred = new HashMap<>();
+
   private boolean paused;
 
   BackPressure(SinkTaskContext context, SinkConfig config, SinkMetrics metrics) {
@@ -30,6 +41,7 @@ final class BackPressure {
     this.maxBlocked = Math.max(maxMessages, Math.min(MOST_BLOCKED, MORE_BLOCKED * maxMessages));
     this.maxBytes = config.flowingBytes();
     this.maxBlockedBytes = config.blockedBytes();
+    this.severalDestinations = config.chooser() != Chooser.SETTING;
     this.metrics = metrics;
     metrics.bounds(maxMessages, SinkConfig.MAX_IN_FLIGHT_BYTES.of(config));
   }
@@ -40,15 +52,47 @@ final class BackPressure {
    * @param flowing what waits for its turn
    * @param blocked what waits for destinations that take nothing now
    */
-  void update(Backlog flowing, Backlog blocked) {
+  void update(Backlog flowing, Backlog blocked, Predicate<String> isBlocked) {
+    List<TopicPartition> free =
+        deferred.entrySet().stream()
+            .filter(one -> !isFull(twice(blocked)) || !isBlocked.test(one.getValue()))
+            .map(Map.Entry::getKey)
+            .toList();
+    forget(free);
+    if (!paused && !free.isEmpty()) {
+      context.resume(array(free));
+    }
     if (!paused && !hasCapacityFor(flowing, blocked)) {
       paused = true;
       context.pause(array(context.assignment()));
     } else if (paused && hasCapacityFor(twice(flowing), blocked)) {
       paused = false;
-      context.resume(array(context.assignment()));
+      context.resume(
+          array(context.assignment().stream().filter(one -> !deferred.containsKey(one)).toList()));
     }
-    metrics.intake(paused ? Intake.BOUND_REACHED : Intake.RECEIVING);
+    metrics.intake(paused || !deferred.isEmpty() ? Intake.BOUND_REACHED : Intake.RECEIVING);
+  }
+
+  /** Whether further records for blocked destinations have to stay in Kafka. */
+  boolean defers(Backlog blocked) {
+    return severalDestinations && isFull(blocked);
+  }
+
+  /**
+   * Pauses a partition before a record, until its destination takes messages or capacity is free.
+   */
+  void defer(RecordOrigin next, String destination) {
+    deferred.put(next.partition(), destination);
+    context.offset(next.partition(), next.offset());
+    context.pause(next.partition());
+  }
+
+  void forget(Collection<TopicPartition> partitions) {
+    partitions.forEach(deferred::remove);
+  }
+
+  private boolean isFull(Backlog blocked) {
+    return blocked.messages() >= maxBlocked || blocked.bytes() >= maxBlockedBytes;
   }
 
   private static Backlog twice(Backlog backlog) {
@@ -60,10 +104,12 @@ final class BackPressure {
    * it takes none from others: more bytes than they have, and many more messages.
    */
   boolean hasCapacityFor(Backlog flowing, Backlog blocked) {
+    // A destination that becomes blocked brings its backlog along, beyond the limit of those.
     return flowing.messages() < maxMessages
-        && flowing.bytes() < maxBytes
-        && blocked.messages() < maxBlocked
-        && blocked.bytes() < maxBlockedBytes;
+        && flowing.bytes() + Math.max(0, blocked.bytes() - maxBlockedBytes) < maxBytes
+        && (severalDestinations
+            ? blocked.messages() < maxBlocked + MOST_BLOCKED
+            : !isFull(blocked));
   }
 
   /** Partitions that were just assigned begin like the others, whatever Connect remembers. */

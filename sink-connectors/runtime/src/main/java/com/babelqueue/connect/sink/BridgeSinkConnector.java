@@ -74,7 +74,9 @@ public abstract class BridgeSinkConnector extends SinkConnector {
   public final void start(Map<String, String> props) {
     SettingsValidation.warn(props, config(), new Rules());
     // Configurations from before this rule were accepted without it.
-    configure(props).checkDestination(SettingsValidation.failing());
+    SinkConfig config = configure(props);
+    config.checkDestination(SettingsValidation.failing());
+    ReturnTopics.warnOfOtherReaders(config);
     settings = Map.copyOf(props);
   }
 

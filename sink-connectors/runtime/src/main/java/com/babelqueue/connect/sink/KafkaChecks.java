@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.KafkaTopics;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.kafka.TopicState;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.sink.errors.OwnTopics;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * What validation checks of a connector that writes retries and dead letters to Kafka itself.
@@ -28,6 +28,7 @@ final class KafkaChecks {
   static void checkTogether(SinkConfig parsed, ConfigErrors problems) {
     KafkaSettings kafka = parsed.kafka();
     kafka.check(problems::add);
+    ReturnTopics.check(parsed, problems);
     Optional<String> decoding = ConverterCheck.firstDecoding(parsed.originalsStrings());
     if (decoding.isPresent()) {
       refuseWhatNeedsBytes(parsed, decoding.get(), problems);
@@ -83,7 +84,7 @@ final class KafkaChecks {
   }
 
   private static void checkDeadLetterTopic(SinkConfig parsed, ConfigErrors problems) {
-    for (String topic : topics(parsed)) {
+    for (String topic : parsed.topics()) {
       if (topic.equals(parsed.deadLetterTopic().render(topic))) {
         problems.add(
             SinkConfig.DEAD_LETTER_TOPIC.key(),
@@ -92,14 +93,6 @@ final class KafkaChecks {
                 + ", so the connector would read its own dead letters; choose another topic");
       }
     }
-  }
-
-  /** Those that are named one by one; none where {@code topics.regex} stands. */
-  private static List<String> topics(SinkConfig parsed) {
-    return Stream.of(parsed.originalsStrings().getOrDefault(TOPICS, "").split(",", -1))
-        .map(String::strip)
-        .filter(topic -> !topic.isEmpty())
-        .toList();
   }
 
   /**
@@ -117,8 +110,8 @@ final class KafkaChecks {
       if (ConverterCheck.firstDecoding(parsed.originalsStrings()).isPresent()) {
         return;
       }
-      for (String topic : topics(parsed)) {
-        String letters = parsed.deadLetterTopic().render(topic);
+      for (String topic : parsed.topics()) {
+        String letters = parsed.deadLetterTopic().render(ReturnAddress.workTopicOf(topic));
         if (!existing.contains(letters) && topics.state(letters) == TopicState.MISSING) {
           throw BrokerException.misconfigured(
               SinkConfig.DEAD_LETTER_TOPIC.key(),

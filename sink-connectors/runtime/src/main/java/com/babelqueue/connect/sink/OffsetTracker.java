@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class OffsetTracker {
   private static final EscapingLogger LOG = EscapingLogger.of(OffsetTracker.class);
 
+  private static final int COMPACT_AFTER = 10_000;
+
   private final Map<TopicPartition, Partition> partitions = new HashMap<>();
   private final SinkMetrics metrics;
 
@@ -46,6 +48,7 @@ public final class OffsetTracker {
     partition.rewoundTo = Long.MAX_VALUE;
     Entry entry = new Entry(partition, origin.offset(), metrics.now());
     partition.open.addLast(entry);
+    partition.compact();
     return entry;
   }
 
@@ -65,6 +68,12 @@ public final class OffsetTracker {
     }
     partitions.put(name, rewound);
     return rewound.rewoundTo;
+  }
+
+  /** No commit passes a record that was not accepted, and that Connect is to deliver again. */
+  void stopAt(RecordOrigin origin) {
+    partitions.computeIfAbsent(origin.partition(), name -> new Partition()).rewoundTo =
+        origin.offset();
   }
 
   /** Begins partitions afresh, whatever was known of them. */
@@ -154,6 +163,22 @@ public final class OffsetTracker {
     /** Ticker value. */
     private long watchedSince;
 
+    /** How many done records have left {@link #open} early. */
+    private long compacted;
+
+    /** The size at which {@link #open} is next rid of what is done. */
+    private int compactAt = COMPACT_AFTER;
+
+    /** Any number of records may be done behind one whose destination is blocked. */
+    private void compact() {
+      if (open.size() >= compactAt) {
+        int before = open.size();
+        open.removeIf(Entry::isDone);
+        compacted += before - open.size();
+        compactAt = 2 * open.size() + COMPACT_AFTER;
+      }
+    }
+
     /** The first offset that is not done; the largest value where there is none. */
     private long firstOpen() {
       return open.isEmpty() ? rewoundTo : open.getFirst().offset;
@@ -187,7 +212,8 @@ public final class OffsetTracker {
       done = true;
       while (!partition.open.isEmpty() && partition.open.peekFirst().done) {
         partition.open.removeFirst();
-        partition.uncommitted++;
+        partition.uncommitted += 1 + partition.compacted;
+        partition.compacted = 0;
       }
     }
   }

@@ -62,11 +62,25 @@ final class RecordProcessor {
   }
 
   /** Takes records over; no commit passes them until they are done. */
-  void take(Collection<SinkRecord> records) {
+  void take(Collection<SinkRecord> records, BackPressure backPressure) {
+    boolean defers = backPressure.defers(pipeline.blocked());
+    Set<TopicPartition> deferred = new HashSet<>();
     for (SinkRecord consumed : records) {
       RecordOrigin origin = RecordOrigin.of(consumed);
+      if (defers && deferred.contains(origin.partition())) {
+        continue;
+      }
       SinkRecord record = mapper.styled(consumed);
-      arrived.add(new Arrival(record, origin, offsets.take(origin), map(record, origin)));
+      MessageMappingResult mapped = map(record, origin);
+      if (defers
+          && mapped instanceof MessageMappingResult.Message next
+          && pipeline.isBlocked(next.message().queue())) {
+        deferred.add(origin.partition());
+        offsets.stopAt(origin);
+        backPressure.defer(origin, next.message().queue());
+        continue;
+      }
+      arrived.add(new Arrival(record, origin, offsets.take(origin), mapped));
       metrics.received.increment();
     }
     if (!records.isEmpty()) {
@@ -153,6 +167,15 @@ final class RecordProcessor {
       entry.done();
       if (mapped instanceof MessageMappingResult.Skipped) {
         metrics.skippedNullValues.increment();
+      } else if (mapped instanceof MessageMappingResult.OfOtherSink other) {
+        if (metrics.ofOtherSinks.sum() == 0) {
+          LOG.info(
+              "Task {} skips the retries and redrives of other sinks, first one of group {} at {}",
+              task,
+              other.group(),
+              origin);
+        }
+        metrics.ofOtherSinks.increment();
       } else if (aside.add(origin.partition().topic())) {
         LOG.warn(
             "Task {} skips the records of {}, which it wrote there itself; change {} so that it does not match"

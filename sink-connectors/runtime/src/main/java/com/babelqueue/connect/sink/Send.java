@@ -20,6 +20,11 @@ public interface Send {
   /** The broker confirmed that it holds the message. */
   void sent();
 
+  /** The broker has no subscriber for the message, and the settings let such messages go. */
+  default void unrouted() {
+    sent();
+  }
+
   /**
    * The broker could not take it now, for a reason that passes by itself and says nothing about the
    * message: throttling, a failed entry of a batch, a busy server. It is sent again, before

@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.idempotency.IdempotencySettings;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTiers;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.message.HeaderRenames;
 import com.babelqueue.connect.broker.message.NativeFields;
 import com.babelqueue.connect.broker.settings.BridgeConfig;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.jspecify.annotations.Nullable;
@@ -171,12 +173,21 @@ public abstract class SinkConfig extends BridgeConfig {
   /** Several times as much is nothing to a heap, and a smaller part would hold few messages. */
   private static final long UNDIVIDED_BYTES = 4L << 20;
 
+  private final List<String> topics;
+  private final String group;
+
   /**
    * @param definition the broker's keys and, through {@link #defineCommon}, the common ones
    * @param props the connector's or the task's settings
    */
   protected SinkConfig(ConfigDef definition, Map<String, String> props) {
     super(definition, props);
+    this.topics =
+        Stream.of(props.getOrDefault("topics", "").split(",", -1))
+            .map(String::strip)
+            .filter(topic -> !topic.isEmpty())
+            .toList();
+    this.group = ReturnAddress.groupOf(props);
   }
 
   /**
@@ -363,6 +374,24 @@ public abstract class SinkConfig extends BridgeConfig {
   /** The retry tiers; none unless configured (TIER-1). */
   public final RetryTiers retryTiers() {
     return RetryTiers.parse(RETRY_TIERS.key(), RETRY_TIERS.of(this));
+  }
+
+  /** The topics that are named one by one; none where {@code topics.regex} stands. */
+  final List<String> topics() {
+    return topics;
+  }
+
+  /** Where this sink's retries and redrives of a work topic go. */
+  public final ReturnAddress returnAddress(String work) {
+    return ReturnAddress.of(work, topics, group);
+  }
+
+  /** Whether a record of a topic is another sink's. */
+  public final boolean leavesTo(ReturnAddress owner, String consumed) {
+    // Whoever names a return topic has taken it over, as a renamed sink does.
+    return owner.appliesTo(consumed)
+        && !owner.group().equals(group)
+        && !(consumed.contains(ReturnAddress.INFIX) && topics.contains(consumed));
   }
 
   public final TopicTemplate deadLetterTopic() {

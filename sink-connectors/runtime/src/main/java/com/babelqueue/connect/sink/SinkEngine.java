@@ -152,7 +152,7 @@ final class SinkEngine {
    */
   void put(Collection<SinkRecord> records) {
     failure.raise();
-    processor.take(records);
+    processor.take(records, backPressure);
     try {
       admit();
       linger.readAnswers(this::hasCapacity);
@@ -171,7 +171,7 @@ final class SinkEngine {
       failure.add(e);
     }
     duplicates.flush();
-    backPressure.update(flowing(), pipeline.blocked());
+    backPressure.update(flowing(), pipeline.blocked(), pipeline::isBlocked);
     callAgain(!records.isEmpty() && hasCapacity());
     offsets.showOldest();
     stalls.update();
@@ -269,6 +269,7 @@ final class SinkEngine {
   void close(Collection<TopicPartition> partitions) {
     offsets.forget(partitions);
     dropRecords(partitions);
+    backPressure.forget(partitions);
     connection.revoked(partitions);
   }
 

@@ -18,6 +18,8 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   public final LongAdder sent = new LongAdder();
   public final LongAdder retried = new LongAdder();
   public final LongAdder refused = new LongAdder();
+  public final LongAdder ofOtherSinks = new LongAdder();
+  public final LongAdder unrouted = new LongAdder();
   public final LongAdder faults = new LongAdder();
   public final LongAdder skippedNullValues = new LongAdder();
   public final LongAdder gateRefusals = new LongAdder();
@@ -135,5 +137,15 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   @Override
   public long getInFlightBytes() {
     return inFlightBytes.get();
+  }
+
+  @Override
+  public long getSkippedForOtherSinks() {
+    return ofOtherSinks.sum();
+  }
+
+  @Override
+  public long getUnrouted() {
+    return unrouted.sum();
   }
 }

@@ -28,6 +28,12 @@ public interface SinkMetricsMXBean extends TaskStateMXBean {
   /** Tombstones that were skipped. */
   long getSkippedNullValues();
 
+  /** Retries and redrives that were skipped because they belong to another sink. */
+  long getSkippedForOtherSinks();
+
+  /** Confirmed messages that had no subscriber, with {@code rabbitmq.unroutable=drop}. */
+  long getUnrouted();
+
   /** Records that the schema version gate refused. */
   long getGateRefusals();
 

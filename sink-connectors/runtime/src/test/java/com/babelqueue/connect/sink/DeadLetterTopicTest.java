@@ -50,7 +50,8 @@ class DeadLetterTopicTest {
             "bq-schema-version=1",
             "bq-source-lang=php",
             "bq-attempts=1",
-            "bq-original-topic=orders");
+            "bq-original-topic=orders",
+            "bq-sink=orders:connect-bridge");
     assertThat(letter.timestamp()).as("KFK-9: now").isNull();
   }
 
@@ -130,7 +131,9 @@ class DeadLetterTopicTest {
             header -> assertThat(header).startsWith("bq-error-detail=").doesNotContain("99.90"),
             header -> assertThat(header).isEqualTo("bq-error-origin=kafka:orders"),
             header -> assertThat(header).isEqualTo("bq-error-message-id=0-7"));
-    assertThat(headers(letter)).hasSize(before.size() + 4);
+    assertThat(headers(letter))
+        .hasSize(before.size() + 5)
+        .endsWith("bq-sink=orders:connect-bridge");
     assertThat(letter.timestamp()).isNull();
     assertThat(letter.partition()).isNull();
   }
@@ -172,7 +175,7 @@ class DeadLetterTopicTest {
     ProducerRecord<byte[], byte[]> letter =
         deadLetter(record(null, utf8("no json"), "bq-error-reason", utf8("old")));
 
-    assertThat(headers(letter)).contains("bq-error-reason=malformed_json").hasSize(4);
+    assertThat(headers(letter)).contains("bq-error-reason=malformed_json").hasSize(5);
   }
 
   @Test

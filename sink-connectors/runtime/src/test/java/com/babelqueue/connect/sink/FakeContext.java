@@ -1,5 +1,6 @@
 package com.babelqueue.connect.sink;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import org.apache.kafka.connect.sink.SinkTaskContext;
 final class FakeContext implements SinkTaskContext {
   final Set<TopicPartition> assignment = new HashSet<>();
   final Set<TopicPartition> paused = new HashSet<>();
+  final Map<TopicPartition, Long> seeks = new HashMap<>();
 
   /** The last timeout asked for; -1 for none. */
   long timeout = -1;
@@ -34,7 +36,7 @@ final class FakeContext implements SinkTaskContext {
 
   @Override
   public void offset(TopicPartition partition, long offset) {
-    throw new AssertionError("a sink never moves the consumer");
+    seeks.put(partition, offset);
   }
 
   @Override

@@ -35,7 +35,7 @@ class KafkaWritesTest {
   @Test
   void theOffsetWaitsForTheAcknowledgement() {
     kafka.mute = true;
-    walk.sender.script("b", send -> send.refused("full", "no room"));
+    walk.sender.script("b", send -> send.unroutable("no_route", "nobody"));
     walk.put(
         List.of(
             Records.envelope(ORDERS_0, 0, "a"),

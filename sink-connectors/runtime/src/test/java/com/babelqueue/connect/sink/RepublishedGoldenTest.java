@@ -1,5 +1,7 @@
 package com.babelqueue.connect.sink;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.babelqueue.connect.contract.GoldenFile;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,6 +100,9 @@ class RepublishedGoldenTest {
   /** The wording of the detail is for people, and may change. */
   private void assertUnchanged(String name) {
     ProducerRecord<byte[], byte[]> record = kafka.only();
+    // Releases before 1.2.0 wrote all but this header.
+    assertThat(ScriptedKafka.headers(record)).endsWith("bq-sink=orders:connect-bridge");
+    record.headers().remove("bq-sink");
     golden.assertUnchanged(name + " topic", record.topic());
     golden.assertUnchanged(
         name + " headers",

@@ -71,7 +71,7 @@ class RetryRecordTest {
             "bq-delay=5000",
             "bq-original-topic=orders");
     List<String> forwarded = headers(kafka.only());
-    assertThat(forwarded.subList(8, forwarded.size())).containsExactlyElementsOf(before);
+    assertThat(forwarded.subList(8, forwarded.size() - 1)).containsExactlyElementsOf(before);
     assertThat(kafka.only().headers().toArray()[8].value()).containsExactly(0, 0xfe);
   }
 
@@ -98,7 +98,12 @@ class RetryRecordTest {
     assertThat(kafka.only().topic()).isEqualTo("orders.retry.2");
     assertThat(kafka.only().value()).isEqualTo(raw);
     assertThat(headers(kafka.only()))
-        .containsExactly("x=y", "bq-attempts=2", "bq-delay=30000", "bq-original-topic=orders");
+        .containsExactly(
+            "x=y",
+            "bq-attempts=2",
+            "bq-delay=30000",
+            "bq-original-topic=orders",
+            "bq-sink=orders:connect-bridge");
   }
 
   @Test

@@ -136,7 +136,7 @@ class RetryTopicsTest {
   @Test
   void retriesAreCountedPerTopicAndDoNotHoldTheLane() {
     SinkWalk walk = SinkWalk.writingTo(kafka, settings()).open(ORDERS_0);
-    walk.sender.script("b", send -> send.refused("full", "no room"));
+    walk.sender.script("b", send -> send.unroutable("no_route", "nobody"));
 
     walk.put(Records.of(ORDERS_0, 0, "a", "b", "c"));
     walk.put(Records.of(ORDERS_0, 3, "d"));

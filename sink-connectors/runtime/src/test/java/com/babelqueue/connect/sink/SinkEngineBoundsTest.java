@@ -93,7 +93,7 @@ class SinkEngineBoundsTest {
           List.of(text ? record.newRecord(record.topic(), 0, null, null, null, mib, 0L) : record));
     }
 
-    assertThat(taken).as("MiB; text is held as bytes too").isEqualTo(held);
+    assertThat(walk.metrics.getReceived()).as("MiB; text is held as bytes too").isEqualTo(held);
   }
 
   @Test

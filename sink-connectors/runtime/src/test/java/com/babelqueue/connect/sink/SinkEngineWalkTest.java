@@ -99,6 +99,8 @@ class SinkEngineWalkTest {
       }
     }
     walk.put(records);
+    positions.putAll(walk.context.seeks);
+    walk.context.seeks.clear();
   }
 
   private void answer(Answer answer) {

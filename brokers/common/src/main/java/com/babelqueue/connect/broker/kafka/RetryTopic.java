@@ -64,7 +64,7 @@ public record RetryTopic(String workTopic, int tier) {
     return parse(topic)
         .map(RetryTopic::workTopic)
         .or(() -> workTopicOfDeadLetters(topic))
-        .orElse(topic);
+        .orElseGet(() -> ReturnAddress.workTopicOf(topic));
   }
 
   /** The dead-letter topic of a work topic by its usual name. */

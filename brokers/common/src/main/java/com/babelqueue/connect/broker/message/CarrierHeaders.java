@@ -42,6 +42,7 @@ public final class CarrierHeaders {
         && (name.equals(ContractHeaders.ATTEMPTS)
             || name.equals(ContractHeaders.DELAY)
             || name.equals(ContractHeaders.ORIGINAL_TOPIC)
+            || name.equals(ContractHeaders.SINK)
             || name.startsWith("bq-error-"));
   }
 

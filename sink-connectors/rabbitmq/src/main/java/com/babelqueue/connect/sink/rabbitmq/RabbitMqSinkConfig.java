@@ -53,6 +53,19 @@ public final class RabbitMqSinkConfig extends SinkConfig {
                   + "; without one, or where a record has no value for a variable, the empty one. A "
                   + "message that no queue is bound for is refused with no_route.");
 
+  /** What happens to a message that an exchange routes nowhere. */
+  enum Unroutable {
+    RETRY,
+    DROP
+  }
+
+  static final Setting<Unroutable> UNROUTABLE =
+      Setting.oneOf("rabbitmq.unroutable", Unroutable.RETRY)
+          .medium(
+              "Messages without a subscriber",
+              "What happens to a message that rabbitmq.exchange routes to no queue: retry (see refused.timeout.ms) or drop"
+                  + " (it is counted as Unrouted and is gone, as is usual for publish and subscribe).");
+
   static final Setting<List<String>> ROUTING_KEY_ALLOWED =
       Setting.list(ROUTING_KEY + AllowedNames.SUFFIX, List.of(), new AllowedNames.Validator())
           .medium(
@@ -133,7 +146,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
         .allowedNames(QUEUE)
         .add(EXCHANGE)
         .allowedNames(EXCHANGE)
-        .addWith(Map.of(EXCHANGE, "."), ROUTING_KEY)
+        .addWith(Map.of(EXCHANGE, "."), ROUTING_KEY, UNROUTABLE)
         .addWith(Map.of(ROUTING_KEY, "\\$\\{"), ROUTING_KEY_ALLOWED)
         .add(MAX_MESSAGE_BYTES, HeaderTypes.SETTING);
     new ConfigSection(def, "RabbitMQ delays")

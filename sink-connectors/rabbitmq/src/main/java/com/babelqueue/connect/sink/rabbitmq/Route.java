@@ -10,9 +10,19 @@ import org.jspecify.annotations.Nullable;
  * @param mandatory whether the broker is to return a message that has no route
  * @param delayMs for the header {@code x-delay}; null leaves it out
  */
-record Route(String exchange, String routingKey, boolean mandatory, @Nullable Long delayMs) {
+record Route(
+    String exchange,
+    String routingKey,
+    boolean mandatory,
+    @Nullable Long delayMs,
+    boolean mayBeDropped) {
   /** Stands before a routing key that the user may not publish with. */
   private static final String TOPIC = "topic '";
+
+  /** One that has to end in a queue. */
+  Route(String exchange, String routingKey, boolean mandatory, @Nullable Long delayMs) {
+    this(exchange, routingKey, mandatory, delayMs, false);
+  }
 
   /** Whether the broker's refusal names this exchange, and this routing key if it names one. */
   boolean isNamedIn(String refusal) {

@@ -28,6 +28,7 @@ final class Routing {
 
   private final RabbitMqSinkConfig config;
   private final Topology topology;
+  private final boolean drops;
 
   /** Null when a record may choose any. */
   private final @Nullable AllowedNames routingKeys;
@@ -35,6 +36,7 @@ final class Routing {
   Routing(RabbitMqSinkConfig config, Topology topology) {
     this.config = config;
     this.topology = topology;
+    this.drops = RabbitMqSinkConfig.UNROUTABLE.of(config) == RabbitMqSinkConfig.Unroutable.DROP;
     this.routingKeys = config.allowedRoutingKeys();
   }
 
@@ -58,7 +60,7 @@ final class Routing {
     }
     if (config.toExchange()) {
       topology.needExchange(destination);
-      return new Route(destination, routingKey, true, null);
+      return new Route(destination, routingKey, true, null, drops);
     }
     topology.needQueue(destination);
     return new Route(DEFAULT_EXCHANGE, destination, true, null);

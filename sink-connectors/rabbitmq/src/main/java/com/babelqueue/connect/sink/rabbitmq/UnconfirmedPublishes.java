@@ -200,7 +200,15 @@ final class UnconfirmedPublishes {
       if (returned == null) {
         return false;
       }
-      send.unroutable("no_route", returned + ": " + route.describe());
+      if (route.mayBeDropped()) {
+        send.unrouted();
+      } else {
+        String remedy =
+            route.exchange().isEmpty()
+                ? ""
+                : "; bind a queue, or set " + RabbitMqSinkConfig.UNROUTABLE + "=drop";
+        send.unroutable("no_route", returned + ": " + route.describe() + remedy);
+      }
       return true;
     }
   }

@@ -11,19 +11,29 @@ import com.babelqueue.connect.contract.KafkaRights;
 import com.babelqueue.connect.contract.LeastRights;
 import com.babelqueue.connect.contract.Stage;
 import com.babelqueue.connect.contract.SystemTest;
+import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.TopicReader;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
 import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import com.rabbitmq.client.GetResponse;
+import java.lang.management.ManagementFactory;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The whole way of a message that fails, over three connectors: the sink puts what a full queue
@@ -233,5 +243,138 @@ class RabbitMqRetryIT {
     settings.put("retry.topics.create", "true");
     settings.putAll(atKafka("kafka.client.* with mode=retry", "retry.topics.create=true"));
     return settings;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void retriesAndRedrivesReachOnlyTheSinkThatFailed(boolean returnTopic) throws Exception {
+    String name = "shared-" + returnTopic;
+    prepare(name, ".retry.1", ".dlq", ".return-to.full");
+    fill(name);
+    broker.createQueue(name + "-healthy");
+    stage
+        .rest()
+        .put(
+            name + "-healthy",
+            Stage.sinkSettings(name, 100, broker.sink(name + "-healthy", broker.address())));
+    String topics = returnTopic ? name + "," + name + ".return-to.full" : name;
+    Map<String, String> failing =
+        with(sink(name), "topics", topics, "rabbitmq.queue", "${topic}", "retry.tiers", "200ms");
+    stage.rest().put(name, failing);
+    Map<String, String> reinjector =
+        Stage.settings(Map.of("connector.class", "ReinjectSinkConnector"));
+    stage
+        .rest()
+        .put(name + "-back", with(reinjector, "topics", name + ".retry.1", "retry.tiers", "200ms"));
+    stage.feed(name, null, Envelopes.of(1), Map.of());
+    read(name + ".dlq", 1);
+    broker.receive(name, 1, LIMIT);
+
+    Map<String, String> redrive = with(reinjector, "topics", name + ".dlq", "mode", "redrive");
+    if (returnTopic) {
+      stage.rest().put(name + "-redrive", redrive);
+      assertThat(broker.receive(name, 1, LIMIT).get(0).getBody())
+          .asString(UTF_8)
+          .isEqualTo(Envelopes.of(1));
+      read(name + ".return-to.full", 3);
+    } else {
+      stage.rest().delete(name);
+      stage.rest().put(name + "-redrive", redrive);
+      stage.awaitCommitted(name + "-redrive", name + ".dlq", 0);
+      stage.awaitCommitted(name + "-healthy", name, 3);
+      assertThat(broker.ready(name + "-healthy")).isOne();
+      stage.rest().put(name + "-redrive", with(redrive, "redrive.sink", name + "-healthy"));
+    }
+    stage.awaitCommitted(name + "-healthy", name, returnTopic ? 1 : 4);
+    assertThat(broker.ready(name + "-healthy")).isEqualTo(returnTopic ? 1 : 2);
+    stage.rest().statuses().keySet().stream()
+        .filter(one -> one.startsWith(name))
+        .forEach(stage.rest()::delete);
+  }
+
+  @Test
+  void aFullQueuePausesOnlyItsOwnTopic() throws Exception {
+    prepare("jammed", "-not");
+    fill("jammed");
+    broker.createQueue("jammed-not");
+    feed("jammed", 3_000, number -> "" + number);
+    stage
+        .rest()
+        .put(
+            "jammed",
+            with(
+                sink("jammed"),
+                "topics",
+                "jammed,jammed-not",
+                "rabbitmq.queue",
+                "${topic}",
+                "message.format",
+                "raw",
+                "max.in.flight.messages",
+                "50"));
+    Await.until(
+        "a partition is paused",
+        LIMIT,
+        () ->
+            (Long) counter("jammed", "Received") >= 500
+                && counter("jammed", "Intake").equals("bound reached"));
+    feed("jammed-not", 100, number -> "" + number);
+    assertThat(broker.receive("jammed-not", 100, LIMIT)).hasSize(100);
+    broker.createQueue("jammed", Map.of());
+    stage.awaitCommitted("jammed", "jammed", 3_000);
+    assertThat(broker.take("jammed", 3_000, LIMIT))
+        .map(NativeMessage::text)
+        .isEqualTo(IntStream.range(0, 3_000).mapToObj(Integer::toString).toList());
+    stage.rest().delete("jammed");
+  }
+
+  @Test
+  void eventsWithoutASubscriberAreCountedAndHoldUpNoOther() throws Exception {
+    stage.createTopic("events");
+    broker.createQueue("subscriber");
+    broker.channel().queueBind("subscriber", "amq.topic", "type-0");
+    feed("events", 2_000, number -> "{\"type\":\"type-" + number % 2 + "\"}");
+    Map<String, String> sink =
+        with(
+            sink("events"),
+            "rabbitmq.exchange",
+            "amq.topic",
+            "rabbitmq.routing.key",
+            "${body.type}",
+            "rabbitmq.unroutable",
+            "drop",
+            "message.format",
+            "raw");
+    sink.remove("rabbitmq.queue");
+    stage.rest().put("events", sink);
+    stage.awaitCommitted("events", "events", 2_000);
+    assertThat(broker.ready("subscriber")).isEqualTo(1_000);
+    assertThat(counter("events", "Unrouted")).isEqualTo(1_000L);
+    stage.rest().delete("events");
+  }
+
+  private static Object counter(String sink, String name) throws Exception {
+    ObjectName task =
+        new ObjectName("babelqueue.connect:type=sink-task,connector=" + sink + ",task=0");
+    MBeanServer server = ManagementFactory.getPlatformMBeanServer();
+    return server.isRegistered(task) ? server.getAttribute(task, name) : 0L;
+  }
+
+  private static void feed(String topic, int count, IntFunction<String> body) throws Exception {
+    stage.feed(
+        IntStream.range(0, count)
+            .mapToObj(
+                number ->
+                    new ProducerRecord<byte[], byte[]>(topic, body.apply(number).getBytes(UTF_8)))
+            .toList());
+  }
+
+  private static Map<String, String> with(Map<String, String> settings, String... pairs) {
+    Map<String, String> more = new HashMap<>(settings);
+    more.put("kafka.bootstrap.servers", stage.kafka().bootstrapServers());
+    for (int i = 0; i < pairs.length; i += 2) {
+      more.put(pairs[i], pairs[i + 1]);
+    }
+    return more;
   }
 }

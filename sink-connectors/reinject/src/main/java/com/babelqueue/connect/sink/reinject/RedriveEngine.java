@@ -155,6 +155,7 @@ final class RedriveEngine implements TaskEngine {
     } else if (!over && clock.millis() - busyAt >= IDLE_MS) {
       over = true;
       LOG.info("{}: {}", task, summary());
+      run.recipients().warnings().forEach(warning -> LOG.warn("{}: {}", task, warning));
     }
   }
 
@@ -194,6 +195,8 @@ final class RedriveEngine implements TaskEngine {
               + ReinjectConfig.REDRIVE_TOPIC
               + " to a topic that a sink returns to the queue; see docs/avro.md)";
       case NO_TARGET -> " (add it to " + ReinjectConfig.WORK_TOPICS + ")";
+      case NO_SINK ->
+          " (start it and restart this connector, or set " + ReinjectConfig.REDRIVE_SINK + ")";
       case TOO_LARGE -> " (raise the topic's max.message.bytes)";
       case ALREADY_REDRIVEN, NOT_SELECTED, INCOMPLETE -> "";
     };

@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaReader;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
+import com.babelqueue.connect.broker.kafka.TopicReaders;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.reinject.redrive.Ledger;
 import com.babelqueue.connect.sink.reinject.redrive.TopicLedger;
@@ -14,6 +15,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +81,11 @@ final class RedriveLedgers implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  /** The topics that a group reads now. Only after {@link #of}. */
+  Set<String> topicsOf(String group) throws BrokerException, InterruptedException {
+    return TopicReaders.topicsOf(Objects.requireNonNull(kafka), group);
   }
 
   private Start start(KafkaReader reader, TopicPartition at)
@@ -147,6 +155,12 @@ final class RedriveLedgers implements AutoCloseable {
               .orElseThrow(() -> BrokerException.outage("Kafka has no topic " + name, null));
       topic = new Topic(range, ledger(reader, range));
       topics.put(name, topic);
+      if (config.selection().dryRun()) {
+        for (String work : config.workTopics()) {
+          TopicReaders.warning(reader, work, Set.of())
+              .ifPresent(warning -> LOG.warn("{}", warning));
+        }
+      }
     }
     return topic;
   }

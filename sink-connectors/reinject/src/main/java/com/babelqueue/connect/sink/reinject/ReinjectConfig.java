@@ -8,6 +8,7 @@ import com.babelqueue.connect.broker.RotatableConfig;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTiers;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
@@ -136,6 +137,13 @@ final class ReinjectConfig extends RotatableConfig {
                   + " came from, provided that work.topics lists it or the dead-letter topic is"
                   + " named after it.");
 
+  static final Setting<String> REDRIVE_SINK =
+      Setting.text("redrive.sink", "")
+          .medium(
+              "Target sink",
+              "The name or consumer group of the sink that gets all redriven records, or * for every sink."
+                  + " If empty, a sink's dead letter returns to that sink alone.");
+
   private static final Setting<RecordTime> REDRIVE_TIMESTAMP =
       Setting.oneOf("redrive.timestamp", RecordTime.CREATED_AT)
           .low(
@@ -182,6 +190,7 @@ final class ReinjectConfig extends RotatableConfig {
             REDRIVE_MAX,
             REDRIVE_DRY_RUN,
             REDRIVE_TOPIC,
+            REDRIVE_SINK,
             REDRIVE_BYPASS,
             REDRIVE_TIMESTAMP);
     ConnectionKeys.addTo(
@@ -293,8 +302,7 @@ final class ReinjectConfig extends RotatableConfig {
 
   /** The group in which Connect commits this connector's offsets. */
   String consumerGroup() {
-    return originalsStrings()
-        .getOrDefault("consumer.override.group.id", "connect-" + connectorName());
+    return ReturnAddress.groupOf(originalsStrings());
   }
 
   /** The number of the task; 0 for the connector itself. */

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.sink.reinject.redrive.Recipients;
 import com.babelqueue.connect.sink.reinject.redrive.Redrive;
 import java.time.Clock;
 import java.util.Collection;
@@ -65,7 +66,13 @@ public final class ReinjectSinkTask extends SinkTask {
       engine = new ReinjectEngine(context, parked, clock);
     } else {
       ledgers = new RedriveLedgers(config, clientId, writer::write, clock);
-      Redrive run = new Redrive(config.selection(), config.redriveTarget(), writer::write, clock);
+      Redrive run =
+          new Redrive(
+              config.selection(),
+              config.redriveTarget(),
+              new Recipients(ReinjectConfig.REDRIVE_SINK.of(config), ledgers::topicsOf),
+              writer::write,
+              clock);
       engine = new RedriveEngine(task, context, run, ledgers::of, outages, metrics, clock);
     }
     registration =

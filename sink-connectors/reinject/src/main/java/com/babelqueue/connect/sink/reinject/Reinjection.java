@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink.reinject;
 import com.babelqueue.connect.broker.kafka.CarriedRecord;
 import com.babelqueue.connect.broker.kafka.RetryTiers;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.logging.ConnectErrors;
@@ -67,6 +68,10 @@ final class Reinjection {
                             + " tiers"));
     CarriedRecord carried = CarriedRecord.of(record);
     String target = target(carried.header(ContractHeaders.ORIGINAL_TOPIC), parked);
+    ReturnAddress owner = ReturnAddress.parse(carried.header(ContractHeaders.SINK));
+    if (owner != null && owner.appliesTo(target)) {
+      target = owner.topic();
+    }
     carried.drop(ContractHeaders.DELAY).drop(ContractHeaders.ORIGINAL_TOPIC);
     return new Decision(due(record, parked), carried.to(target));
   }

@@ -10,6 +10,7 @@ import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.contract.GoldenFile;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
 import com.babelqueue.connect.sink.reinject.redrive.Ledger;
+import com.babelqueue.connect.sink.reinject.redrive.Recipients;
 import com.babelqueue.connect.sink.reinject.redrive.Redrive;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveSelection;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveTarget;
@@ -174,6 +175,7 @@ class RedriveEngineTest {
             new RedriveSelection(
                 DeadLetterFilter.ALL, MessageFormat.BABELQUEUE, max, false, dryRun),
             new RedriveTarget("", Set.of(), false, true),
+            new Recipients(Recipients.ALL, group -> Set.of()),
             (record, result) -> {
               written.add(record.topic());
               result.accept(null);

@@ -9,6 +9,7 @@ import com.babelqueue.connect.broker.kafka.RecordWriter;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
 import com.babelqueue.connect.sink.reinject.redrive.PartitionRedrive;
+import com.babelqueue.connect.sink.reinject.redrive.Recipients;
 import com.babelqueue.connect.sink.reinject.redrive.Redrive;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveSelection;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveTarget;
@@ -290,7 +291,8 @@ class RedriveTest {
           }
           result.accept(failure);
         };
-    run = new Redrive(which, where, writer, clock);
+    run =
+        new Redrive(which, where, new Recipients(Recipients.ALL, group -> Set.of()), writer, clock);
     PartitionRedrive partition = run.open(letters[0].partition(), 100, ledger);
     for (Parcel letter : letters) {
       letter.addTo(partition);

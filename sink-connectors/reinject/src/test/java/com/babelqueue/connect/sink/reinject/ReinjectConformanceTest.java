@@ -15,6 +15,7 @@ import com.babelqueue.connect.conformance.SuiteTests;
 import com.babelqueue.connect.sink.reinject.Reinjection.Decision;
 import com.babelqueue.connect.sink.reinject.redrive.Ledger;
 import com.babelqueue.connect.sink.reinject.redrive.PartitionRedrive;
+import com.babelqueue.connect.sink.reinject.redrive.Recipients;
 import com.babelqueue.connect.sink.reinject.redrive.Redrive;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveTarget;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -136,7 +137,12 @@ class ReinjectConformanceTest {
           result.accept(null);
         };
     PartitionRedrive redrive =
-        new Redrive(RedriveTest.envelopesOnly(), target, writer, new SettableClock())
+        new Redrive(
+                RedriveTest.envelopesOnly(),
+                target,
+                new Recipients(Recipients.ALL, group -> Set.of()),
+                writer,
+                new SettableClock())
             .open(parcel.partition(), 100, ledger);
     parcel.addTo(redrive);
     try {

@@ -1,6 +1,9 @@
 package com.babelqueue.connect.sink.errors;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.babelqueue.connect.broker.kafka.CarriedRecord;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.DeadLetter;
@@ -60,6 +63,7 @@ final class DeadLetterTopic implements ErrantRecordHandler {
         errant.envelope() == null
             ? explained(inFormat(carried, errant, work), errant).to(topic)
             : annotated(carried, errant, errant.envelope(), reason, work.name(), topic);
+    nameOwner(letter, work);
     return writes.add(
         errant.origin(),
         SinkConfig.DEAD_LETTER_TOPIC.key(),
@@ -74,6 +78,16 @@ final class DeadLetterTopic implements ErrantRecordHandler {
     return carried.to(
         WorkTopic.of(carried, errant.origin(), workTopics)
             .deadLetterTopic(template, errant.origin()));
+  }
+
+  /** Names this sink in a record, unless that returns to a topic that only others may read. */
+  void nameOwner(ProducerRecord<byte[], byte[]> record, WorkTopic work) {
+    record.headers().remove(ContractHeaders.SINK);
+    if (ReturnAddress.workTopicOf(work.consumed()).equals(work.name())) {
+      record
+          .headers()
+          .add(ContractHeaders.SINK, config.returnAddress(work.name()).header().getBytes(UTF_8));
+    }
   }
 
   private CarriedRecord inFormat(CarriedRecord carried, ErrantRecord errant, WorkTopic work) {

@@ -67,6 +67,7 @@ final class RetryTopics implements ErrantRecordHandler {
         errant.envelope() == null
             ? raw(carried, next, delay, work.name()).to(topic)
             : republished(carried, errant.envelope(), next, delay, work.name(), topic);
+    deadLetters.nameOwner(retry, work);
     return writes.add(
         errant.origin(),
         SinkConfig.RETRY_TIERS.key(),

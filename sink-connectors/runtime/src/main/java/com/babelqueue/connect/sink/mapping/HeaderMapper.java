@@ -38,7 +38,11 @@ public final class HeaderMapper {
 
   /** What retry topics and delays put on any record. */
   private static final Set<String> RETRY =
-      Set.of(ContractHeaders.ATTEMPTS, ContractHeaders.DELAY, ContractHeaders.ORIGINAL_TOPIC);
+      Set.of(
+          ContractHeaders.ATTEMPTS,
+          ContractHeaders.DELAY,
+          ContractHeaders.ORIGINAL_TOPIC,
+          ContractHeaders.SINK);
 
   private final HeaderFilter filter;
   private final Set<String> bookkeeping;
@@ -58,6 +62,7 @@ public final class HeaderMapper {
     Set<String> names = new HashSet<>(ContractHeaders.PROJECTED);
     names.add(ContractHeaders.DELAY);
     names.add(ContractHeaders.ORIGINAL_TOPIC);
+    names.add(ContractHeaders.SINK);
     return Set.copyOf(names);
   }
 

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.sink.mapping;
 
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.message.MessageProperty;
@@ -62,6 +63,7 @@ public final class MessageMapper {
   private final NullValues nullValues;
   private final PoisonPolicy poisonPolicy;
   private final OwnTopics own;
+  private final SinkConfig config;
   private final SinkMetrics metrics;
 
   public MessageMapper(SinkConfig config, SinkMetrics metrics) {
@@ -76,6 +78,7 @@ public final class MessageMapper {
     this.goesByTopic = takesTopic(destination) || (route != null && takesTopic(route));
     this.nullValues = config.nullValues();
     this.poisonPolicy = config.poisonPolicy();
+    this.config = config;
     this.own = new OwnTopics(config);
     this.metrics = metrics;
   }
@@ -88,12 +91,28 @@ public final class MessageMapper {
    * The record for {@link #map}, and for a retry or dead-letter topic: in the sink's JSON style.
    */
   public SinkRecord styled(SinkRecord consumed) {
-    return style == JsonStyle.PLAIN ? PlainJson.of(consumed) : consumed;
+    SinkRecord record = style == JsonStyle.PLAIN ? PlainJson.of(consumed) : consumed;
+    // A returned record is routed as its original was.
+    return record.topic() == null || !record.topic().contains(ReturnAddress.INFIX)
+        ? record
+        : record.newRecord(
+            ReturnAddress.workTopicOf(record.topic()),
+            record.kafkaPartition(),
+            record.keySchema(),
+            record.key(),
+            record.valueSchema(),
+            record.value(),
+            record.timestamp());
   }
 
   public MessageMappingResult map(SinkRecord record, RecordOrigin origin) {
     if (own.hold(origin.partition().topic())) {
       return new MessageMappingResult.Aside();
+    }
+    ReturnAddress owner =
+        ReturnAddress.parse(HeaderText.of(HeaderText.last(record.headers(), ContractHeaders.SINK)));
+    if (owner != null && config.leavesTo(owner, origin.partition().topic())) {
+      return new MessageMappingResult.OfOtherSink(owner.group());
     }
     if (record.value() == null) {
       return withoutValue(record, origin);

@@ -36,4 +36,7 @@ public sealed interface MessageMappingResult {
    * @param setting the key that would let it go on
    */
   record Fatal(RecordError error, String setting) implements MessageMappingResult {}
+
+  /** A retry or redrive for the sink with this consumer group (RTY-7). */
+  record OfOtherSink(String group) implements MessageMappingResult {}
 }

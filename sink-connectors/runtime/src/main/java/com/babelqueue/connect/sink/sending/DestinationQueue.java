@@ -2,6 +2,7 @@ package com.babelqueue.connect.sink.sending;
 
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.sink.Sender;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.function.Predicate;
 
@@ -19,7 +20,11 @@ final class DestinationQueue {
   /** No message that was sent is left unconfirmed by a failure. */
   private static final long NOT_RECOVERING = -1;
 
+  /** A destination that confirms nothing for so long has its backlog counted as blocked. */
+  private static final long SILENCE = Duration.ofSeconds(2).toNanos();
+
   final String name;
+  final DestinationHistory history;
 
   /** Whether the log says that it does not take messages. */
   boolean told;
@@ -37,6 +42,9 @@ final class DestinationQueue {
   private int inFlight;
   private long inFlightBytes;
   private boolean held;
+
+  /** Ticker value of the last send. */
+  private long sentAt;
 
   /** Whether something got through since messages were last sent after a failure. */
   private boolean progressing;
@@ -56,7 +64,8 @@ final class DestinationQueue {
   /** Ticker value of the first failure since something got through; meaningless unless blocked. */
   private long blockedSince;
 
-  DestinationQueue(String name, Backoff backoff, boolean holdsBack) {
+  DestinationQueue(String name, DestinationHistory history, Backoff backoff, boolean holdsBack) {
+    this.history = history;
     this.name = name;
     this.backoff = backoff;
     this.holdsBack = holdsBack;
@@ -98,7 +107,8 @@ final class DestinationQueue {
   }
 
   /** Takes the head for an attempt. */
-  PendingMessage send() {
+  PendingMessage send(long now) {
+    sentAt = now;
     PendingMessage head = waiting.remove();
     left(head);
     inFlight++;
@@ -123,7 +133,9 @@ final class DestinationQueue {
 
   /** Whether its head may be sent, if there is capacity. */
   boolean isSendable(long now) {
-    if (waiting.isEmpty() || !window.isOpen(inFlight)) {
+    if (waiting.isEmpty()
+        || !window.isOpen(inFlight)
+        || (inFlight > 0 && !holdsBack && history.isNearlyFull(now))) {
       return false;
     }
     if (held) {
@@ -171,8 +183,11 @@ final class DestinationQueue {
     return now - blockedSince;
   }
 
-  boolean isBlocked() {
-    return blocked;
+  /**
+   * Whether it refuses messages, takes them only as its consumers make space, or does not respond.
+   */
+  boolean isBlocked(long now) {
+    return blocked || history.isNearlyFull(now) || (inFlight > 0 && now - sentAt >= SILENCE);
   }
 
   /** A message that failed is not sent again, and so what is behind it has no reason to wait. */

@@ -8,8 +8,10 @@ import com.babelqueue.connect.sink.mapping.RecordError;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -25,11 +27,17 @@ final class DestinationQueues {
   private static final Comparator<DestinationQueue> OLDEST_HEAD_FIRST =
       Comparator.comparingLong((DestinationQueue queue) -> queue.head().sequence);
 
+  private static final int REMEMBERED = 1_000;
+
   private final String task;
   private final Supplier<Backoff> backoffs;
   private final boolean holdsBack;
   private final RepeatedWarnings warnings;
   private final Map<String, DestinationQueue> queues = new HashMap<>();
+
+  /** Of destinations for which nothing waits, the longest idle first. */
+  private final Map<String, DestinationHistory> idle = new LinkedHashMap<>();
+
   private int messages;
   private long bytes;
 
@@ -56,14 +64,24 @@ final class DestinationQueues {
   }
 
   /** The part of it that waits for destinations that take nothing now. */
-  Backlog blocked() {
+  Backlog blocked(long now) {
     Backlog blocked = new Backlog(0, 0);
     for (DestinationQueue queue : queues.values()) {
-      if (queue.isBlocked()) {
+      if (queue.isBlocked(now)) {
         blocked = blocked.plus(queue.backlog());
       }
     }
     return blocked;
+  }
+
+  /** Whether a destination has a part in that. */
+  boolean isBlocked(String name, long now) {
+    DestinationQueue queue = queues.get(name);
+    return queue != null && queue.isBlocked(now) && !queue.isIdle();
+  }
+
+  DestinationHistory history(PendingMessage pending) {
+    return queue(pending).history;
   }
 
   void add(PendingMessage pending) {
@@ -101,7 +119,7 @@ final class DestinationQueues {
       if (!inFlight.isShareFree(queue.inFlight(), queue.inFlightBytes())) {
         continue;
       }
-      PendingMessage head = queue.send();
+      PendingMessage head = queue.send(now);
       departed(head);
       each.accept(head);
       if (queue.isSendable(now)) {
@@ -120,6 +138,7 @@ final class DestinationQueues {
       LOG.info("Task {}: destination {} takes messages again", task, queue.name);
     }
     queue.gotThrough();
+    queue.history.took(now);
     cameBack(pending);
   }
 
@@ -182,7 +201,13 @@ final class DestinationQueues {
 
   private DestinationQueue queue(PendingMessage pending) {
     return queues.computeIfAbsent(
-        pending.message.queue(), name -> new DestinationQueue(name, backoffs.get(), holdsBack));
+        pending.message.queue(),
+        name ->
+            new DestinationQueue(
+                name,
+                Objects.requireNonNullElseGet(idle.remove(name), DestinationHistory::new),
+                backoffs.get(),
+                holdsBack));
   }
 
   /** Puts back what a lost connection left open; the oldest go first again. */
@@ -214,6 +239,10 @@ final class DestinationQueues {
   private void dropIfIdle(DestinationQueue queue) {
     if (queue.isIdle()) {
       queues.remove(queue.name);
+      idle.put(queue.name, queue.history);
+      if (idle.size() > REMEMBERED) {
+        idle.remove(idle.keySet().iterator().next());
+      }
     }
   }
 }

@@ -1,5 +1,9 @@
 package com.babelqueue.connect.sink.sending;
 
+import com.babelqueue.connect.broker.kafka.RetryTiers;
+import com.babelqueue.connect.envelope.AttemptsRule;
+import com.babelqueue.connect.envelope.ContractHeaders;
+import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.sink.Chooser;
 import com.babelqueue.connect.sink.SinkConfig;
@@ -7,6 +11,7 @@ import com.babelqueue.connect.sink.SinkMetrics;
 import com.babelqueue.connect.sink.errors.ErrantRecord;
 import com.babelqueue.connect.sink.errors.ErrantRecords;
 import com.babelqueue.connect.sink.mapping.RecordError;
+import java.time.Duration;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -17,6 +22,10 @@ import org.apache.kafka.connect.errors.ConnectException;
  * Owned by the task's thread.
  */
 final class RefusedDeliveries {
+  private static final long DRAINING = Duration.ofSeconds(5).toNanos();
+
+  private final RetryTiers tiers;
+  private final int maxAttempts;
   private final DestinationQueues queues;
   private final ErrantRecords errant;
   private final BiFunction<PendingMessage, RecordError, ErrantRecord> settle;
@@ -36,6 +45,8 @@ final class RefusedDeliveries {
       BiFunction<PendingMessage, RecordError, ErrantRecord> settle,
       SinkMetrics metrics,
       LongSupplier ticker) {
+    this.tiers = config.retryTiers();
+    this.maxAttempts = SinkConfig.MAX_ATTEMPTS.of(config);
     this.queues = queues;
     this.errant = errant;
     this.settle = settle;
@@ -59,7 +70,25 @@ final class RefusedDeliveries {
 
   /** A place that the settings chose may be full for as long as it likes. */
   void refused(PendingMessage pending, RecordError error) {
-    refused(pending, error, chooser == Chooser.RECORD);
+    long now = ticker.getAsLong();
+    DestinationHistory history = queues.history(pending);
+    boolean toTier = errant.haveRetryTopics() && !history.tookWithin(patience(pending), now);
+    if (!toTier) {
+      history.refused(now);
+    }
+    refused(pending, error, chooser == Chooser.RECORD, toTier);
+  }
+
+  /** For how long a queue must have taken nothing before its refusal costs an attempt, in ns. */
+  private long patience(PendingMessage pending) {
+    int attempts =
+        AttemptsRule.KAFKA.reconcile(
+            pending.message.attempts(),
+            HeaderText.last(pending.record.headers(), ContractHeaders.ATTEMPTS));
+    // A queue that has drained within the longest tier is slow, and no reason for a dead letter.
+    return attempts < maxAttempts - 1
+        ? DRAINING
+        : Math.max(DRAINING, tiers.delay(tiers.count()).toNanos());
   }
 
   /**
@@ -69,7 +98,7 @@ final class RefusedDeliveries {
    */
   void unroutable(PendingMessage pending, RecordError error) {
     boolean fixed = chooser == Chooser.SETTING;
-    refused(pending, error, !fixed);
+    refused(pending, error, !fixed, errant.haveRetryTopics());
     if (fixed && !pending.settled && isOver(pending, ticker.getAsLong())) {
       throw ConnectErrors.fatal(
           "The destination of " + destinationSetting + " accepts no message: " + error);
@@ -77,9 +106,9 @@ final class RefusedDeliveries {
   }
 
   /** Without retry tiers a refused delivery is made again like any other. */
-  private void refused(PendingMessage pending, RecordError error, boolean ends) {
+  private void refused(PendingMessage pending, RecordError error, boolean ends, boolean toTier) {
     metrics.refused.increment();
-    if (errant.haveRetryTopics()) {
+    if (toTier) {
       queues.cameBack(pending);
       errant.addRefused(settle.apply(pending, error), pending.entry);
     } else {

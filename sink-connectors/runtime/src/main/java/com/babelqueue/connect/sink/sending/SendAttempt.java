@@ -51,6 +51,11 @@ final class SendAttempt implements Send {
   }
 
   @Override
+  public void unrouted() {
+    report(() -> pipeline.unrouted(this));
+  }
+
+  @Override
   public void retry(String reason) {
     report(() -> pipeline.retry(this, reason));
   }

@@ -148,7 +148,12 @@ public final class SendPipeline {
 
   /** The part of it that waits for destinations that take nothing now. */
   public Backlog blocked() {
-    return queues.blocked();
+    return queues.blocked(ticker.getAsLong());
+  }
+
+  /** Whether a destination is one of those. */
+  public boolean isBlocked(String destination) {
+    return queues.isBlocked(destination, ticker.getAsLong());
   }
 
   /**
@@ -276,6 +281,11 @@ public final class SendPipeline {
     if (current) {
       queues.gotThrough(pending, ticker.getAsLong());
     }
+  }
+
+  void unrouted(SendAttempt attempt) {
+    metrics.unrouted.increment();
+    sent(attempt);
   }
 
   void retry(SendAttempt attempt, String reason) {

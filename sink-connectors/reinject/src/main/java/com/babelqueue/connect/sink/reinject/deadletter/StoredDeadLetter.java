@@ -1,6 +1,8 @@
 package com.babelqueue.connect.sink.reinject.deadletter;
 
 import com.babelqueue.connect.broker.kafka.CarriedRecord;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.Envelope;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -56,6 +58,26 @@ public record StoredDeadLetter(
   /** Whether the body was taken out of a poison record, so that it returns as it is. */
   public boolean isRestored() {
     return envelope != null && envelope.body() != content.value();
+  }
+
+  /**
+   * The sink whose dead letter it is; null if it names none. Headers are appended, so the last
+   * counts.
+   */
+  public @Nullable ReturnAddress owner() {
+    ReturnAddress owner = null;
+    for (Header header : content.headers()) {
+      if (header.key().equals(ContractHeaders.SINK)) {
+        owner = ReturnAddress.parse(content.header(header.key()));
+      } else if (header.key().equals("__connect.errors.connector.name")) {
+        owner =
+            ReturnAddress.parse(
+                content.header("__connect.errors.topic")
+                    + ":"
+                    + ReturnAddress.groupOf(String.valueOf(content.header(header.key()))));
+      }
+    }
+    return owner;
   }
 
   /** Null unless the body names one. */

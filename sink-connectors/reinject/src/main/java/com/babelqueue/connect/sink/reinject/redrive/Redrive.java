@@ -1,7 +1,11 @@
 package com.babelqueue.connect.sink.reinject.redrive;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.babelqueue.connect.broker.kafka.RecordWriter;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.message.MessageFormat;
+import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.sink.reinject.deadletter.StoredDeadLetter;
 import java.time.Clock;
@@ -19,6 +23,7 @@ public final class Redrive {
 
   private final RedriveSelection selection;
   private final RedriveTarget target;
+  private final Recipients recipients;
   private final RecordWriter writer;
   private final Clock clock;
   private final RedriveReport report = new RedriveReport();
@@ -27,7 +32,12 @@ public final class Redrive {
   private long selected;
 
   public Redrive(
-      RedriveSelection selection, RedriveTarget target, RecordWriter writer, Clock clock) {
+      RedriveSelection selection,
+      RedriveTarget target,
+      Recipients recipients,
+      RecordWriter writer,
+      Clock clock) {
+    this.recipients = recipients;
     this.selection = selection;
     this.target = target;
     this.writer = writer;
@@ -46,6 +56,10 @@ public final class Redrive {
   /** The most bytes that are joined: parts, whole and the producer's copy are in memory at once. */
   public static long largestBody() {
     return Math.min(MAX_RECORD_BYTES, Runtime.getRuntime().maxMemory() / 8);
+  }
+
+  public Recipients recipients() {
+    return recipients;
   }
 
   public RedriveReport report() {
@@ -97,13 +111,25 @@ public final class Redrive {
     if (topic == null) {
       return new Decision(null, Skip.NO_TARGET);
     }
+    Recipients.Recipient recipient = recipients.of(letter, topic);
+    if (recipient.isMissing()) {
+      return new Decision(null, Skip.NO_SINK);
+    }
+    if (topic.equals(letter.diagnosis().originTopic())) {
+      report.noteRepeat();
+    }
+    ReturnAddress address = recipient.address();
+    topic = address == null ? topic : address.topic();
     selected++;
-    return new Decision(
+    ProducerRecord<byte[], byte[]> record =
         envelope == null || !acceptable || format == MessageFormat.RAW
             ? target.raw(letter, topic)
             : target.envelope(
-                letter, envelope, topic, format == MessageFormat.AUTO, clock.millis()),
-        null);
+                letter, envelope, topic, format == MessageFormat.AUTO, clock.millis());
+    if (address != null) {
+      record.headers().add(ContractHeaders.SINK, address.header().getBytes(UTF_8));
+    }
+    return new Decision(record, null);
   }
 
   /** An empty list as data counts only where a consumer has accepted it, and so added a block. */

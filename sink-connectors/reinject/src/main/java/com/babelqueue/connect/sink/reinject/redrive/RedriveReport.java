@@ -13,12 +13,22 @@ public final class RedriveReport {
   private final Map<String, Long> restored = new TreeMap<>();
   private final Map<Skip, Long> skipped = new EnumMap<>(Skip.class);
   private final Map<Skip, Example> examples = new EnumMap<>(Skip.class);
+  private boolean repeats;
 
   /** Where the first dead letter is that was skipped for a reason, and where it came from. */
   public record Example(TopicPartition partition, long offset, String origin) {}
 
   void countWritten(String topic, boolean putBack) {
     (putBack ? restored : redriven).merge(topic, 1L, Long::sum);
+  }
+
+  void noteRepeat() {
+    repeats = true;
+  }
+
+  /** Whether a redriven record has been in its topic before, unlike a source's dead letter. */
+  public boolean repeats() {
+    return repeats;
   }
 
   void countSkipped(Skip why, Example letter) {

@@ -35,6 +35,7 @@ public record RedriveTarget(
           ContractHeaders.ATTEMPTS,
           ContractHeaders.DELAY,
           ContractHeaders.ORIGINAL_TOPIC,
+          ContractHeaders.SINK,
           ContractHeaders.REPLAY_BYPASS);
 
   /** A redriven envelope starts a new trace (HDR-9). */

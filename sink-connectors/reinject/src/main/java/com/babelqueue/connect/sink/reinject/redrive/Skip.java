@@ -6,6 +6,7 @@ public enum Skip {
   NOT_SELECTED("not matched by the filter"),
   NOT_AN_ENVELOPE("not a BabelQueue envelope"),
   NO_TARGET("from a topic that the dead-letter topic is not named after"),
+  NO_SINK("for a sink that is stopped, renamed or deleted"),
   INCOMPLETE("incomplete (the body or a part is missing or damaged)"),
   TOO_LARGE("too large for the target topic, or to be joined in memory"),
   TYPED("meant for a typed topic, whose consumers could not read the unconverted body");

@@ -1,0 +1,70 @@
+package com.babelqueue.connect.broker.kafka;
+
+import com.babelqueue.connect.config.TopicTemplate;
+import java.util.Collection;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sink that a record belongs to, as the header {@code bq-sink} gives it (RTY-7). It counts only
+ * for its topic: applications copy headers to other topics, whose sinks must not skip the record.
+ *
+ * @param topic where the sink reads it again: the work topic, or a return topic of the sink's own
+ * @param group the sink's consumer group, which a renamed connector can keep
+ */
+public record ReturnAddress(String topic, String group) {
+  /** A return topic is named {@code <work topic>.return-to.<any name>}. */
+  public static final String INFIX = ".return-to.";
+
+  private static final String GROUP_PREFIX = "connect-";
+
+  /** Null for a header that is absent or malformed; such a record is everyone's. */
+  public static @Nullable ReturnAddress parse(@Nullable String header) {
+    int colon = header == null ? -1 : header.indexOf(':');
+    return header == null
+            || colon < 1
+            || colon == header.length() - 1
+            || !TopicTemplate.isLegal(header.substring(0, colon))
+        ? null
+        : new ReturnAddress(header.substring(0, colon), header.substring(colon + 1));
+  }
+
+  /** The address of a sink that reads these topics, for a record of a work topic. */
+  public static ReturnAddress of(String work, Collection<String> read, String group) {
+    return new ReturnAddress(
+        read.stream()
+            .filter(topic -> topic.startsWith(work + INFIX))
+            .sorted()
+            .findFirst()
+            .orElse(work),
+        group);
+  }
+
+  /** Connect's default group for a sink. */
+  public static String groupOf(String connector) {
+    return GROUP_PREFIX + connector;
+  }
+
+  /** The group that a sink's settings give it. */
+  public static String groupOf(Map<String, String> settings) {
+    return settings
+        .getOrDefault(
+            "consumer.override.group.id", groupOf(settings.getOrDefault("name", "unnamed")))
+        .strip();
+  }
+
+  /** The work topic of a return topic, and any other name itself. */
+  public static String workTopicOf(String topic) {
+    int infix = topic.indexOf(INFIX);
+    return infix > 0 ? topic.substring(0, infix) : topic;
+  }
+
+  /** Whether it counts for a record in this topic. */
+  public boolean appliesTo(String other) {
+    return workTopicOf(topic).equals(workTopicOf(other));
+  }
+
+  public String header() {
+    return topic + ":" + group;
+  }
+}

@@ -1,0 +1,118 @@
+package com.babelqueue.connect.sink.reinject.redrive;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.sink.reinject.deadletter.StoredDeadLetter;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the sink that gets a redriven record (RDV-7). Other sinks skip it, so it is written only if
+ * that one is seen reading the topic. For one thread.
+ */
+public final class Recipients {
+  /** In place of a sink's name: every reader of the topic. */
+  public static final String ALL = "*";
+
+  /** People redrive right after they have changed the sink, whose tasks are then rejoining. */
+  private static final int LOOKUPS = 20;
+
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  /** What a dead letter names is untrusted input, and each unknown group costs that wait. */
+  private static final int PATIENT_FOR = 4;
+
+  /** Asks Kafka for the topics that a consumer group reads now. */
+  public interface Groups {
+    Set<String> topicsOf(String group) throws BrokerException, InterruptedException;
+  }
+
+  /**
+   * Who gets a record.
+   *
+   * @param address null for every reader
+   */
+  record Recipient(@Nullable ReturnAddress address, boolean isMissing) {}
+
+  private static final Recipient EVERYONE = new Recipient(null, false);
+
+  private final String chosen;
+  private final Groups groups;
+  private final Map<ReturnAddress, Recipient> known = new HashMap<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
+
+  /**
+   * Asks nothing yet.
+   *
+   * @param chosen a sink's name or group, or {@link #ALL}; empty for the sink that each dead letter
+   *     names
+   */
+  public Recipients(String chosen, Groups groups) {
+    this.chosen = chosen;
+    this.groups = groups;
+  }
+
+  Recipient of(StoredDeadLetter letter, String topic) {
+    if (chosen.equals(ALL)) {
+      return EVERYONE;
+    }
+    ReturnAddress named =
+        chosen.isEmpty() ? letter.owner() : new ReturnAddress(topic, ReturnAddress.groupOf(chosen));
+    return named == null || !named.appliesTo(topic) || topic.contains(ReturnAddress.INFIX)
+        ? EVERYONE
+        : known.computeIfAbsent(named, this::find);
+  }
+
+  private Recipient find(ReturnAddress named) {
+    String work = ReturnAddress.workTopicOf(named.topic());
+    try {
+      for (int left = known.size() < PATIENT_FOR ? LOOKUPS : 1; left > 0; left--) {
+        for (String group :
+            chosen.isEmpty() ? List.of(named.group()) : List.of(named.group(), chosen)) {
+          Set<String> read = groups.topicsOf(group);
+          ReturnAddress address = ReturnAddress.of(work, read, group);
+          if (read.contains(address.topic())) {
+            return new Recipient(address, false);
+          }
+        }
+        Thread.sleep(left > 1 ? PAUSE.toMillis() : 0);
+      }
+      warnings.add(
+          "No running sink with consumer group %s reads topic %s.".formatted(named.group(), work));
+    } catch (BrokerException e) {
+      if (!e.isRetriable() && chosen.isEmpty()) {
+        // The permissions that earlier releases asked for must keep working.
+        warnings.add(
+            "Kafka denies access to group %s, so its dead letters reach every sink of topic %s. Grant Describe on that group."
+                .formatted(named.group(), named.topic()));
+        return named.topic().equals(work) ? EVERYONE : new Recipient(named, false);
+      }
+      warnings.add(
+          "Whether group %s reads topic %s is unknown: %s"
+              .formatted(named.group(), work, e.getMessage()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return new Recipient(named, true);
+  }
+
+  /** Why records were left, or went to more sinks than their own. */
+  public List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  /** The groups that records were addressed to. */
+  public Set<String> groups() {
+    return known.values().stream()
+        .flatMap(one -> Stream.ofNullable(one.address()))
+        .map(ReturnAddress::group)
+        .collect(Collectors.toSet());
+  }
+}
