@@ -1,5 +1,6 @@
 package com.babelqueue.connect.conformance;
 
+import static com.babelqueue.connect.conformance.WorkerEnvelopeBlocks.assertWrittenAgain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
@@ -97,24 +98,6 @@ final class EnvelopeBlocks {
           DeadLetter.of(reason, null, 1, block.get("original_queue").asText(), expected));
     }
     assertWrittenAgain(fields, again.toBytes());
-  }
-
-  static void assertWrittenAgain(Fields fields, byte[] body) {
-    JsonNode written = Suite.parseBody(body);
-    Map.of("expect_preserved", "", "expect_envelope", "", "expect_dead_letter", "/dead_letter/")
-        .forEach(
-            (key, prefix) -> {
-              if (fields.has(key)) {
-                fields
-                    .object(key)
-                    .forEachEntry(
-                        (pointer, value) -> assertSame(written.at(prefix + pointer), value));
-              }
-            });
-    if (fields.has("expect_absent_after_reencode")) {
-      assertThat(fields.value("expect_absent_after_reencode"))
-          .allMatch(pointer -> written.at(pointer.asText()).isMissingNode());
-    }
   }
 
   /** Block {@code extension_write}: keys of the producer's own in {@code meta} survive a retry. */

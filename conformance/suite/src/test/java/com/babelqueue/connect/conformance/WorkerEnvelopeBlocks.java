@@ -128,7 +128,7 @@ final class WorkerEnvelopeBlocks {
                   WorkerEnvelopeBlocks::onceMore)
               .value();
     }
-    EnvelopeBlocks.assertWrittenAgain(fields, changed);
+    assertWrittenAgain(fields, changed);
     if (fields.has("producer_schema_valid")) {
       List<Map<String, String>> strict =
           List.of(transform("ValidateEnvelope", "schema", "producer", "behavior", "route"));
@@ -191,7 +191,7 @@ final class WorkerEnvelopeBlocks {
           .remove(absent.textValue().substring(slash + 1));
     }
     assertSame(Suite.parseBody(again), expected);
-    EnvelopeBlocks.assertWrittenAgain(fields, again);
+    assertWrittenAgain(fields, again);
   }
 
   /** The chain asks for a valid envelope as well, and finds its messages by a predicate. */
@@ -224,5 +224,23 @@ final class WorkerEnvelopeBlocks {
     assertThat(JsonValues.same(actual, expected))
         .as("%s has the value of %s", actual, expected)
         .isTrue();
+  }
+
+  static void assertWrittenAgain(Fields fields, byte[] body) {
+    JsonNode written = Suite.parseBody(body);
+    Map.of("expect_preserved", "", "expect_envelope", "", "expect_dead_letter", "/dead_letter/")
+        .forEach(
+            (key, prefix) -> {
+              if (fields.has(key)) {
+                fields
+                    .object(key)
+                    .forEachEntry(
+                        (pointer, value) -> assertSame(written.at(prefix + pointer), value));
+              }
+            });
+    if (fields.has("expect_absent_after_reencode")) {
+      assertThat(fields.value("expect_absent_after_reencode"))
+          .allMatch(pointer -> written.at(pointer.asText()).isMissingNode());
+    }
   }
 }

@@ -37,7 +37,7 @@ public abstract class ConnectionLoss implements JmsConnectionListener {
   }
 
   @Override
-  public final void onConsumerClosed(MessageConsumer consumer, @Nullable Throwable cause) {
+  public void onConsumerClosed(MessageConsumer consumer, @Nullable Throwable cause) {
     lost(cause);
   }
 

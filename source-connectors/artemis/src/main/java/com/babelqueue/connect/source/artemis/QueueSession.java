@@ -187,7 +187,7 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
 
   /** Settles exactly these. */
   void settle(List<Delivery> deliveries, AmqpOutcome outcome) throws BrokerException {
-    signals.signal.check();
+    signals.signal.checkConnection();
     try {
       acknowledge(deliveries, outcome);
       if (config.isExactlyOnce()) {

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.artemis;
 
+import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.artemis.ArtemisFailures;
 import com.babelqueue.connect.broker.artemis.ConnectionLoss;
 import com.babelqueue.connect.source.flow.WakeupSignal;
@@ -50,5 +51,12 @@ final class SessionSignals extends ConnectionLoss {
     if (hasAvailable()) {
       signal.signal();
     }
+  }
+
+  @Override
+  public void onConsumerClosed(MessageConsumer consumer, @Nullable Throwable cause) {
+    signal.fail(
+        BrokerException.unavailable(
+            "the broker closed the consumer of a queue, which may have been deleted", cause));
   }
 }

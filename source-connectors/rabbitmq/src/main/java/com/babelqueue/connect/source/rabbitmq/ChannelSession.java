@@ -277,14 +277,7 @@ final class ChannelSession implements PushReceiver.Session {
 
   /** Acknowledges exactly these. With exactly once it also sees that the broker has heard it. */
   void accept(List<Delivery> deliveries) throws BrokerException {
-    try {
-      buffer.signal().check();
-    } catch (BrokerException e) {
-      // A cancelled consumer leaves its channel open for the other queues.
-      if (!e.isOfPlace() || queues.size() == 1) {
-        throw e;
-      }
-    }
+    buffer.signal().checkConnection();
     try {
       Map<Channel, List<Long>> accepted = tagsOf(deliveries);
       for (Map.Entry<Channel, List<Long>> on : accepted.entrySet()) {

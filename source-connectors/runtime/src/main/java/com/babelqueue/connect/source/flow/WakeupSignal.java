@@ -78,4 +78,11 @@ public final class WakeupSignal {
       }
     }
   }
+
+  /** As {@link #check}, for a settlement: one queue's failure leaves the connection usable. */
+  public void checkConnection() throws BrokerException {
+    if (!(failure.get() instanceof BrokerException broker && broker.isOfPlace())) {
+      check();
+    }
+  }
 }

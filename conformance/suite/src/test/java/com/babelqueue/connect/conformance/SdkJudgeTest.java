@@ -1,8 +1,9 @@
-package com.babelqueue.connect.interop;
+package com.babelqueue.connect.conformance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
@@ -12,12 +13,14 @@ import com.babelqueue.connect.envelope.EnvelopeScanner;
 import com.babelqueue.connect.envelope.JsonScalars;
 import com.babelqueue.connect.envelope.PayloadReader;
 import com.babelqueue.connect.envelope.PoisonRecord;
+import com.babelqueue.connect.harness.Await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -28,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Mutated envelopes, with the worker of the Python SDK as the judge (ACC-4, ACC-5, POI-4). */
 @SystemTest
-class SdkJudgeIT {
+class SdkJudgeTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final EnvelopeScanner SCANNER = new EnvelopeScanner();
   private static final String[] KEYS =
@@ -49,7 +52,26 @@ class SdkJudgeIT {
         Files.write(
             folder.resolve("bodies"),
             bodies.stream().map(Base64.getEncoder()::encodeToString).toList());
-    List<String> verdicts = Python.run("python/judge.py", Address.of(""), file.toString());
+    Path interop = Path.of(System.getProperty("babelqueue.root"), "conformance", "interop");
+    assumeTrue(
+        Files.exists(interop.resolve("target/python.ready")),
+        "no python: run conformance/interop/install");
+    Path output = folder.resolve("verdicts");
+    Process judge =
+        new ProcessBuilder(
+                interop + "/target/python/bin/python",
+                "-B",
+                interop + "/python/judge.py",
+                file.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      Await.until("the SDK has judged", Duration.ofMinutes(3), () -> !judge.isAlive());
+    } finally {
+      judge.destroyForcibly();
+    }
+    List<String> verdicts = Files.readAllLines(output);
     assertThat(verdicts.stream().filter(line -> line.startsWith("{\"letter")).count())
         .isBetween(1_000L, 4_000L);
     for (int i = 0; i < bodies.size(); i++) {
