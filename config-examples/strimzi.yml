@@ -1,5 +1,5 @@
 # A worker with two connectors for Strimzi, which builds its image, and one of them at work. To change: the addresses,
-# the image, and the connectors. docs/install.md says what of it was tried.
+# the image, where you host the archives, and the connectors. docs/install.md says what of it was tried.
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaConnect
 metadata:
@@ -18,6 +18,28 @@ spec:
     offset.storage.replication.factor: -1
     status.storage.replication.factor: -1
     plugin.discovery: service_load
+    config.providers: secrets
+    config.providers.secrets.class: org.apache.kafka.common.config.provider.DirectoryConfigProvider
+    config.providers.secrets.param.allowed.paths: /mnt/connect-secrets
+  resources:
+    requests: {cpu: "1", memory: 2Gi}
+    limits: {memory: 2Gi}
+  jvmOptions:
+    -Xmx: 1g
+  # kubectl create configmap babelqueue-metrics --from-file=monitoring/jmx-exporter.yml
+  metricsConfig:
+    type: jmxPrometheusExporter
+    valueFrom:
+      configMapKeyRef: {name: babelqueue-metrics, key: jmx-exporter.yml}
+  # kubectl create secret generic connect-secrets --from-file=rabbitmq-uri
+  template:
+    pod:
+      volumes:
+        - name: connect-secrets
+          secret: {secretName: connect-secrets}
+    connectContainer:
+      volumeMounts:
+        - {name: connect-secrets, mountPath: /mnt/connect-secrets}
   build:
     output:
       type: docker
@@ -28,11 +50,11 @@ spec:
       - name: sqs-source
         artifacts:
           - type: zip
-            url: https://github.com/babelqueue/babelqueue-kafka-connect/releases/download/v1.2.0/babelqueue-kafka-connect-sqs-source-1.2.0.zip
+            url: https://files.example.com/babelqueue-kafka-connect-sqs-source-1.2.0.zip
       - name: rabbitmq-sink
         artifacts:
           - type: zip
-            url: https://github.com/babelqueue/babelqueue-kafka-connect/releases/download/v1.2.0/babelqueue-kafka-connect-rabbitmq-sink-1.2.0.zip
+            url: https://files.example.com/babelqueue-kafka-connect-rabbitmq-sink-1.2.0.zip
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaConnector

@@ -28,17 +28,49 @@ groups:
         expr: |
           max by (direction, connector) (babelqueue_oldest_in_flight_seconds) > 600
             unless on (connector) max by (connector) (babelqueue_intake{state=~"broker away|failed"}) == 1
+            unless on (connector) kafka_connect_tasks{state="paused"} > 0
             unless on (connector) max by (connector) (babelqueue_silent_topic) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.connector }} has had a message for more than ten minutes"
           description: "See the task's intake for what it waits for."
+      # The counters overlap. A series that begins above 0 has no increase, hence the alert's second line.
+      - record: babelqueue:dead_letters:total
+        expr: max by (connector, task) ({__name__=~"babelqueue_(dead_lettered|deadlettered_by_topic|faults)_total|kafka_connect_record_errors_total"})
       - alert: BabelQueueDeadLetters
         expr: |
-          sum by (connector) (
-            increase(babelqueue_dead_lettered_total[15m]) or increase(babelqueue_faults_total[15m])) > 0
+          sum by (connector) (increase(babelqueue:dead_letters:total[15m]) > 0
+            or (babelqueue:dead_letters:total > 0 unless babelqueue:dead_letters:total offset 15m))
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.connector }} wrote dead letters"
           description: "Their headers say why. docs/dead-letters.md tells how to bring them back."
+      - alert: BabelQueueSourceBehind
+        expr: |
+          max by (connector, queue) (babelqueue_queue_depth) >= max by (connector, queue) (babelqueue_queue_depth offset 5m) > 0
+            unless on (connector) kafka_connect_tasks{state="paused"} > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The backlog of {{ $labels.queue }} does not shrink"
+          description: "Run status for {{ $labels.connector }}. If it flows, see docs/operations.md for how to scale it."
+      - alert: BabelQueueQueueUnreadable
+        expr: max by (connector) (babelqueue_unreadable_queues) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.connector }} cannot read one of its queues"
+          description: "The others flow. status names the queue and the cause."
+      # A task that was on a worker at its last scrape, and that no worker has now.
+      - alert: BabelQueueWorkerGone
+        expr: |
+          count by (connector) (
+            max_over_time(timestamp(babelqueue_connected)[30m:15s])
+              >= on (job, instance) group_left () max by (job, instance) (max_over_time(timestamp(jmx_scrape_error)[30m:15s]))
+            unless on (connector, task) babelqueue_connected)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "A task of {{ $labels.connector }} runs on no worker"
+          description: "Start its worker. Connect moves the task only after scheduled.rebalance.max.delay.ms."

@@ -6,6 +6,7 @@ includeObjectNames:
   - "babelqueue.connect:type=source-task,*"
   - "babelqueue.connect:type=sink-task,*"
   - "kafka.connect:type=connect-worker-metrics,*"
+  - "kafka.connect:type=task-error-metrics,*"
   - "kafka.consumer:type=consumer-fetch-manager-metrics,*"
 rules:
   # Texts become labels of a series that is always 1.
@@ -23,11 +24,15 @@ rules:
     type: GAUGE
     value: 1
     labels: {direction: "$1", connector: "$2", task: "$3", topic: "$4"}
-  - pattern: "babelqueue.connect<type=(source|sink)-task, connector=(.+), task=(\\d+)><>(connected|in_flight_messages|in_flight_bytes|max_in_flight_messages|max_in_flight_bytes|messages_in_doubt|seconds_since_last_receive|oldest_in_flight_seconds|waiting_messages|highest_delivery_count):"
+  - pattern: "babelqueue.connect<type=(source|sink)-task, connector=(.+), task=(\\d+)><>(connected|in_flight_messages|in_flight_bytes|max_in_flight_messages|max_in_flight_bytes|messages_in_doubt|seconds_since_last_receive|oldest_in_flight_seconds|waiting_messages|highest_delivery_count|unreadable_queues|latest_message_age_seconds):"
     attrNameSnakeCase: true
     name: babelqueue_$4
     type: GAUGE
     labels: {direction: "$1", connector: "$2", task: "$3"}
+  - pattern: "babelqueue.connect<type=source-task, connector=(.+), task=(\\d+), key=(.+)><QueueDepth>value:"
+    name: babelqueue_queue_depth
+    type: GAUGE
+    labels: {direction: source, connector: "$1", task: "$2", queue: "$3"}
   # Counts by topic.
   - pattern: "babelqueue.connect<type=(source|sink)-task, connector=(.+), task=(\\d+), key=(.+)><(\\w+)>value:"
     attrNameSnakeCase: true
@@ -47,4 +52,14 @@ rules:
   - pattern: "kafka.consumer<type=consumer-fetch-manager-metrics, client-id=connector-consumer-(.+)-(\\d+)><>records-lag-max:"
     name: kafka_connect_sink_lag_max
     type: GAUGE
+    labels: {connector: "$1", task: "$2"}
+  # Unlike the maximum above, this keeps its value while the sink does not fetch.
+  - pattern: "kafka.consumer<type=consumer-fetch-manager-metrics, client-id=connector-consumer-(.+)-(\\d+), topic=(.+), partition=(\\d+)><>records-lag:"
+    name: kafka_connect_sink_lag
+    type: GAUGE
+    labels: {connector: "$1", task: "$2", topic: "$3", partition: "$4"}
+  # Records that failed in a converter or transform never reach a task.
+  - pattern: "kafka.connect<type=task-error-metrics, connector=(.+), task=(\\d+)><>total-record-errors:"
+    name: kafka_connect_record_errors_total
+    type: COUNTER
     labels: {connector: "$1", task: "$2"}

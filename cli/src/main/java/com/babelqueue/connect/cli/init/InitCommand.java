@@ -205,6 +205,10 @@ public final class InitCommand implements Callable<Integer> {
 
   private Map<String, String> config(String queueName, String topicName) throws IOException {
     Map<String, String> config = example();
+    if (chosenFormat() == ConfigFormat.strimzi) {
+      // Strimzi mounts volumes only there.
+      config.replaceAll((key, value) -> value.replace(":/etc/", ":/mnt/"));
+    }
     // An example begins its broker's settings with the address, and names one queue.
     List<String> own =
         config.keySet().stream().filter(key -> key.startsWith(broker + ".")).toList();
@@ -275,8 +279,7 @@ public final class InitCommand implements Callable<Integer> {
           own.addSettings(Map.of(key, value));
           masked.put(key, own.mask(value));
         });
-    ConfigFormat chosen =
-        json ? ConfigFormat.json : format != null ? format : ConfigFormat.of(output);
+    ConfigFormat chosen = chosenFormat();
     String text = chosen.write(connector, config, cluster);
     if (output != null) {
       save(output, text, !masked.equals(config));
@@ -306,5 +309,9 @@ public final class InitCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new CommandFailure("Cannot write " + file + ": " + TextFile.why(e) + ".", e);
     }
+  }
+
+  private ConfigFormat chosenFormat() {
+    return json ? ConfigFormat.json : format != null ? format : ConfigFormat.of(output);
   }
 }

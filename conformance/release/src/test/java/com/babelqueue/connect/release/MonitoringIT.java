@@ -15,9 +15,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,22 +70,35 @@ class MonitoringIT {
                 FILES.resolve("jmx-exporter.yml"));
     try (ReadmeBridge bridge = new ReadmeBridge();
         TcpProxy proxy = TcpProxy.to(bridge.source());
-        StockKafka kafka =
-            StockKafka.start(
-                StockKafka.thisJava(),
-                StockKafka.newest(),
-                folder,
-                StrimziExample.read().install(folder),
-                agent);
+        StockKafka kafka = new StockKafka(StockKafka.thisJava(), StockKafka.newest(), folder);
         Prometheus prometheus = Prometheus.start(folder, impatient(folder), port)) {
+      kafka.addBroker();
+      Path compose = FILES.resolveSibling("compose");
+      ChildProcess worker =
+          kafka.startWorker(
+              StrimziExample.read().install(folder),
+              Files.readString(compose.resolve("worker.properties"))
+                  .replaceAll("(?m)^(bootstrap.servers|plugin.path)=.*", ""),
+              agent);
       bridge.post(kafka, proxy.address());
+      assertThat(bridge.throughCompose(kafka, compose, "hello")).isEqualTo("hello");
+      // No deliberate action raises an alert.
+      kafka.rest().restart("demo-in", true);
+      kafka.rest().delete("demo-out");
+      kafka.rest().pause("demo-in");
       bridge.send(10);
       assertThat(bridge.take(10, LIMIT)).as(kafka::output).hasSize(10);
       long begin = Instant.now().getEpochSecond();
       for (String query : queries()) {
-        Await.until(query + " shows something", LIMIT, () -> !prometheus.query(query).isEmpty());
+        Await.until(
+            query + " shows something",
+            LIMIT,
+            () -> {
+              bridge.send(1);
+              return !prometheus.query("(" + query + ") >= 0").isEmpty();
+            });
       }
-      assertThat(prometheus.alerts()).isEmpty();
+      assertThat(prometheus.query("count_over_time(ALERTS{alertstate=\"firing\"}[1h])")).isEmpty();
 
       proxy.refuse();
       proxy.dropConnections();
@@ -96,8 +111,24 @@ class MonitoringIT {
         draw(prometheus, begin);
       }
       bridge.postWithoutTopic(kafka);
-      awaitAlerts(prometheus, bridge, "BabelQueueTopicSilent missing-from-sqs missing");
-      System.out.println("[release] an outage and a missing topic were one alert each");
+      postFaultyConnectors(kafka, bridge);
+      awaitAlerts(
+          prometheus,
+          bridge,
+          "BabelQueueTopicSilent missing-from-sqs missing",
+          "BabelQueueDeadLetters plain",
+          "BabelQueueDeadLetters unconverted",
+          "BabelQueueQueueUnreadable plain",
+          "BabelQueueSourceBehind held",
+          "BabelQueueMessagesStuck held",
+          "BabelQueueTaskFailed failing");
+      worker.kill();
+      Await.until(
+          "the worker is missed",
+          LIMIT,
+          () -> prometheus.alerts().contains("BabelQueueWorkerGone orders-from-sqs"));
+      assertThat(prometheus.alerts()).doesNotContain("BabelQueueWorkerGone demo-out");
+      System.out.println("[release] each fault raised its alert, and no other");
     }
   }
 
@@ -108,7 +139,11 @@ class MonitoringIT {
         LIMIT,
         () -> {
           bridge.send(2);
-          return prometheus.alerts().equals(List.of(expected));
+          List<String> firing = prometheus.alerts();
+          if (!Set.copyOf(firing).equals(Set.of(expected))) {
+            throw new IOException("firing: " + firing);
+          }
+          return true;
         });
   }
 
@@ -132,7 +167,13 @@ class MonitoringIT {
   private static Path impatient(Path folder) throws IOException {
     String rules = Files.readString(FILES.resolve("alerts.yml"));
     return Files.writeString(
-        folder.resolve("alerts.yml"), rules.replaceAll("for: \\dm", "for: 5s"));
+        folder.resolve("alerts.yml"),
+        rules
+            .replaceAll("for: \\dm", "for: 10s")
+            .replace("for: 10m", "for: 40s")
+            .replace("offset 5m", "offset 5s")
+            .replace("> 600", "> 30")
+            .replace("30m:15s", "1m:1s"));
   }
 
   private static JsonNode panels() throws IOException {
@@ -156,5 +197,36 @@ class MonitoringIT {
         .asText()
         .replace("$connector", ".*")
         .replace("$__rate_interval", interval);
+  }
+
+  private static void postFaultyConnectors(StockKafka kafka, ReadmeBridge bridge) throws Exception {
+    Map<String, String> plain = bridge.sourceOf("plain", List.of("no envelope"));
+    plain.putAll(
+        Map.of(
+            "message.format",
+            "babelqueue",
+            "sqs.queues",
+            "plain,nowhere",
+            "validate.connection",
+            "false"));
+    kafka.rest().put("plain", plain);
+    Map<String, String> failing = bridge.sourceOf("failing", List.of("no envelope"));
+    failing.putAll(Map.of("message.format", "babelqueue", "poison.policy", "fail"));
+    kafka.rest().put("failing", failing);
+    kafka.rest().mayFail("failing");
+    Map<String, String> held = bridge.sourceOf("held", Collections.nCopies(50, "slow"));
+    held.putAll(
+        Map.of(
+            "max.in.flight.messages",
+            "1",
+            "producer.override.linger.ms",
+            "80000",
+            "queue.depth.interval.ms",
+            "2000"));
+    kafka.rest().put("held", held);
+    Map<String, String> sink = bridge.sinkOf("demo");
+    sink.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
+    sink.put("value.converter.schemas.enable", "false");
+    kafka.rest().put("unconverted", sink);
   }
 }

@@ -178,4 +178,26 @@ final class ReadmeBridge implements AutoCloseable {
       to.close();
     }
   }
+
+  /** Runs the two connectors of the compose file, and returns the body that arrives. */
+  String throughCompose(StockKafka kafka, Path folder, String body) throws Exception {
+    from.createQueue("demo");
+    from.send("demo", List.of(body));
+    kafka
+        .rest()
+        .put(
+            "demo-in",
+            settings(Files.readString(folder.resolve("source.json")), from.connection(source())));
+    kafka
+        .rest()
+        .put(
+            "demo-out",
+            settings(Files.readString(folder.resolve("sink.json")), to.connection(to.address())));
+    Await.until("the sink has created and filled its queue", LIMIT, () -> to.ready("demo") > 0);
+    return to.take("demo", 1, LIMIT).get(0).text();
+  }
+
+  Map<String, String> sinkOf(String name) throws IOException {
+    return settings(connector(1).replace("orders", name), to.connection(to.address()));
+  }
 }
