@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.worker;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.kafka.DeadLetterBacklog;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
@@ -36,6 +37,11 @@ final class BridgeStatus {
   private final Collection<ConnectorState> all;
 
   private final Map<String, Long> lags = new HashMap<>();
+  private final Map<String, Long> ages = new HashMap<>();
+
+  /** The sinks with records in a partition that no task reads. */
+  private final Set<String> unread = new HashSet<>();
+
   private final Map<String, Set<String>> deadLetterTopics = new HashMap<>();
   private final Map<String, DeadLetterBacklog> backlogs = new TreeMap<>();
   private final Set<String> errors = new LinkedHashSet<>();
@@ -129,6 +135,7 @@ final class BridgeStatus {
           connector.isSource() ? usedTopics(worker, connector) : connector.topicsRead(existing));
       topicsOf.put(connector, own);
       topics.addAll(own);
+      topics.addAll(connector.namedDeadLetterTopics(existing));
       if (connector.hasLag()) {
         groups.add(connector.group());
       }
@@ -136,7 +143,9 @@ final class BridgeStatus {
     OffsetSnapshot before = OffsetSnapshot.take(kafka, topics, groups);
     long end = System.nanoTime() + WINDOW.toNanos();
     for (var connector : topicsOf.entrySet()) {
-      addDeadLetters(kafka, connector.getKey(), existing, connector.getValue());
+      if (connector.getKey().namedDeadLetterTopics(existing).stream().noneMatch(before::isHidden)) {
+        addDeadLetters(kafka, connector.getKey(), existing, connector.getValue());
+      }
     }
     Set<String> reporting = groups.isEmpty() ? Set.of() : pluginsThatReportStalls(worker);
     OffsetSnapshot after = before;
@@ -155,6 +164,11 @@ final class BridgeStatus {
         Long lag = after.lag(connector.group(), entry.getValue());
         if (lag != null) {
           lags.put(name, lag);
+        }
+        if (lag != null
+            && !after.isAssigned(
+                connector.group(), after.behind(connector.group(), entry.getValue()))) {
+          unread.add(name);
         }
         boolean reports = reporting.contains(pluginName(connector.setting(ConnectorFile.CLASS)));
         movements.put(name, movement.ofSink(connector, entry.getValue(), reports));
@@ -206,7 +220,10 @@ final class BridgeStatus {
   }
 
   /** Puts together what the worker, its validation and Kafka say of a connector. */
-  void judge(ConnectorState connector, Validations.Finding finding) {
+  void judge(ConnectorState connector, Validations.Finding finding, TaskReports.Said tasks) {
+    if (connector.isSource()) {
+      addLag(connector, finding.depth(), tasks.reports());
+    }
     Flow movement = movements.getOrDefault(connector.name(), withoutKafka());
     if (workerStuck && movement.kind() == Flow.Kind.IDLE) {
       movement = withoutKafka();
@@ -214,7 +231,12 @@ final class BridgeStatus {
     flows.put(
         connector.name(),
         Verdict.of(
-            connector, finding, movement, topicProblems.getOrDefault(connector.name(), List.of())));
+            connector,
+            finding,
+            tasks,
+            connector.isSource() ? finding.depth() > 0 : unread.contains(connector.name()),
+            movement,
+            topicProblems.getOrDefault(connector.name(), List.of())));
   }
 
   /** The flow of a connector whose offsets are not known. */
@@ -277,5 +299,27 @@ final class BridgeStatus {
   boolean isHealthy() {
     return errors.isEmpty()
         && flows.values().stream().noneMatch(flow -> flow.kind() == Flow.Kind.STALLED);
+  }
+
+  private void addLag(ConnectorState source, long depth, List<TaskReport> reports) {
+    boolean known =
+        reports.size() == source.tasks().size()
+            && reports.stream().allMatch(one -> one.depth() >= 0);
+    if (depth >= 0) {
+      lags.put(source.name(), depth);
+    } else if (known && !source.sharesQueues()) {
+      reports.stream()
+          .map(TaskReport::depth)
+          .reduce(Long::sum)
+          .ifPresent(sum -> lags.put(source.name(), sum));
+    }
+    reports.stream()
+        .filter(one -> one.age() >= 0)
+        .forEach(one -> ages.merge(source.name(), one.age(), Math::max));
+  }
+
+  /** How many seconds old a source's latest message was when it was received; null if unknown. */
+  @Nullable Long age(ConnectorState source) {
+    return ages.get(source.name());
   }
 }

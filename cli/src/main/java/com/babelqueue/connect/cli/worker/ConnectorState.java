@@ -312,4 +312,18 @@ record ConnectorState(String name, JsonNode status, Map<String, String> config) 
             .toList()
         : List.of();
   }
+
+  /** Whether several tasks may read one queue. */
+  boolean sharesQueues() {
+    return !setting("consumers.per.queue").matches("1?");
+  }
+
+  /** Its dead-letter topics that have a fixed name, whether or not Kafka shows them. */
+  List<String> namedDeadLetterTopics(Set<String> existing) {
+    return Stream.concat(
+            Stream.of(setting("errors.deadletterqueue.topic.name")),
+            deadLetterTemplates(existing).stream())
+        .filter(TopicTemplate::isLegal)
+        .toList();
+  }
 }

@@ -3,6 +3,7 @@ package com.babelqueue.connect.cli.worker;
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.validation.JobIdLists;
 import com.babelqueue.connect.broker.validation.MisreadValues;
+import com.babelqueue.connect.broker.validation.SettingsValidation;
 import com.babelqueue.connect.cli.console.Secrets;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,9 @@ final class FileMistakes {
       checkLaravelKeys(connector, problems);
     }
     if (connector.isOurs()) {
+      SettingsValidation.unusedTasks(connector.config())
+          .ifPresent(
+              warning -> problems.add(Problem.warning(connector.name(), "tasks.max", warning, "")));
       ConverterCheck.warnings(connector.config())
           .forEach((key, text) -> problems.add(Problem.warning(connector.name(), key, text, "")));
     }

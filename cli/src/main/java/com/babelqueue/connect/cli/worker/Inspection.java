@@ -14,6 +14,7 @@ final class Inspection implements AutoCloseable {
   private final String cluster;
   private final @Nullable KafkaSession kafka;
   private final Validations validations;
+  private final Duration timeout;
 
   /**
    * @param kafka closed with this; null if it is not to be asked
@@ -30,6 +31,7 @@ final class Inspection implements AutoCloseable {
     this.worker = worker;
     this.cluster = cluster;
     this.kafka = kafka;
+    this.timeout = timeout;
     this.validations = new Validations(worker, timeout, reuse, context.clock());
   }
 
@@ -54,17 +56,24 @@ final class Inspection implements AutoCloseable {
     connectors.forEach(connector -> context.terminal().secrets().addSettings(connector.config()));
     CompletableFuture<Boolean> stuck = worker.failsHealthCheck();
     // The worker tries the brokers while Kafka is asked.
-    validations.start(connectors.stream().filter(c -> c.isOurs() && c.isActive()).toList());
-    if (kafka != null) {
-      status.addKafka(worker, cluster, kafka, context.clock());
-    }
-    if (stuck.join()) {
-      status.addStuckWorker();
-    }
-    for (ConnectorState connector : connectors) {
-      // Without Kafka, a validation may time out and blame a healthy broker.
-      boolean validated = connector.isActive() && !status.isKafkaDown();
-      status.judge(connector, validated ? validations.of(connector) : Validations.Finding.NOTHING);
+    List<ConnectorState> active =
+        connectors.stream().filter(c -> c.isOurs() && c.isActive()).toList();
+    validations.start(active);
+    try (TaskReports reports = new TaskReports(worker, active, timeout)) {
+      if (kafka != null) {
+        status.addKafka(worker, cluster, kafka, context.clock());
+      }
+      if (stuck.join()) {
+        status.addStuckWorker();
+      }
+      for (ConnectorState connector : connectors) {
+        // Without Kafka, a validation may time out and blame a healthy broker.
+        boolean validated = connector.isActive() && !status.isKafkaDown();
+        status.judge(
+            connector,
+            validated ? validations.of(connector) : Validations.Finding.NOTHING,
+            reports.of(connector));
+      }
     }
     return status;
   }

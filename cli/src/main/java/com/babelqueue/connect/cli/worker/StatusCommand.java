@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
     name = "status",
     sortOptions = false,
     abbreviateSynopsis = true,
-    description = "Show whether messages flow, why not, sink lag and dead letters.",
+    description = "Show whether messages flow, why not, lag and dead letters.",
     footer = {
       "",
       "Exits with 1 if a connector has failed or stalls.",
@@ -153,6 +153,9 @@ public final class StatusCommand implements Callable<Integer> {
           && !flow.equals(status.withoutKafka())) {
         table.remark(flow.remark());
       }
+      if (name != null && status.age(connector) != null) {
+        table.remark("its latest message had waited " + status.age(connector) + " s");
+      }
       remark(table, "connector", connector.status().path("connector"));
       connector.tasks().forEach(task -> remark(table, "task " + task.path("id").asInt(), task));
       if (connector.hasFailed()) {
@@ -225,6 +228,7 @@ public final class StatusCommand implements Callable<Integer> {
               .put("state", connector.state())
               .put("cause", cause(connector.status().path("connector")))
               .put("lag", status.lag(connector))
+              .put("latest_message_age_seconds", status.age(connector))
               .put("flow", flow.kind().label())
               .put("flow_detail", flow.detail().isEmpty() ? null : detail(connector, flow));
       ArrayNode tasks = entry.putArray("tasks");

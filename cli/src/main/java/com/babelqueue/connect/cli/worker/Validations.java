@@ -3,6 +3,7 @@ package com.babelqueue.connect.cli.worker;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.LogContext;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Clock;
@@ -79,7 +80,11 @@ final class Validations implements AutoCloseable {
    * @param flow stalled, unknown, or idle if nothing is wrong
    * @param setting the key at fault; empty without one
    */
-  record Finding(Flow flow, String setting) {
+  record Finding(Flow flow, String setting, long depth) {
+    Finding(Flow flow, String setting) {
+      this(flow, setting, -1);
+    }
+
     static final Finding NOTHING = new Finding(Flow.IDLE, "");
 
     static Finding unknown(String reason) {
@@ -186,6 +191,7 @@ final class Validations implements AutoCloseable {
     config.put(ConnectionKeys.CHECK_TASKS, connector.name());
     config.put(ConnectionKeys.VALIDATE_CONNECTION.key(), Boolean.toString(silentFor == null));
     config.put(ConnectionKeys.VALIDATE_TIMEOUT.key(), Long.toString(limit));
+    config.put(TaskReport.DEPTH_KEY, "true");
     Optional<Problem> problem = firstProblem(connector, config);
     if (problem.isPresent() && problem.get().setting().equals(ConnectionKeys.CHECK_TASKS)) {
       return ofTask(connector, problem.get());
@@ -199,6 +205,9 @@ final class Validations implements AutoCloseable {
       return Finding.NOTHING;
     }
     String message = problem.get().message();
+    if (problem.get().setting().equals(TaskReport.DEPTH_KEY)) {
+      return new Finding(Flow.IDLE, "", Long.parseLong(message));
+    }
     if (SILENCE.matcher(message).find()) {
       broker.silentFor = connector.name();
       boolean crowded = Duration.ofNanos(System.nanoTime() - crowdedAt).toMillis() < limit / 2;

@@ -1,10 +1,14 @@
 package com.babelqueue.connect.cli.worker;
 
+import com.babelqueue.connect.broker.metrics.TaskReport;
 import java.util.List;
 import java.util.Optional;
 
 /** Weighs the evidence on one connector. Stateless. */
 final class Verdict {
+  private static final String REASSIGNMENT =
+      " Start the worker that had it, or Connect moves the task after scheduled.rebalance.max.delay.ms, five minutes by default.";
+
   private Verdict() {}
 
   /**
@@ -13,13 +17,69 @@ final class Verdict {
    * @param topics what is wrong with its topics
    */
   static Flow of(
-      ConnectorState connector, Validations.Finding finding, Flow movement, List<Problem> topics) {
+      ConnectorState connector,
+      Validations.Finding finding,
+      TaskReports.Said tasks,
+      boolean waiting,
+      Flow movement,
+      List<Problem> topics) {
     if (connector.hasFailed()) {
       return Flow.stalled(Remedy.ofFailure(connector));
     }
     if (connector.isPaused()) {
       return Flow.PAUSED;
     }
+    if (connector.tasks().stream()
+        .anyMatch(task -> ConnectorState.stateOf(task).equals("UNASSIGNED"))) {
+      return Flow.stalled("a task is assigned to no worker." + REASSIGNMENT);
+    }
+    Flow seen = fromOutside(connector, finding, movement, topics);
+    TaskReport report = tasks.worst().orElse(null);
+    Flow said = report == null ? seen : ofTask(connector, report, seen);
+    if (said.kind() == Flow.Kind.STALLED) {
+      return said;
+    }
+    if (!tasks.silent().isEmpty()) {
+      String silent = "its task does not respond at worker " + String.join(", ", tasks.silent());
+      return waiting && (!connector.isSource() || movement.kind() == Flow.Kind.IDLE)
+          ? Flow.stalled("messages wait, and " + silent + "." + REASSIGNMENT)
+          : Flow.unknown(silent + ". That worker is down, or cannot be reached from here.");
+    }
+    return tasks.late() && said.kind() == Flow.Kind.IDLE
+        ? Flow.unknown("its tasks did not respond in time. Raise --timeout.")
+        : said;
+  }
+
+  private static Flow ofTask(ConnectorState connector, TaskReport report, Flow seen) {
+    String detail = Remedy.after("task " + report.task() + " " + report.text());
+    boolean stalled = seen.kind() == Flow.Kind.STALLED;
+    return switch (report.code()) {
+      case NO_CONNECTION, DROPPING, UNREADABLE_QUEUE -> Flow.stalled(detail);
+      // A missing topic is the more exact cause.
+      case AWAITS_KAFKA ->
+          stalled
+              ? seen
+              : connector.mayAwaitTransaction()
+                  ? Flow.unknown(detail + " It may only be waiting for the end of a transaction.")
+                  : Flow.stalled(detail);
+      case DELIVERS_NOTHING -> stalled ? seen : Flow.stalled(detail);
+      // Of the tasks that share a queue, some may only stand by.
+      case NOT_RECEIVING ->
+          stalled || (connector.sharesQueues() && seen.kind() == Flow.Kind.FLOWING)
+              ? seen
+              : Flow.stalled(detail);
+      case HELD ->
+          stalled
+              ? seen
+              : new Flow(
+                  seen.kind() == Flow.Kind.FLOWING ? seen.kind() : Flow.Kind.STALLED, detail);
+      case OTHER, OK -> stalled ? seen : Flow.unknown(detail);
+    };
+  }
+
+  /** What the validation and Kafka show. */
+  private static Flow fromOutside(
+      ConnectorState connector, Validations.Finding finding, Flow movement, List<Problem> topics) {
     Flow validated = finding.flow();
     boolean refused = validated.kind() == Flow.Kind.STALLED;
     Optional<Problem> missing = topics.stream().filter(problem -> !problem.isWarning()).findFirst();

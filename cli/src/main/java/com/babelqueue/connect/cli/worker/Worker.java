@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -217,5 +218,27 @@ final class Worker {
     return base.startsWith("https") || Causes.find(failure, SSLException.class).isPresent()
         ? "the connection ended. Check --worker, and --keystore if it demands a certificate."
         : "no HTTP response. Check --worker; the port may expect https.";
+  }
+
+  /**
+   * Another worker of this cluster, by its id. It gets the same scheme, so credentials travel no
+   * less protected.
+   */
+  Worker peer(String id, Duration limit) {
+    int colon = id.lastIndexOf(':');
+    try {
+      URI address =
+          new URI(
+              URI.create(base).getScheme(),
+              null,
+              id.substring(0, colon),
+              Integer.parseInt(id.substring(colon + 1)),
+              null,
+              null,
+              null);
+      return new Worker(http, address.toString(), login, limit);
+    } catch (URISyntaxException | IllegalArgumentException | IndexOutOfBoundsException e) {
+      throw new CommandFailure("Its id is no address.", e);
+    }
   }
 }

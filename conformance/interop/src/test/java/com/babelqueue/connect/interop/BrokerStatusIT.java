@@ -8,6 +8,7 @@ import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.emulator.servicebus.SendRefusal;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.harness.ConnectWorkerProcess;
+import com.babelqueue.connect.harness.ConnectorStatus;
 import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.PluginJar;
@@ -36,6 +37,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -68,6 +70,10 @@ class BrokerStatusIT {
   private Path folder;
   private KafkaServer kafka;
   private ConnectWorkerProcess worker;
+
+  /** The cluster's second worker; null without one. */
+  private ConnectWorkerProcess other;
+
   private ServiceBusEmulator emulator;
 
   /** Of an authority that no broker knows. */
@@ -122,7 +128,10 @@ class BrokerStatusIT {
       }
     }
     assertThat(bridges).hasSizeGreaterThan(50);
-    worker = worker(WorkerSettings.of(kafka));
+    WorkerSettings cluster =
+        WorkerSettings.of(kafka).withProperty("scheduled.rebalance.max.delay.ms", "300000");
+    worker = worker(cluster);
+    other = keep(worker(cluster));
     bridges.forEach(bridge -> worker.rest().put(bridge.name, bridge.faulty));
     bridges.forEach(bridge -> worker.rest().mayFail(bridge.name));
     bridges.forEach(bridge -> worker.rest().awaitRunning(bridge.name, 1, LIMIT));
@@ -146,6 +155,31 @@ class BrokerStatusIT {
     for (Bridge bridge : bridges) {
       assertThat(bridge.received()).as(bridge.name).containsOnly(bridge.name);
     }
+    namesADeadWorkerWithEachSourcesLag();
+  }
+
+  private void namesADeadWorkerWithEachSourcesLag() throws Exception {
+    String dead = other.rest().address().getAuthority();
+    Map<String, ConnectorStatus> before = worker.rest().statuses();
+    other.kill();
+    other = null;
+    List<Bridge> orphans =
+        bridges.stream()
+            .filter(one -> before.get(one.name).tasks().get(0).worker().equals(dead))
+            .toList();
+    assertThat(orphans).anyMatch(Bridge::isSource);
+    for (Bridge orphan : orphans) {
+      if (orphan.isSource()) {
+        orphan.broker.send(orphan.name, Collections.nCopies(30, "waits"));
+      }
+    }
+    awaitStatus(
+        LIMIT,
+        one ->
+            !orphans.contains(one)
+                ? "idle|flowing"
+                : (one.isSource() ? "stalled" : "unknown") + ".*" + dead + ".*");
+    softly.assertAll();
   }
 
   /** The test brokers of Pulsar and Service Bus cannot revoke a login. */
@@ -267,7 +301,7 @@ class BrokerStatusIT {
     Map<String, String> said = new TreeMap<>();
     do {
       Thread.sleep(PAUSE.toMillis());
-      for (JsonNode connector : status().path("connectors")) {
+      for (JsonNode connector : throughOtherWorkers()) {
         said.put(
             connector.path("name").asText(),
             connector.path("flow").asText()
@@ -282,7 +316,7 @@ class BrokerStatusIT {
     bridges.forEach(b -> softly.assertThat(said.get(b.name)).as(b.name).matches(expected.apply(b)));
   }
 
-  private JsonNode status() throws Exception {
+  private JsonNode status(ConnectWorkerProcess asked) throws Exception {
     long begin = System.nanoTime();
     Process status =
         new ProcessBuilder(
@@ -293,7 +327,7 @@ class BrokerStatusIT {
                 "status",
                 "--json",
                 "--timeout=20s",
-                "--worker=" + worker.rest().address(),
+                "--worker=" + asked.rest().address(),
                 "--bootstrap-server=" + kafka.bootstrapServers())
             .redirectError(folder.resolve("errors").toFile())
             .start();
@@ -357,6 +391,12 @@ class BrokerStatusIT {
                   : broker.sink(queue, broker.address()));
       settings.put(isSource() ? "kafka.topic" : "topics", name);
       settings.put("message.format", "raw");
+      if (isSource() && broker instanceof PulsarTestBroker pulsar) {
+        settings.put("pulsar.admin.url", pulsar.admin().url().resolve("/").toString());
+      }
+      if (isSource() && broker instanceof ServiceBusTestBroker) {
+        settings.put("servicebus.management.url", emulator.managementUrl());
+      }
       settings.put("validate.connection", "false");
       return settings;
     }
@@ -383,5 +423,22 @@ class BrokerStatusIT {
         return reader.read(1, LIMIT).stream().map(r -> new String(r.value(), UTF_8)).toList();
       }
     }
+  }
+
+  /** Each connector as the worker sees it that does not have its task, while both live. */
+  private List<JsonNode> throughOtherWorkers() throws Exception {
+    if (other == null) {
+      return status(worker).path("connectors").valueStream().toList();
+    }
+    List<JsonNode> connectors = new ArrayList<>();
+    for (ConnectWorkerProcess asked : List.of(worker, other)) {
+      String id = asked.rest().address().getAuthority();
+      status(asked)
+          .path("connectors")
+          .valueStream()
+          .filter(one -> !one.at("/tasks/0/worker").asText().equals(id))
+          .forEach(connectors::add);
+    }
+    return connectors;
   }
 }

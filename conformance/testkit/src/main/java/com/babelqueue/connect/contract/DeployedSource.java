@@ -45,6 +45,8 @@ final class DeployedSource extends DeployedConnector {
     super(deployment, kind, role);
     gate = deployment.folder.path().resolve(name);
     settings.put("kafka.topic", "${queue}");
+    // Faults take a new connection for the sign of a new task.
+    settings.put("queue.depth.interval.ms", "0");
     settings.putAll(ProducerGate.settingsForNewValues(gate));
     if (deployment.exactlyOnce) {
       settings.put("exactly.once.support", "required");

@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.sink.SinkConfig.Delivery;
@@ -11,9 +12,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.sink.SinkConnector;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The one sink connector: validates settings as a whole and gives every task the same ones, since
@@ -98,7 +101,16 @@ public abstract class BridgeSinkConnector extends SinkConnector {
 
   @Override
   public final Config validate(Map<String, String> props) {
-    return SettingsValidation.validate(props, config(), new Rules());
+    return TaskReport.asValidation(props, SinkMetrics.class, (task, state) -> state.report(task))
+        .orElseGet(() -> SettingsValidation.validate(props, config(), new Rules()));
+  }
+
+  /** Refuses a replay that the broker would take for duplicates. */
+  @Override
+  public final boolean alterOffsets(
+      Map<String, String> props, Map<TopicPartition, @Nullable Long> offsets) {
+    DeliveryCheck.replay(configure(props), offsets);
+    return true;
   }
 
   private final class Rules implements SettingsValidation.Rules<SinkConfig> {

@@ -40,8 +40,10 @@ public abstract class BridgeSinkTask extends SinkTask {
   /** Null until {@code start}. */
   private MetricsRegistration registration;
 
-  /** Null with {@code errors.tolerance=all}, and until {@code start}. */
-  private @Nullable ErrorCounter skipped;
+  /** Null until {@code start}. */
+  private ErrorCounter skipped;
+
+  private boolean tolerant;
 
   /** Parses this task's settings. */
   protected abstract SinkConfig configure(Map<String, String> props);
@@ -67,9 +69,9 @@ public abstract class BridgeSinkTask extends SinkTask {
     Clock clock = Clock.systemUTC();
     Sender sender = sender(config, clock);
     kafka = open(config);
-    if (!ConverterCheck.toleratesErrors(props)) {
-      skipped = new ErrorCounter(config.connectorName(), config.taskId(), "total-record-errors");
-    }
+    tolerant = ConverterCheck.toleratesErrors(props);
+    skipped = new ErrorCounter(config.connectorName(), config.taskId(), "total-record-errors");
+
     engine =
         new SinkEngine(
             config,
@@ -107,8 +109,10 @@ public abstract class BridgeSinkTask extends SinkTask {
   @Override
   public final void put(Collection<SinkRecord> records) {
     try {
-      refuseSkips();
+      long errors = skipped.count().orElse(0);
+      refuseSkips(errors);
       engine.put(records);
+      metrics.noteOutcomes(errors);
     } catch (RuntimeException e) {
       metrics.failed(e);
       throw ConnectErrors.unexpected(e);
@@ -116,8 +120,8 @@ public abstract class BridgeSinkTask extends SinkTask {
   }
 
   /** Older workers skip a record after a retriable error even without tolerance (KAFKA-18073). */
-  private void refuseSkips() {
-    if (skipped != null && !engine.hasFailed() && skipped.count().orElse(0) > 0) {
+  private void refuseSkips(long errors) {
+    if (!tolerant && !engine.hasFailed() && errors > 0) {
       throw ConnectErrors.fatal(
           "Connect skipped a record after a retriable error, such as a schema registry's timeout. No"
               + " offset has passed it. Restart the task, and raise errors.retry.timeout");

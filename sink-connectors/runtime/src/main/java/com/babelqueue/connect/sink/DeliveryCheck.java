@@ -1,9 +1,18 @@
 package com.babelqueue.connect.sink;
 
+import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
+import com.babelqueue.connect.broker.kafka.KafkaReader;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.config.EnumSetting;
+import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.sink.SinkConfig.Delivery;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /** Refuses settings with which a record could arrive more often than promised. Stateless. */
 final class DeliveryCheck {
@@ -43,6 +52,51 @@ final class DeliveryCheck {
               + " with "
               + SinkConfig.DELIVERY
               + ", or what an aborted transaction wrote arrives too");
+    }
+  }
+
+  /**
+   * Checks an operator's change of offsets.
+   *
+   * @param offsets null for a partition that is reset
+   * @throws ConnectException if records would be read again and then dropped as duplicates
+   */
+  static void replay(SinkConfig config, Map<TopicPartition, @Nullable Long> offsets) {
+    if (config.delivery() != Delivery.AT_LEAST_ONCE
+        && !config.deduplicatesById()
+        && goesBack(config, offsets)) {
+      throw ConnectErrors.fatal(
+          "The broker remembers this sink's offsets, and would drop the replayed records as duplicates. Set "
+              + SinkConfig.DELIVERY
+              + "=at-least-once until the replay is over");
+    }
+  }
+
+  private static boolean goesBack(SinkConfig config, Map<TopicPartition, @Nullable Long> offsets) {
+    if (offsets.values().stream().anyMatch(Objects::isNull)) {
+      return true;
+    }
+    String group = ReturnAddress.groupOf(config.originalsStrings());
+    try (KafkaReader kafka =
+        KafkaReader.open(
+            config.kafka(), config.connectorName() + "-offsets", Duration.ofSeconds(10))) {
+      return kafka
+          .ask(
+              "reading the offsets of group " + group,
+              admin -> admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
+          .entrySet()
+          .stream()
+          .anyMatch(
+              one ->
+                  one.getValue() != null
+                      && Objects.requireNonNullElse(offsets.get(one.getKey()), Long.MAX_VALUE)
+                          < one.getValue().offset());
+    } catch (BrokerException e) {
+      // Without the permission, skipping ahead must stay possible.
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
     }
   }
 }

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.sink;
 
+import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.metrics.TaskState;
 import com.babelqueue.connect.broker.metrics.TopicCounters;
 import java.time.Duration;
@@ -147,5 +148,22 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   @Override
   public long getUnrouted() {
     return unrouted.sum();
+  }
+
+  /** Connect's count of errors includes the records that the task has reported to it. */
+  void noteOutcomes(long errorsOfConnect) {
+    long deadLetters = getDeadLettered().values().stream().mapToLong(Long::longValue).sum();
+    outcomes(getSent(), Math.max(errorsOfConnect, Math.max(getFaults(), deadLetters)));
+  }
+
+  /** Other stalls are reported with the offsets, which every worker can read. */
+  TaskReport report(int task) {
+    Optional<String> fault = deliversNothing();
+    return new TaskReport(
+        task,
+        fault.isPresent() ? TaskReport.Code.DELIVERS_NOTHING : TaskReport.Code.OK,
+        -1,
+        -1,
+        fault.orElse(""));
   }
 }

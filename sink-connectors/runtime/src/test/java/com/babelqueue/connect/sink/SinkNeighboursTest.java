@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.Collections;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -125,5 +127,18 @@ class SinkNeighboursTest {
             .mapToObj(offset -> Records.raw(partition, offset, Long.toString(offset)))
             .toList());
     walk.pass(Duration.ofMillis(50));
+  }
+
+  @Test
+  void aResetThatWouldReplayNothingIsRefused() {
+    Map<TopicPartition, Long> reset = Collections.singletonMap(Records.ORDERS_0, null);
+    DeliveryCheck.replay(new TestSinkConfig(TestSinkConfig.settings()), reset);
+    assertThatThrownBy(
+            () ->
+                DeliveryCheck.replay(
+                    new TestSinkConfig(
+                        TestSinkConfig.settings("delivery.guarantee", "exactly-once")),
+                    reset))
+        .hasMessageContaining("delivery.guarantee=at-least-once");
   }
 }

@@ -5,23 +5,27 @@ import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.validation.ConnectionCheck;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.source.assignment.QueueSearch;
 import com.babelqueue.connect.source.assignment.QueueShares;
+import com.babelqueue.connect.source.engine.SourceMetrics;
 import com.babelqueue.connect.source.engine.TaskStalls;
 import com.babelqueue.connect.source.mapping.KeySource;
 import com.babelqueue.connect.source.mapping.TopicCheck;
 import com.babelqueue.connect.source.offsets.ExactlyOnce;
 import com.babelqueue.connect.source.offsets.StoredOffset;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigValue;
@@ -38,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Called by the worker's herder threads, one call at a time.
  */
 public abstract class BridgeSourceConnector extends SourceConnector {
+
+  private static final Duration DEPTH_WAIT = Duration.ofMillis(1_500);
 
   private Map<String, String> settings = Map.of();
 
@@ -82,6 +88,16 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   /** How to list the broker's queues; null, the default, where its client cannot. */
   protected @Nullable QueueListing listing() {
     return null;
+  }
+
+  /**
+   * Asks the broker how many messages wait in each queue, over a connection of its own and without
+   * taking any. Any thread.
+   *
+   * @return by queue, without those whose depth is unknown; empty by default
+   */
+  protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
+    return Map.of();
   }
 
   final QueueSearch.Broker broker() {
@@ -167,7 +183,9 @@ public abstract class BridgeSourceConnector extends SourceConnector {
 
   @Override
   public final Config validate(Map<String, String> props) {
-    return TaskStalls.asValidation(props).orElseGet(() -> validateSettings(props));
+    return TaskReport.asValidation(props, SourceMetrics.class, TaskStalls::report)
+        .or(() -> TaskStalls.asValidation(props))
+        .orElseGet(() -> validateSettings(props));
   }
 
   private Config validateSettings(Map<String, String> props) {
@@ -178,7 +196,30 @@ public abstract class BridgeSourceConnector extends SourceConnector {
         .filter(value -> patterns.any() && value.name().equals(patterns.setting()))
         .forEach(value -> value.value(patterns.entries()));
     offerQueues(checked, props);
-    return checked;
+    boolean wanted = props.containsKey(TaskReport.DEPTH_KEY) && !patterns.any();
+    return wanted
+            && checked.configValues().stream().allMatch(value -> value.errorMessages().isEmpty())
+        ? withDepth(checked, configure(props))
+        : checked;
+  }
+
+  /** Any worker can tell the depth, also when the task's own is dead. */
+  private Config withDepth(Config checked, SourceConfig parsed) {
+    List<ConfigValue> values = new CopyOnWriteArrayList<>(checked.configValues());
+    if (ConnectionKeys.VALIDATE_CONNECTION.of(parsed)) {
+      ConnectionCheck.run(
+          () ->
+              depths(parsed).values().stream()
+                  .reduce(Long::sum)
+                  .ifPresent(
+                      sum ->
+                          values.add(
+                              new ConfigValue(
+                                  TaskReport.DEPTH_KEY, null, List.of(), List.of(sum.toString())))),
+          addressSetting(),
+          DEPTH_WAIT);
+    }
+    return new Config(new ArrayList<>(values));
   }
 
   /** Names the broker's queues where all that is wrong is that none is given, or a missing one. */

@@ -8,6 +8,7 @@ import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.source.assignment.QueueSearch;
 import com.babelqueue.connect.source.engine.EngineThread;
+import com.babelqueue.connect.source.engine.QueueDepths;
 import com.babelqueue.connect.source.engine.RecordHandoff;
 import com.babelqueue.connect.source.engine.RecordWatch;
 import com.babelqueue.connect.source.engine.SourceEngine;
@@ -19,6 +20,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
@@ -49,6 +51,9 @@ public abstract class BridgeSourceTask extends SourceTask {
 
   /** Null for a task with one named queue. Owned by the task's thread. */
   private @Nullable QueueSearch search;
+
+  /** Owned by the task's thread. */
+  private @Nullable QueueDepths depths;
 
   /** Owned by the task's thread. */
   private SourceMetrics metrics;
@@ -142,6 +147,15 @@ public abstract class BridgeSourceTask extends SourceTask {
     engine =
         EngineThread.start(
             config, search, binding(config), receiver, handoff, tracking, metrics, clock);
+    Supplier<@Nullable SourceConfig> reading = search == null ? () -> config : search::current;
+    depths =
+        new QueueDepths(
+            SourceConfig.DEPTH_INTERVAL.of(config),
+            () -> {
+              SourceConfig now = reading.get();
+              return now == null ? Map.of() : connector.depths(now);
+            },
+            metrics);
     LOG.info(
         "Task {} of {} started: reads {} into {}",
         config.taskId(),
@@ -223,6 +237,9 @@ public abstract class BridgeSourceTask extends SourceTask {
 
   @Override
   public final void stop() {
+    if (depths != null) {
+      depths.close();
+    }
     if (search != null) {
       search.close();
     }

@@ -99,6 +99,14 @@ public abstract class SourceConfig extends BridgeConfig {
                   + "value in a JSON body, such as body.customer.id) or data.PATH (the same in an "
                   + "envelope's data). A message that lacks the value gets a null key.");
 
+  static final Setting<Duration> DEPTH_INTERVAL =
+      Setting.number("queue.depth.interval.ms", 30_000, Range.atLeast(0))
+          .as(Duration::ofMillis)
+          .low(
+              "Queue depth interval",
+              "How often, in ms, each task asks the broker for the depth of its queues, for the metric QueueDepth;"
+                  + " 0 for never. See docs/monitoring.md.");
+
   public static final Setting<String> TIMESTAMP =
       Setting.text("kafka.timestamp", "created_at", TIMESTAMPS)
           .low(
@@ -344,7 +352,12 @@ public abstract class SourceConfig extends BridgeConfig {
   private static void flow(ConfigDef def, Setting<Integer> inFlight) {
     ConfigSection flow =
         new ConfigSection(def, "Flow")
-            .add(inFlight, MAX_IN_FLIGHT_BYTES, MAX_BATCH_RECORDS, CONSUMERS_PER_QUEUE);
+            .add(
+                inFlight,
+                MAX_IN_FLIGHT_BYTES,
+                MAX_BATCH_RECORDS,
+                CONSUMERS_PER_QUEUE,
+                DEPTH_INTERVAL);
     ConnectionKeys.addTo(flow);
   }
 

@@ -93,11 +93,17 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
    */
   long getForgottenMessages();
 
-  /**
-   * The backlog of this task's Redis lists. -1 for other queues, whose broker's own metrics have
-   * it.
-   */
+  /** The messages that wait in this task's queues, now; -1 if that is unknown. */
   long getWaitingMessages();
+
+  /**
+   * The same by queue, as of the last {@code queue.depth.interval.ms}; without the queues whose
+   * depth is unknown.
+   */
+  Map<String, Long> getQueueDepth();
+
+  /** How old the latest message was when it was received; -1 if its broker gave no time. */
+  double getLatestMessageAgeSeconds();
 
   /**
    * Messages that their queue deleted before anybody received them, such as entries trimmed from a

@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.metrics;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.logging.PrintableText;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,12 @@ import org.jspecify.annotations.Nullable;
  */
 public class TaskState implements TaskStateMXBean {
   private static final double NANOS_PER_SECOND = 1e9;
+
+  /** So many undelivered messages in a row are more than the odd dead letter. */
+  private static final int UNDELIVERED_RUN = 10;
+
+  /** After so long without another one, the task is idle. */
+  private static final Duration UNDELIVERED_MEMORY = Duration.ofMinutes(15);
 
   private final LongSupplier ticker;
   private final LongAdder connectionsLost = new LongAdder();
@@ -36,6 +43,15 @@ public class TaskState implements TaskStateMXBean {
 
   /** Only ever grows, by one thread. */
   private volatile long settledAfterNanos;
+
+  // The totals when a message was last delivered. For the writing thread only.
+  private long deliveredBefore;
+  private long undeliveredBefore;
+
+  private volatile long undeliveredInARow;
+
+  /** Ticker value. */
+  private volatile long undeliveredAt;
 
   /**
    * @param ticker gives nanoseconds that only ever grow
@@ -123,6 +139,29 @@ public class TaskState implements TaskStateMXBean {
   @SuppressWarnings("NonAtomicVolatileUpdate") // There is one writer.
   public final void settledAfter(long nanos) {
     settledAfterNanos += nanos;
+  }
+
+  /** Notes how many messages have arrived so far, and how many were dead-lettered or skipped. */
+  public final void outcomes(long delivered, long undelivered) {
+    if (delivered != deliveredBefore) {
+      deliveredBefore = delivered;
+      undeliveredBefore = undelivered;
+    }
+    if (undelivered - undeliveredBefore != undeliveredInARow) {
+      undeliveredAt = now();
+      undeliveredInARow = undelivered - undeliveredBefore;
+    }
+  }
+
+  /** Says so if the task only dead-letters or skips. */
+  public final Optional<String> deliversNothing() {
+    return undeliveredInARow < UNDELIVERED_RUN
+            || now() - undeliveredAt > UNDELIVERED_MEMORY.toNanos()
+        ? Optional.empty()
+        : Optional.of(
+            "has dead-lettered or skipped its last "
+                + undeliveredInARow
+                + " messages; check message.format and the converters, and see dlq list or the log");
   }
 
   /** Notes that the task has failed. Any thread. */

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.Config;
@@ -105,6 +106,7 @@ public final class SettingsValidation {
     warnings.addAll(MisreadValues.in(props, def, prefixes).values());
     warnings.addAll(ConfigSection.ignored(def, props));
     warnings.addAll(ConverterCheck.warnings(props).values());
+    unusedTasks(props).ifPresent(warnings::add);
     return warnings;
   }
 
@@ -152,5 +154,26 @@ public final class SettingsValidation {
 
     /** The key that holds the broker's address, blamed when the broker cannot be reached. */
     String address();
+  }
+
+  /** The warning for a source that has fewer queues to assign than {@code tasks.max}. */
+  public static Optional<String> unusedTasks(Map<String, String> props) {
+    String tasks = props.getOrDefault("tasks.max", "1").strip();
+    String readers = props.getOrDefault("consumers.per.queue", "1").strip();
+    if (!(tasks + " " + readers).matches("\\d{1,6} \\d{1,3}")) {
+      return Optional.empty();
+    }
+    return props.entrySet().stream()
+        .filter(
+            one ->
+                one.getKey().matches("(?!redrive)\\w+\\.queues|pulsar\\.topics")
+                    && !one.getValue().matches("(?s).*[*$].*"))
+        .map(one -> one.getValue().split(",", -1).length * Integer.parseInt(readers))
+        .filter(used -> used < Integer.parseInt(tasks))
+        .findFirst()
+        .map(
+            used ->
+                "tasks.max is %s, but only %d can run, since each needs a queue. To let tasks share a queue, at the cost of its order, raise consumers.per.queue"
+                    .formatted(tasks, used));
   }
 }

@@ -265,7 +265,7 @@ public final class PulsarSettings {
   }
 
   /** Null when nobody logs in. */
-  private @Nullable Authentication authentication() {
+  @Nullable Authentication authentication() {
     if (AUTH_TOKEN.of(config) != null) {
       return AuthenticationFactory.token(text(AUTH_TOKEN));
     }

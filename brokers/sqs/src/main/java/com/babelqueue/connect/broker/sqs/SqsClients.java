@@ -231,6 +231,25 @@ public final class SqsClients implements AutoCloseable {
     }
   }
 
+  /** About how many messages are visible; empty for a queue that is missing or forbidden. */
+  public Optional<Long> depth(SqsQueue queue) throws BrokerException {
+    QueueAttributeName count = QueueAttributeName.APPROXIMATE_NUMBER_OF_MESSAGES;
+    try {
+      String url = queue.url() == null ? lookUp(queue) : queue.url();
+      return Optional.ofNullable(
+              sqs.getQueueAttributes(request -> request.queueUrl(url).attributeNames(count))
+                  .attributes()
+                  .get(count))
+          .map(Long::valueOf);
+    } catch (SdkException e) {
+      BrokerException failure = failures.of("counting queue " + queue.name(), e);
+      if (failure.isOfPlace()) {
+        return Optional.empty();
+      }
+      throw failure;
+    }
+  }
+
   private ResolvedQueue attributes(SqsQueue queue) {
     String url = queue.url() == null ? lookUp(queue) : queue.url();
     Map<QueueAttributeName, String> attributes =

@@ -8,8 +8,12 @@ import com.babelqueue.connect.source.BridgeSourceConnector;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.flow.CreditAllocator;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 
@@ -69,5 +73,27 @@ public final class ArtemisSourceConnector extends BridgeSourceConnector {
   @Override
   protected String addressSetting() {
     return ArtemisSettings.URI.key();
+  }
+
+  @Override
+  protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
+    ArtemisSourceConfig config = (ArtemisSourceConfig) parsed;
+    Map<String, Long> depths = new HashMap<>();
+    // The broker would also count what a selector leaves to others.
+    if (config.attachment().toTopics() || config.attachment().selector() != null) {
+      return depths;
+    }
+    Set<String> own = Set.copyOf(config.queues());
+    for (JsonNode queue : BrokerManagement.<JsonNode>ask(config, BrokerManagement::queues)) {
+      String name = queue.path("name").asText();
+      long waiting =
+          queue.path("messageCount").asLong()
+              - queue.path("deliveringCount").asLong()
+              - queue.path("scheduledCount").asLong();
+      Stream.of(name, queue.path("address").asText() + "::" + name)
+          .filter(own::contains)
+          .forEach(one -> depths.put(one, Math.max(0, waiting)));
+    }
+    return depths;
   }
 }

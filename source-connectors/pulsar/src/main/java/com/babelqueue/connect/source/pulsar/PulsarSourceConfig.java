@@ -1,11 +1,13 @@
 package com.babelqueue.connect.source.pulsar;
 
+import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.pulsar.EncryptionKeys;
 import com.babelqueue.connect.broker.pulsar.PassThrough;
 import com.babelqueue.connect.broker.pulsar.PulsarClients;
 import com.babelqueue.connect.broker.pulsar.PulsarSettings;
 import com.babelqueue.connect.broker.pulsar.PulsarTopic;
+import com.babelqueue.connect.broker.pulsar.TopicStats;
 import com.babelqueue.connect.config.EnumSetting;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.config.StrictValidator;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -140,6 +143,7 @@ public final class PulsarSourceConfig extends SourceConfig {
             DeadLetterNames.TOPIC,
             DeadLetterNames.SUBSCRIPTION,
             MAX_UNACKED,
+            TopicStats.ADMIN_URL,
             EncryptionKeys.PRIVATE);
     PulsarSettings.define(def);
     return defineCommon(def, IN_FLIGHT);
@@ -314,5 +318,14 @@ public final class PulsarSourceConfig extends SourceConfig {
     public String toString() {
       return "a regular expression";
     }
+  }
+
+  /** Asks the admin API; empty without its address, and for a pattern. */
+  Optional<Long> backlogOf(String topic) throws BrokerException {
+    String url = TopicStats.ADMIN_URL.of(this);
+    return url.isBlank() || pattern != null
+        ? Optional.empty()
+        : TopicStats.backlog(
+            settings, url, new PulsarTopic(topic), SUBSCRIPTION_NAME.of(this).strip());
   }
 }

@@ -9,6 +9,7 @@ import com.babelqueue.connect.broker.pulsar.PulsarSettings;
 import com.babelqueue.connect.source.BridgeSourceConnector;
 import com.babelqueue.connect.source.SourceConfig;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
@@ -68,5 +69,15 @@ public final class PulsarSourceConnector extends BridgeSourceConnector {
   @Override
   protected String addressSetting() {
     return PulsarSettings.SERVICE_URL.key();
+  }
+
+  @Override
+  protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
+    PulsarSourceConfig config = (PulsarSourceConfig) parsed;
+    Map<String, Long> depths = new HashMap<>();
+    for (String topic : config.queues()) {
+      config.backlogOf(topic).ifPresent(depth -> depths.put(topic, depth));
+    }
+    return depths;
   }
 }

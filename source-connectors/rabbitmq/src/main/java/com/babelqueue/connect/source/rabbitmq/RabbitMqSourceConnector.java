@@ -8,8 +8,13 @@ import com.babelqueue.connect.broker.rabbitmq.RabbitMqSettings;
 import com.babelqueue.connect.source.BridgeSourceConnector;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.ShutdownSignalException;
+import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 
@@ -73,5 +78,26 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
   @Override
   protected String addressSetting() {
     return RabbitMqSettings.ADDRESSES.key();
+  }
+
+  @Override
+  protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
+    RabbitMqSourceConfig config = (RabbitMqSourceConfig) parsed;
+    Map<String, Long> depths = new HashMap<>();
+    // A stream also counts what has been read.
+    if (!config.readsLogs()) {
+      new RabbitMqConnections(config.broker(), config.connectorName() + "-depth")
+          .look(
+              (connection, failures) -> {
+                try (Channel channel = connection.createChannel()) {
+                  for (String queue : config.queues()) {
+                    depths.put(queue, channel.messageCount(queue));
+                  }
+                } catch (IOException | TimeoutException | ShutdownSignalException e) {
+                  throw failures.inUse("cannot count messages", e);
+                }
+              });
+    }
+    return depths;
   }
 }

@@ -190,11 +190,14 @@ public final class RedisSourceConfig extends SourceConfig {
 
   /** What this task says to the server about a stream. Its name there is that of one reader. */
   StreamCommands streamCommands(QueueLists keys) {
-    String group = STREAM_GROUP.of(this);
+
     return new StreamCommands(
-        keys,
-        group.isBlank() ? connectorName() : group,
-        connectorName() + "-" + readerOf(keys.queue()).number());
+        keys, streamGroup(), connectorName() + "-" + readerOf(keys.queue()).number());
+  }
+
+  String streamGroup() {
+    String group = STREAM_GROUP.of(this);
+    return group.isBlank() ? connectorName() : group;
   }
 
   boolean deletesEntries() {

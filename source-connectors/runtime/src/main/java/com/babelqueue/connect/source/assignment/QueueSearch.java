@@ -144,6 +144,11 @@ public final class QueueSearch implements AutoCloseable {
     return changed;
   }
 
+  /** The task's settings with the queues to read; null without any. Any thread. */
+  public @Nullable SourceConfig current() {
+    return found;
+  }
+
   /** Whether there is nothing to read. Any thread. */
   public boolean isEmpty() {
     return found == null;

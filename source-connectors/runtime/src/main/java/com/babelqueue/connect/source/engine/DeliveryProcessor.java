@@ -105,6 +105,7 @@ final class DeliveryProcessor {
   private void takeAll(List<Delivery> received, long requestedAt) {
     metrics.received.add(received.size());
     metrics.receivedNow();
+    metrics.latestMessageAge = mapper.ageOf(received.get(received.size() - 1));
     List<InFlightMessage> mapped = new ArrayList<>(received.size());
     Consumer<InFlightMessage> map = message -> map(message, mapped);
     Consumer<InFlightMessage> offer = message -> groups.offer(message, map);

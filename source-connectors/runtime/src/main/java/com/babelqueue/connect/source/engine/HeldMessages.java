@@ -199,4 +199,8 @@ final class HeldMessages {
       return new Identity(delivery.queue(), delivery.messageId(), Arrays.hashCode(delivery.body()));
     }
   }
+
+  int size() {
+    return held.size();
+  }
 }

@@ -65,6 +65,9 @@ public final class SourceEngine {
   /** Ticker value. */
   private long postponedAt;
 
+  /** How many messages are in Kafka, not counting dead letters. */
+  private long delivered;
+
   SourceEngine(
       SourceConfig config,
       @Nullable QueueSearch search,
@@ -155,6 +158,8 @@ public final class SourceEngine {
       }
       deduplication.decide();
       settle();
+      metrics.heldNow = held.size();
+      metrics.outcomes(delivered, metrics.getAcknowledged() - delivered + metrics.getRejected());
       handoff.wakeAt(settlements.missing());
       inFlight.now(ticker.getAsLong());
       if (postponed != null) {
@@ -274,6 +279,7 @@ public final class SourceEngine {
     watch.progress();
     if (message.isInKafka()) {
       metrics.written();
+      delivered += message.deadLetter || message.replaced ? 0 : 1;
       processor.written(message);
       settlements.acknowledge(message);
     } else {

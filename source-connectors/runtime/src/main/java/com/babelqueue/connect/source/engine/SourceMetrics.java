@@ -7,6 +7,7 @@ import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceMetricsMXBean;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -51,6 +52,24 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
 
   /** Owned by the engine's thread. */
   private long firstDeliveries;
+
+  /** Written by the thread of {@link QueueDepths}. */
+  private volatile Map<String, Long> depths = Map.of();
+
+  /**
+   * Ticker value since which every lookup has found messages; null if the last found none.
+   * Likewise.
+   */
+  private volatile @Nullable Long backlogSince;
+
+  /** How long that had lasted at the last lookup, in ns. Likewise. */
+  private volatile long backlogNanos;
+
+  /** Written by the engine's thread. */
+  volatile double latestMessageAge = -1;
+
+  /** Likewise. */
+  volatile int heldNow;
 
   /** Set before JMX shows it. */
   private volatile LongSupplier inDoubt = () -> 0;
@@ -226,7 +245,35 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
 
   @Override
   public long getWaitingMessages() {
-    return waiting.getAsLong();
+    long own = waiting.getAsLong();
+    return own >= 0 ? own : depth();
+  }
+
+  /** Of all queues together; -1 if unknown. */
+  long depth() {
+    return depths.values().stream().reduce(Long::sum).orElse(-1L);
+  }
+
+  void depths(Map<String, Long> byQueue) {
+    depths = Map.copyOf(byQueue);
+    Long since = depth() > 0 ? Objects.requireNonNullElse(backlogSince, now()) : null;
+    backlogSince = since;
+    backlogNanos = since == null ? 0 : now() - since;
+  }
+
+  /** For how long messages are known to have waited while none was received. */
+  Duration starved() {
+    return Duration.ofNanos(Math.min(backlogNanos, (long) (getSecondsSinceLastReceive() * 1e9)));
+  }
+
+  @Override
+  public Map<String, Long> getQueueDepth() {
+    return depths;
+  }
+
+  @Override
+  public double getLatestMessageAgeSeconds() {
+    return latestMessageAge;
   }
 
   @Override

@@ -2,6 +2,8 @@ package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
+import com.babelqueue.connect.broker.metrics.TaskReport;
+import com.babelqueue.connect.broker.metrics.TaskReport.Code;
 import com.babelqueue.connect.logging.PrintableText;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +27,9 @@ public final class TaskStalls {
   /** Reached with a message's third attempt. */
   private static final Duration DROP_PATIENCE = Duration.ofSeconds(2);
 
+  /** SQS' count may trail by a minute. */
+  private static final Duration DEPTH_PATIENCE = Duration.ofMinutes(1);
+
   private TaskStalls() {}
 
   /** Empty unless the settings have {@link ConnectionKeys#CHECK_TASKS} and a task stalls. */
@@ -44,36 +49,76 @@ public final class TaskStalls {
     return Optional.empty();
   }
 
-  /** What follows the task's name in a sentence; empty if it works or has failed. */
+  /**
+   * What follows the task's name in a sentence, for the command line of 1.1.0; empty unless nothing
+   * moves.
+   */
   static Optional<String> of(SourceMetrics task) {
+    TaskReport report = report(0, task);
+    return report.code().compareTo(Code.UNREADABLE_QUEUE) <= 0 && !task.hasFailed()
+        ? Optional.of(report.text())
+        : Optional.empty();
+  }
+
+  public static TaskReport report(int number, SourceMetrics task) {
+    Finding found = find(task);
+    return new TaskReport(
+        number, found.code(), task.depth(), (long) task.getLatestMessageAgeSeconds(), found.text());
+  }
+
+  private record Finding(Code code, String text) {}
+
+  private static Finding find(SourceMetrics task) {
     Duration outage = task.outage();
     if (outage.compareTo(BROKER_PATIENCE) >= 0) {
-      return Optional.of(
+      return new Finding(
+          Code.NO_CONNECTION,
           "has had no working connection for "
               + outage.toSeconds()
               + " s: "
               + task.getLastFailure());
     }
-    if (task.dropping().compareTo(DROP_PATIENCE) >= 0 && !task.hasFailed()) {
-      return Optional.of(
+    if (task.dropping().compareTo(DROP_PATIENCE) >= 0) {
+      return new Finding(
+          Code.DROPPING,
           "writes nothing, since Connect drops its records, and retries their messages; check the"
               + " schema registry and the transforms, and set errors.log.enable=true to log the cause");
     }
+    String topic = task.awaitedTopic;
+    if (!topic.isEmpty()) {
+      return new Finding(
+          Code.AWAITS_KAFKA,
+          "is waiting for Kafka to acknowledge a record of topic "
+              + PrintableText.of(topic)
+              + "; check that the topic exists, and that the worker can reach and write it");
+    }
     Map<String, String> unreadable = task.unreadable();
     if (!unreadable.isEmpty()) {
-      return Optional.of(
+      return new Finding(
+          Code.UNREADABLE_QUEUE,
           "cannot read queue "
               + String.join(", ", unreadable.keySet())
               + ": "
               + unreadable.values().iterator().next());
     }
-    String topic = task.awaitedTopic;
-    // A failed task stays in the metrics, and may be running on another worker by now.
-    return topic.isEmpty() || task.hasFailed()
-        ? Optional.empty()
-        : Optional.of(
-            "is waiting for Kafka to acknowledge a record of topic "
-                + PrintableText.of(topic)
-                + "; check that the topic exists, and that the worker can reach and write it");
+    if (task.heldNow > 0 && task.getOldestInFlightSeconds() >= DROP_PATIENCE.toSeconds()) {
+      return new Finding(
+          Code.HELD,
+          "holds messages that it cannot write ("
+              + task.heldNow
+              + " now), such as those above max.record.bytes; see the worker's log");
+    }
+    if (task.starved().compareTo(DEPTH_PATIENCE) >= 0) {
+      return new Finding(
+          Code.NOT_RECEIVING,
+          "has received nothing for "
+              + (long) task.getSecondsSinceLastReceive()
+              + " s while "
+              + task.depth()
+              + " messages wait; check whether another consumer holds the queue");
+    }
+    return task.deliversNothing()
+        .map(text -> new Finding(Code.DELIVERS_NOTHING, text))
+        .orElse(new Finding(Code.OK, ""));
   }
 }

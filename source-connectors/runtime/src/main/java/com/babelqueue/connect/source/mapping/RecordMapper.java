@@ -372,4 +372,10 @@ public final class RecordMapper {
   private static @Nullable Long createdAt(Envelope envelope) {
     return envelope.createdAt() < 0 ? null : envelope.createdAt();
   }
+
+  /** How many seconds ago a message was sent; -1 if it does not say. */
+  public double ageOf(Delivery delivery) {
+    Long sent = MessageTime.sent(delivery);
+    return sent == null ? -1 : Math.max(0, clock.millis() - sent) / 1e3;
+  }
 }

@@ -3,9 +3,13 @@ package com.babelqueue.connect.source.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.source.SourceConfig;
+import com.babelqueue.connect.source.TestEnvelopes;
+import com.babelqueue.connect.source.TestTicker;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
@@ -162,5 +166,43 @@ class SourceEngineStateTest {
     walk.pass(Duration.ofMillis(200), Duration.ofMillis(200));
 
     assertThat(walk.handoff.size()).isEqualTo(taken);
+  }
+
+  @Test
+  void namesATaskThatOnlyDeadLetters() throws Exception {
+    EngineWalk walk = EngineWalk.over();
+    for (int i = 0; i < 10; i++) {
+      assertThat(TaskStalls.report(0, walk.metrics).code()).isEqualTo(TaskReport.Code.OK);
+      walk.broker.send("no envelope");
+      walk.acknowledge(walk.poll());
+      walk.settleDue();
+    }
+    assertThat(TaskStalls.report(0, walk.metrics).code())
+        .isEqualTo(TaskReport.Code.DELIVERS_NOTHING);
+    walk.broker.sendMany(1);
+    walk.acknowledge(walk.poll());
+    walk.settleDue();
+    assertThat(TaskStalls.report(0, walk.metrics).code()).isEqualTo(TaskReport.Code.OK);
+  }
+
+  @Test
+  void namesAHeldMessage() throws Exception {
+    EngineWalk walk = EngineWalk.over("max.record.bytes", "3000");
+    walk.broker.send(TestEnvelopes.numbered(0) + " ".repeat(3_000));
+    walk.poll();
+    walk.pass(Duration.ofSeconds(5), SECOND);
+    assertThat(TaskStalls.report(0, walk.metrics).code()).isEqualTo(TaskReport.Code.HELD);
+  }
+
+  @Test
+  void namesMessagesThatWaitOnlyOnceTheyHaveBeenSeenTwice() {
+    TestTicker ticker = new TestTicker();
+    SourceMetrics task = new SourceMetrics(ticker);
+    for (TaskReport.Code code : List.of(TaskReport.Code.OK, TaskReport.Code.NOT_RECEIVING)) {
+      task.depths(Map.of("a", 3L, "b", 4L));
+      ticker.advance(Duration.ofMinutes(5));
+      assertThat(TaskStalls.report(0, task).code()).isEqualTo(code);
+    }
+    assertThat(task.getWaitingMessages()).isEqualTo(7);
   }
 }

@@ -111,4 +111,10 @@ public final class ServiceBusSourceConnector extends BridgeSourceConnector {
   protected String addressSetting() {
     return ServiceBusSettings.CONNECTION_STRING.key();
   }
+
+  @Override
+  protected Map<String, Long> depths(SourceConfig parsed) {
+    ServiceBusSourceConfig config = (ServiceBusSourceConfig) parsed;
+    return ServiceBusClients.depths(config.settings(), config.entities());
+  }
 }

@@ -1,0 +1,89 @@
+package com.babelqueue.connect.broker.metrics;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.Config;
+import org.apache.kafka.common.config.ConfigValue;
+
+/**
+ * What a task tells the command line's {@code status}. It travels as an error of a validation, the
+ * only request that a worker without extensions passes to a plugin.
+ *
+ * @param depth the messages that wait in a source task's queues; -1 if unknown
+ * @param age of a source's latest message when it was received, in seconds; -1 if unknown
+ * @param text for people; follows the task's name in a sentence
+ */
+public record TaskReport(int task, Code code, long depth, long age, String text) {
+  /** No setting: with a connector's name as its value, a validation only returns the reports. */
+  public static final String KEY = "cli.check.reports";
+
+  /**
+   * No setting: a source's validation that passes then gives its queues' depth as this key's error.
+   */
+  public static final String DEPTH_KEY = "cli.check.depth";
+
+  private static final Pattern LINE =
+      Pattern.compile("(?s)(\\d{1,9}) (\\w+) (-?\\d{1,18}) (-?\\d{1,18}) (.*)");
+
+  /** What is wrong, the most urgent first. */
+  public enum Code {
+    NO_CONNECTION,
+    DROPPING,
+    AWAITS_KAFKA,
+    UNREADABLE_QUEUE,
+    DELIVERS_NOTHING,
+    HELD,
+    NOT_RECEIVING,
+    /** One that a later release has added. */
+    OTHER,
+    OK
+  }
+
+  /** The reports of this worker's tasks; empty unless the settings ask for them. */
+  public static <T extends TaskState> Optional<Config> asValidation(
+      Map<String, String> settings, Class<T> type, BiFunction<Integer, T, TaskReport> reporter) {
+    String connector = settings.get(KEY);
+    if (connector == null) {
+      return Optional.empty();
+    }
+    ConfigValue reports = new ConfigValue(KEY);
+    MetricsRegistration.shown(connector, type)
+        .forEach(
+            (task, state) -> {
+              // A failed task stays in the metrics, and may be running on another worker by now.
+              if (!state.hasFailed()) {
+                reports.addErrorMessage(reporter.apply(task, state).line());
+              }
+            });
+    return Optional.of(new Config(List.of(reports)));
+  }
+
+  private String line() {
+    return task + " " + code + " " + depth + " " + age + " " + text;
+  }
+
+  /** Empty for a line that is no report. */
+  public static Optional<TaskReport> parse(String line) {
+    Matcher parts = LINE.matcher(line);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    Code code =
+        Stream.of(Code.values())
+            .filter(one -> one.name().equals(parts.group(2)))
+            .findFirst()
+            .orElse(Code.OTHER);
+    return Optional.of(
+        new TaskReport(
+            Integer.parseInt(parts.group(1)),
+            code,
+            Long.parseLong(parts.group(3)),
+            Long.parseLong(parts.group(4)),
+            parts.group(5)));
+  }
+}

@@ -1,0 +1,86 @@
+package com.babelqueue.connect.broker.pulsar;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.HttpAddress;
+import com.babelqueue.connect.config.Setting;
+import com.babelqueue.connect.envelope.JsonScalars;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pulsar.client.api.Authentication;
+import org.apache.pulsar.client.api.AuthenticationDataProvider;
+import org.jspecify.annotations.Nullable;
+
+/** Reads backlogs from Pulsar's admin API, since its client cannot ask for them. Stateless. */
+public final class TopicStats {
+  public static final Setting<String> ADMIN_URL =
+      Setting.text("pulsar.admin.url", "", new HttpAddress())
+          .low(
+              "Admin URL",
+              "The cluster's web service, such as https://pulsar:8443, for the metric QueueDepth of pulsar.topics."
+                  + " It gets the connector's credentials. Empty: the depth is unknown.");
+
+  private static final int CONNECT_MS = 5_000;
+  private static final int MOST_BYTES = 8 << 20;
+
+  private TopicStats() {}
+
+  /** How many entries of a subscription are due and unacknowledged; a batch counts as one. */
+  public static Optional<Long> backlog(
+      PulsarSettings settings, String url, PulsarTopic topic, String subscription)
+      throws BrokerException {
+    String path =
+        URLEncoder.encode(topic.fullName().replace("://", "/"), UTF_8).replace("%2F", "/");
+    try (Authentication login = settings.authentication()) {
+      if (login != null) {
+        login.start();
+      }
+      for (String resource : List.of("/stats", "/partitioned-stats?perPartition=false")) {
+        HttpURLConnection call =
+            call(settings, login, URI.create(url).resolve("/admin/v2/" + path + resource));
+        if (call.getResponseCode() == 307) {
+          // The topic's owner is another broker, and Java would follow without the credentials.
+          URI owner = URI.create(call.getHeaderField("Location"));
+          call = url.startsWith(owner.getScheme() + ":") ? call(settings, login, owner) : call;
+        }
+        if (call.getResponseCode() != HttpURLConnection.HTTP_NOT_FOUND) {
+          try (InputStream body = call.getInputStream()) {
+            return Optional.ofNullable(
+                    JsonScalars.at(
+                        body.readNBytes(MOST_BYTES),
+                        List.of("subscriptions", subscription, "msgBacklogNoDelayed")))
+                .map(Long::valueOf);
+          }
+        }
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      throw BrokerException.misconfigured(
+          ADMIN_URL.key(), "gives no statistics of topic " + topic.name(), e);
+    }
+  }
+
+  private static HttpURLConnection call(
+      PulsarSettings settings, @Nullable Authentication login, URI uri)
+      throws IOException, BrokerException {
+    HttpURLConnection call = settings.tls().call(uri.toString(), CONNECT_MS);
+    call.setInstanceFollowRedirects(false);
+    call.setRequestProperty("Accept", "application/json");
+    AuthenticationDataProvider data = login == null ? null : login.getAuthData(uri.getHost());
+    try {
+      if (data != null && data.hasDataForHttp()) {
+        data.getHttpHeaders()
+            .forEach(header -> call.setRequestProperty(header.getKey(), header.getValue()));
+      }
+    } catch (Exception e) {
+      throw new IOException("The credentials cannot be read", e);
+    }
+    return call;
+  }
+}

@@ -1,0 +1,60 @@
+package com.babelqueue.connect.source.mapping;
+
+import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.source.Delivery;
+import java.time.DateTimeException;
+import java.time.OffsetDateTime;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** When a message was sent, as its broker or its producer says. Stateless. */
+final class MessageTime {
+  private static final Set<String> OF_BROKER =
+      Set.of(
+          "sqs.sent.timestamp",
+          "servicebus.enqueued.time",
+          "pulsar.publish.time",
+          "redis.stream.id",
+          "artemis.timestamp",
+          "rabbitmq.timestamp");
+
+  /** A stream's id has a counter behind its time. */
+  private static final Pattern MILLIS = Pattern.compile("(\\d{1,15})(-\\d+)?");
+
+  private MessageTime() {}
+
+  /** In ms since the epoch; null if the message does not say. */
+  static @Nullable Long sent(Delivery delivery) {
+    for (NativeHeader header : delivery.metadata()) {
+      if (OF_BROKER.contains(header.name())) {
+        return millis(header.value());
+      }
+    }
+    return null;
+  }
+
+  /** The same, but the producer's own timestamp comes first. */
+  static @Nullable Long own(Delivery delivery) {
+    Long own = millis(delivery.properties().get(MessageProperty.TIMESTAMP));
+    return own == null ? sent(delivery) : own;
+  }
+
+  private static @Nullable Long millis(@Nullable Object time) {
+    if (time == null) {
+      return null;
+    }
+    Matcher number = MILLIS.matcher(time.toString());
+    try {
+      long millis =
+          number.matches()
+              ? Long.parseLong(number.group(1))
+              : OffsetDateTime.parse(time.toString()).toInstant().toEpochMilli();
+      return millis > 0 ? millis : null;
+    } catch (DateTimeException | ArithmeticException e) {
+      return null;
+    }
+  }
+}
