@@ -75,7 +75,9 @@ public final class ServiceBusFailures {
    */
   public BrokerException of(String attempted, @Nullable Throwable failure) {
     String said = attempted + " failed: " + describe(failure);
-    if (find(failure, ClientAuthenticationException.class).isPresent()) {
+    // Only the default credential chain wraps what Entra answers.
+    if (find(failure, ClientAuthenticationException.class).isPresent()
+        || find(failure, MsalServiceException.class).isPresent()) {
       return isRefusedLogin(failure)
           ? BrokerException.misconfigured(settings.loginKey(), said, failure)
           : BrokerException.outage(said, failure);

@@ -1,11 +1,20 @@
 package com.babelqueue.connect.broker.servicebus;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.azure.core.amqp.exception.AmqpErrorCondition;
 import com.azure.core.amqp.exception.AmqpException;
 import com.azure.core.amqp.exception.SessionErrorContext;
+import com.azure.core.credential.TokenRequestContext;
 import com.azure.core.exception.ClientAuthenticationException;
+import com.azure.core.http.HttpHeaders;
+import com.azure.core.http.HttpPipelineBuilder;
+import com.azure.core.http.HttpRequest;
+import com.azure.core.http.HttpResponse;
+import com.azure.identity.ClientSecretCredential;
+import com.azure.identity.ClientSecretCredentialBuilder;
 import com.azure.identity.CredentialUnavailableException;
 import com.azure.messaging.servicebus.ServiceBusErrorSource;
 import com.azure.messaging.servicebus.ServiceBusException;
@@ -14,7 +23,10 @@ import com.babelqueue.connect.broker.servicebus.ServiceBusFailures.Undelivered;
 import com.microsoft.aad.msal4j.MsalServiceException;
 import java.io.IOException;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
 import java.security.cert.CertificateException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +41,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 class ServiceBusFailuresTest {
   private static final String ENTITIES = "the.entities";
@@ -250,5 +264,78 @@ class ServiceBusFailuresTest {
             new AbstractConfig(ServiceBusSettings.define(new ConfigDef()), props)),
         ENTITIES,
         SESSIONS);
+  }
+
+  /** The real credential, whose HTTP client is answered here and opens no connection. */
+  @ParameterizedTest
+  @CsvSource({"401,false", "429,true"})
+  void judgesWhatTheCredentialOfAClientSecretThrows(int status, boolean retriable) {
+    ClientSecretCredential credential =
+        new ClientSecretCredentialBuilder()
+            .tenantId("tenant")
+            .clientId("client-" + status)
+            .clientSecret("old")
+            .authorityHost("https://localhost:1")
+            .disableInstanceDiscovery()
+            .pipeline(
+                new HttpPipelineBuilder()
+                    .httpClient(request -> Mono.just(new Refusal(request, status)))
+                    .build())
+            .build();
+    assertThatThrownBy(
+            () ->
+                credential
+                    .getToken(new TokenRequestContext().addScopes("scope/.default"))
+                    .block(Duration.ofMinutes(1)))
+        .satisfies(
+            thrown ->
+                assertThat(failures.of("receiving", thrown).isRetriable()).isEqualTo(retriable));
+  }
+
+  private static final class Refusal extends HttpResponse {
+    private static final String BODY =
+        "{\"error\":\"invalid_client\",\"error_description\":\"AADSTS7000215\"}";
+    private final int status;
+
+    Refusal(HttpRequest request, int status) {
+      super(request);
+      this.status = status;
+    }
+
+    @Override
+    public int getStatusCode() {
+      return status;
+    }
+
+    @Override
+    @SuppressWarnings("deprecation")
+    public String getHeaderValue(String name) {
+      return null;
+    }
+
+    @Override
+    public HttpHeaders getHeaders() {
+      return new HttpHeaders();
+    }
+
+    @Override
+    public Flux<ByteBuffer> getBody() {
+      return getBodyAsByteArray().map(ByteBuffer::wrap).flux();
+    }
+
+    @Override
+    public Mono<byte[]> getBodyAsByteArray() {
+      return Mono.just(BODY.getBytes(UTF_8));
+    }
+
+    @Override
+    public Mono<String> getBodyAsString() {
+      return Mono.just(BODY);
+    }
+
+    @Override
+    public Mono<String> getBodyAsString(Charset charset) {
+      return getBodyAsString();
+    }
   }
 }
