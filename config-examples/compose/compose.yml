@@ -22,12 +22,15 @@ services:
     volumes:
       - ./worker.properties:/mnt/worker.properties:ro
       - ${PLUGINS:?set it to the folder with the unpacked release}:/opt/kafka-plugins:ro
+    environment:
+      DEMO_RABBITMQ_URI: amqp://demo:${RABBITMQ_PASSWORD:-demo}@rabbitmq:5672/%2F
+      DEMO_SQS_KEY: any
     depends_on: [kafka, rabbitmq, sqs]
     restart: on-failure
     ports: ["127.0.0.1:8083:8083"]
   rabbitmq:
     image: rabbitmq:4.2-management
-    environment: {RABBITMQ_DEFAULT_USER: demo, RABBITMQ_DEFAULT_PASS: demo}
+    environment: {RABBITMQ_DEFAULT_USER: demo, RABBITMQ_DEFAULT_PASS: "${RABBITMQ_PASSWORD:-demo}"}
     ports: ["127.0.0.1:5672:5672", "127.0.0.1:15672:15672"]
   sqs:
     image: softwaremill/elasticmq-native:1.6.11

@@ -29,12 +29,12 @@ rules:
     name: babelqueue_$4
     type: GAUGE
     labels: {direction: "$1", connector: "$2", task: "$3"}
-  - pattern: "babelqueue.connect<type=source-task, connector=(.+), task=(\\d+), key=(.+)><QueueDepth>value:"
+  - pattern: "babelqueue.connect<type=source-task, connector=(.+), task=(\\d+), key=(.+)><>QueueDepth:"
     name: babelqueue_queue_depth
     type: GAUGE
     labels: {direction: source, connector: "$1", task: "$2", queue: "$3"}
   # Counts by topic.
-  - pattern: "babelqueue.connect<type=(source|sink)-task, connector=(.+), task=(\\d+), key=(.+)><(\\w+)>value:"
+  - pattern: "babelqueue.connect<type=(source|sink)-task, connector=(.+), task=(\\d+), key=(.+)><>(\\w+):"
     attrNameSnakeCase: true
     name: babelqueue_$5_by_topic_total
     type: COUNTER
