@@ -41,7 +41,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
       "Turn a record value that is a JSON object, as bytes or text, into a map or, with a JSON Schema"
           + " file, into a Struct for JSON, Avro and Protobuf converters.";
 
-  private static final String MISMATCH_REASON = "schema_violation";
+  static final String MISMATCH_REASON = "schema_violation";
 
   private static final EscapingLogger LOG = EscapingLogger.of(ParseJson.class);
   private static final String CONTENT_ENCODING = "mq_content_encoding";
@@ -67,6 +67,10 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
               "A JSON Schema file of the body, on every worker. With it the value becomes a Struct,"
                   + " which Avro and Protobuf converters need; without it, a schemaless map. Types and required"
                   + " are enforced, other constraints are not. See docs/parse-json.md.");
+
+  private static final Setting<String> SCHEMA_JSON =
+      Setting.optionalText("schema.json")
+          .medium("The JSON Schema itself instead of schema.file, for workers that take no files.");
 
   private static final Setting<SchemaTypes> SCHEMA_TYPES =
       Setting.oneOf("schema.types", SchemaTypes.BASIC)
@@ -116,6 +120,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
           Setting.define(
               new ConfigDef(),
               SCHEMA_FILE,
+              SCHEMA_JSON,
               SCHEMA_TYPES,
               SCHEMA_NAME,
               FIELD_NAMES,
@@ -144,12 +149,22 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
             SCHEMA_TYPES.of(config) == SchemaTypes.FULL);
     maxInflatedBytes = MAX_INFLATED_BYTES.of(config);
     String file = SCHEMA_FILE.of(config);
-    try {
-      structs = file == null ? null : load(Path.of(file), config);
-    } catch (IllegalArgumentException e) {
-      throw new ConfigException(SCHEMA_FILE.key(), file, "the file " + e.getMessage());
+    String inline = SCHEMA_JSON.of(config);
+    if (file != null && inline != null) {
+      throw new ConfigException("Set either " + SCHEMA_FILE + " or " + SCHEMA_JSON);
     }
-    if (file == null
+    try {
+      structs = inline == null ? null : load(SchemaFile.tree(inline), "Message", config);
+      if (file != null) {
+        structs =
+            load(SchemaFile.tree(Path.of(file)), Path.of(file).getFileName().toString(), config);
+      }
+    } catch (IllegalArgumentException e) {
+      throw file == null
+          ? new ConfigException(SCHEMA_JSON + " " + e.getMessage())
+          : new ConfigException(SCHEMA_FILE.key(), file, "the file " + e.getMessage());
+    }
+    if (structs == null
         && (SCHEMA_NAME.of(config) != null
             || SCHEMA_TYPES.of(config) == SchemaTypes.FULL
             || UNKNOWN_MEMBERS.of(config) == UnknownMembers.FAIL)) {
@@ -164,15 +179,14 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
     }
   }
 
-  private Function<byte[], Struct> load(Path path, AbstractConfig config) {
-    JsonNode json = SchemaFile.tree(path);
+  private Function<byte[], Struct> load(JsonNode json, String fileName, AbstractConfig config) {
     String name = SCHEMA_NAME.of(config);
     if (name == null) {
       String title = json.path("title").textValue();
       name =
           title != null && !title.isBlank()
               ? title
-              : path.getFileName().toString().replaceFirst("(?i)(\\.schema)?\\.json$", "");
+              : fileName.replaceFirst("(?i)(\\.schema)?\\.json$", "");
     }
     boolean sanitize = FIELD_NAMES.of(config) == FieldNames.SANITIZE;
     boolean numbersAsText = INEXACT_NUMBERS.of(config) == InexactNumbers.TEXT;

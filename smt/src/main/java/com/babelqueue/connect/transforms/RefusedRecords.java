@@ -5,6 +5,8 @@ import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.envelope.RecordLocation;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
+import java.util.HashSet;
+import java.util.Set;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
@@ -47,6 +49,9 @@ final class RefusedRecords {
 
   private final Behavior behavior;
   private final TopicTemplate routeTopic;
+
+  /** The reasons that the log has named. Owned by the transform's thread. */
+  private final Set<String> reported = new HashSet<>();
 
   /**
    * @param config parsed with a definition that {@link #define} added the keys to
@@ -93,6 +98,10 @@ final class RefusedRecords {
     String topic = TopicTemplate.legalized(routeTopic.render(record.topic()));
     if (topic.equals(record.topic())) {
       throw failure(record, reason + "; " + ROUTE_TOPIC + " names the topic it is on");
+    }
+    if (reported.add(code)) {
+      LOG.warn(
+          "A record goes to {} as {}; further ones with this reason are not logged", topic, code);
     }
     return ChangedRecord.putAside(record, topic, code, "The record " + reason);
   }

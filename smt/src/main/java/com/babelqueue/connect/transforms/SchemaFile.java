@@ -48,7 +48,19 @@ final class SchemaFile {
   /** The same as a tree, whose numbers keep their digits. */
   static JsonNode tree(Path file) {
     try {
-      JsonNode schema = LENIENT.readTree(TextEncoding.decode(Files.readAllBytes(file)));
+      return tree(TextEncoding.decode(Files.readAllBytes(file)));
+    } catch (NoSuchFileException e) {
+      throw new IllegalArgumentException("does not exist; put it on every worker", e);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          "cannot be read; check that it is a file and that the worker has permission", e);
+    }
+  }
+
+  /** The same for a schema in a setting. */
+  static JsonNode tree(String text) {
+    try {
+      JsonNode schema = LENIENT.readTree(text);
       if (!schema.isObject()) {
         throw new IllegalArgumentException("is not a JSON Schema: it must hold one JSON object");
       }
@@ -61,11 +73,6 @@ final class SchemaFile {
               + ": "
               + cause(e),
           e);
-    } catch (NoSuchFileException e) {
-      throw new IllegalArgumentException("does not exist; put it on every worker", e);
-    } catch (IOException e) {
-      throw new IllegalArgumentException(
-          "cannot be read; check that it is a file and that the worker has permission", e);
     }
   }
 

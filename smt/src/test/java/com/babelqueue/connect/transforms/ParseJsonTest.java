@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.json.JsonConverter;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -153,5 +154,19 @@ class ParseJsonTest {
     assertThatThrownBy(() -> parse("{}", Map.of("schema.file", file)))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining(cause);
+  }
+
+  @Test
+  void takesASchemaInline() {
+    try (ParseJson<SourceRecord> inline = new ParseJson<>()) {
+      inline.configure(
+          Map.of(
+              "schema.json",
+              "{\"type\":\"object\",\"properties\":{\"id\":{\"type\":\"integer\"}}}"));
+      assertThat(
+              ((Struct) inline.apply(new SourceRecord(null, null, "t", null, "{\"id\":7}")).value())
+                  .get("id"))
+          .isEqualTo(7L);
+    }
   }
 }

@@ -169,6 +169,7 @@ final class TransformTable {
         new Row("ExtractPayload", ExtractPayload::new).unacceptable(),
         structs,
         new Row("ParseJson", ParseJson::new).refusing().settles(),
+        new Row("ToStruct", ToStruct::new, "fields", "Body:string=body").refusing().needs("fields"),
         wrap,
         annotate,
         new Row("ValidateEnvelope", ValidateEnvelope::new).refusing().settles(),

@@ -55,6 +55,12 @@ public abstract class SinkConfig extends BridgeConfig {
               + "No part is smaller than 4 MiB, or than a smaller setting. A single larger message is"
               + " sent alone.");
 
+  public static final Setting<Integer> MAX_RATE =
+      Setting.integer("max.messages.per.second", 0, Range.atLeast(0))
+          .low(
+              "Rate limit",
+              "The most messages that each task sends in a second, so that a replay does not flood a queue; 0 for no limit.");
+
   public static final Setting<Duration> SEND_TIMEOUT =
       Setting.number("send.timeout.ms", 30_000, Range.atLeast(100))
           .as(Duration::ofMillis)
@@ -224,7 +230,8 @@ public abstract class SinkConfig extends BridgeConfig {
 
   private static void flow(ConfigDef def, Setting<Integer> inFlight) {
     ConfigSection flow =
-        new ConfigSection(def, "Flow").add(inFlight, MAX_IN_FLIGHT_BYTES, DELIVERY, SEND_TIMEOUT);
+        new ConfigSection(def, "Flow")
+            .add(inFlight, MAX_IN_FLIGHT_BYTES, MAX_RATE, DELIVERY, SEND_TIMEOUT);
     ConnectionKeys.addTo(flow);
   }
 

@@ -141,4 +141,16 @@ class SinkNeighboursTest {
                     reset))
         .hasMessageContaining("delivery.guarantee=at-least-once");
   }
+
+  @Test
+  void aRateLimitSpreadsABacklog() {
+    walk =
+        SinkWalk.over("message.format", "raw", "max.messages.per.second", "100")
+            .open(Records.ORDERS_0);
+    long start = walk.metrics.now();
+    for (int i = 0; i < 1_000 && walk.sender.holds.size() < 3_000; i++) {
+      poll(Records.ORDERS_0, 3_000);
+    }
+    assertThat(Duration.ofNanos(walk.metrics.now() - start).toSeconds()).isBetween(30L, 31L);
+  }
 }

@@ -277,6 +277,9 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     public void checkTogether(SourceConfig parsed, ConfigErrors problems) {
       crossCheck(parsed, problems);
       TopicCheck.settings(parsed, problems::add);
+      if (!patterns.any()) {
+        TopicCheck.queueNames(parsed, problems::add);
+      }
       TopicCheck.producer(parsed, problems::add);
       if (patterns.boundNothing() && parsed.topic().takesMoreThan(Set.of())) {
         problems.add(

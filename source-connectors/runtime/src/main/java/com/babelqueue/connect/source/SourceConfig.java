@@ -111,9 +111,16 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.text("kafka.timestamp", "created_at", TIMESTAMPS)
           .low(
               "Record timestamp",
-              "The timestamp of an envelope's record: created_at (meta.created_at) or received "
-                  + "(now; for backlogs older than the topic's retention). Other records always get "
-                  + "the current time, and the message's own timestamp is in the header mq_timestamp.");
+              "A record's timestamp: created_at (an envelope's meta.created_at, and now for other messages),"
+                  + " received (now; for backlogs older than the topic's retention) or message (as created_at, but"
+                  + " other messages get their own timestamp, or else the broker's, unless that is too far ahead).");
+
+  public static final Setting<Boolean> TOPIC_SANITIZE =
+      Setting.flag("kafka.topic.sanitize", false)
+          .medium(
+              "Replace illegal characters",
+              "Whether characters that Kafka does not allow in a topic become underscores, so that the queue"
+                  + " Shop:Placed gives Shop_Placed. kafka.topic.allowed and kafka.topic.denied apply to the result.");
 
   /**
    * A Kafka 4 topic refuses timestamps more than an hour ahead by default, and its brokers' clocks
@@ -336,7 +343,13 @@ public abstract class SourceConfig extends BridgeConfig {
 
   private static void kafka(ConfigDef def) {
     topic(new ConfigSection(def, "Kafka"))
-        .add(KEY, TIMESTAMP, TIMESTAMP_MAX_AHEAD, MAX_RECORD_BYTES, MAX_RECEIVE_BYTES);
+        .add(
+            TOPIC_SANITIZE,
+            KEY,
+            TIMESTAMP,
+            TIMESTAMP_MAX_AHEAD,
+            MAX_RECORD_BYTES,
+            MAX_RECEIVE_BYTES);
   }
 
   private static ConfigSection topic(ConfigSection kafka) {
@@ -517,7 +530,8 @@ public abstract class SourceConfig extends BridgeConfig {
   /** What becomes the record timestamp. */
   public enum TimestampSource {
     CREATED_AT,
-    RECEIVED
+    RECEIVED,
+    MESSAGE
   }
 
   /** What happens to a message that is no acceptable envelope. */

@@ -214,6 +214,14 @@ public final class ConverterCheck {
           "On a worker without JMX metrics, a record on which a transform fails looks like a filtered"
               + " one, and dropped.records=settle acknowledges its message; remove that setting to keep it");
     }
+    if (!sink
+        && uses(props, VALUE, "ProtobufConverter")
+        && isMissing(VALUE + ".optional.for.nullables", props)
+        && isMissing(VALUE + ".wrapper.for.nullables", props)) {
+      warnings.put(
+          VALUE,
+          "ProtobufConverter writes null as 0 or an empty string, also in the unused branches of a union; set value.converter.optional.for.nullables=true");
+    }
     for (String prefix : new TransformChain(props).endangerDeadLetters(sink)) {
       warnings.put(
           prefix + "type",

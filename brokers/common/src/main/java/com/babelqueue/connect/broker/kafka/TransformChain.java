@@ -207,9 +207,10 @@ public final class TransformChain {
     Value apply(Value value) {
       boolean json = value == Value.BYTES || value == Value.TEXT;
       return switch (name()) {
-        case "ParseJson" -> get("schema.file", "").isEmpty() ? Value.MAP : Value.STRUCT;
+        case "ParseJson" ->
+            (get("schema.file", "") + get("schema.json", "")).isEmpty() ? Value.MAP : Value.STRUCT;
         case "ExtractPayload" -> named(get("format", "text"));
-        case "HoistField$Value" -> Value.STRUCT;
+        case "ToStruct", "HoistField$Value" -> Value.STRUCT;
         case "WrapPayload" ->
             is("output", "auto", "string")
                 ? Value.TEXT
@@ -232,5 +233,10 @@ public final class TransformChain {
           .findFirst()
           .orElse(Value.UNKNOWN);
     }
+  }
+
+  /** Whether a record without a timestamp would fail. */
+  public boolean needsTimestamps() {
+    return steps.stream().anyMatch(step -> step.name().endsWith("TimestampRouter"));
   }
 }

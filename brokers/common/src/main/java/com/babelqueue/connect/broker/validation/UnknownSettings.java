@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker.validation;
 
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.config.NearestName;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -101,7 +102,23 @@ public final class UnknownSettings {
     List<Unknown> found = new ArrayList<>();
     for (String key : new TreeSet<>(props.keySet())) {
       if (!known.contains(key) && prefixes.stream().noneMatch(key::startsWith)) {
-        found.add(judge(key, def.names(), known, prefixes));
+        Unknown unknown = judge(key, def.names(), known, prefixes);
+        found.add(
+            ForeignSettings.ours(key, known.contains("kafka.topic"))
+                .filter(known::contains)
+                .map(
+                    ours ->
+                        new Unknown(
+                            key,
+                            unknown.isMistake(),
+                            (unknown.advice().contains(ours) && !unknown.advice().endsWith("?")
+                                    ? unknown.advice()
+                                    : "use " + ours)
+                                + (props.containsKey(MessageFormat.SETTING.key())
+                                    ? ""
+                                    : ", and set message.format=raw for ordinary messages")
+                                + ". babelqueue-connect init --from converts another connector's file"))
+                .orElse(unknown));
       } else if (isOutsideItsChain(key, props)) {
         found.add(
             new Unknown(

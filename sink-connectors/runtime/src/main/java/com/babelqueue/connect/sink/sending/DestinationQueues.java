@@ -107,14 +107,17 @@ final class DestinationQueues {
    *     does not
    * @param each takes the messages, and adds them to what is in flight
    */
-  void take(long now, InFlightSends inFlight, Consumer<PendingMessage> each) {
+  void take(long now, int most, InFlightSends inFlight, Consumer<PendingMessage> each) {
     PriorityQueue<DestinationQueue> sendable = new PriorityQueue<>(OLDEST_HEAD_FIRST);
     for (DestinationQueue queue : queues.values()) {
       if (queue.isSendable(now)) {
         sendable.add(queue);
       }
     }
-    while (!sendable.isEmpty() && inFlight.hasCapacityFor(sendable.peek().head().size)) {
+    int taken = 0;
+    while (taken < most
+        && !sendable.isEmpty()
+        && inFlight.hasCapacityFor(sendable.peek().head().size)) {
       DestinationQueue queue = sendable.remove();
       if (!inFlight.isShareFree(queue.inFlight(), queue.inFlightBytes())) {
         continue;
@@ -122,6 +125,7 @@ final class DestinationQueues {
       PendingMessage head = queue.send(now);
       departed(head);
       each.accept(head);
+      taken++;
       if (queue.isSendable(now)) {
         sendable.add(queue);
       }

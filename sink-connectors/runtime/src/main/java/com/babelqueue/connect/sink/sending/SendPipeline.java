@@ -35,6 +35,7 @@ public final class SendPipeline {
   private final DuplicateDetection duplicates;
   private final DestinationQueues queues;
   private final InFlightSends inFlight;
+  private final RateLimit rate;
   private final Suspects suspects;
   private final boolean exactlyOnce;
   private final SenderConnection connection;
@@ -75,6 +76,7 @@ public final class SendPipeline {
             SinkConfig.SEND_TIMEOUT.of(config),
             !config.destination().isFixed(),
             metrics);
+    this.rate = new RateLimit(SinkConfig.MAX_RATE.of(config), ticker.getAsLong());
     this.exactlyOnce = config.delivery() == SinkConfig.Delivery.EXACTLY_ONCE;
     boolean atLeastOnce = config.delivery() == SinkConfig.Delivery.AT_LEAST_ONCE;
     this.suspects =
@@ -115,12 +117,14 @@ public final class SendPipeline {
     List<Send> sends = new ArrayList<>();
     queues.take(
         now,
+        rate.available(now),
         inFlight,
         pending -> {
           SendAttempt attempt = new SendAttempt(pending, now, this, outcomes);
           inFlight.add(attempt);
           sends.add(attempt);
         });
+    rate.sent(sends.size());
     return sends;
   }
 

@@ -49,6 +49,7 @@ public final class RecordMapper {
   final DeadLetters deadLetters;
   final boolean hasTransforms;
   private final TransformChain chain;
+  private final boolean needsTimestamps;
   private final RecordHeaders headers;
   private final TopicChoice topics;
   private final KeySource key;
@@ -85,6 +86,7 @@ public final class RecordMapper {
     this.scanner = MessageFormat.scanner(config);
     this.hasTransforms = config.hasTransforms();
     this.chain = new TransformChain(config.originalsStrings());
+    this.needsTimestamps = chain.needsTimestamps();
     this.values = new RecordValues(config);
     this.deadLetters = new DeadLetters(config, headers, topics, values, clock);
   }
@@ -232,7 +234,7 @@ public final class RecordMapper {
     if (refusal != null) {
       return poison(delivery, refusal);
     }
-    Long time = timestamp == TimestampSource.CREATED_AT ? createdAt(envelope) : null;
+    Long time = timestamp == TimestampSource.RECEIVED ? null : createdAt(envelope);
     if (time != null && time - clock.millis() > maxAheadMillis) {
       return poison(
           delivery,
@@ -249,7 +251,7 @@ public final class RecordMapper {
             destination,
             keyFormat.encode(key.of(message)),
             Objects.requireNonNull(values.of(value), "an envelope is UTF-8"),
-            time,
+            time == null ? timeOf(delivery) : time,
             headers.of(message, envelope, attempts));
     refusal = topics.refusalByKafka(destination, record.key() == null);
     if (refusal != null) {
@@ -322,7 +324,11 @@ public final class RecordMapper {
     }
     SourceRecord record =
         RecordValues.record(
-            destination, keyFormat.encode(key.of(message)), value, null, headers.ofRaw(message));
+            destination,
+            keyFormat.encode(key.of(message)),
+            value,
+            timeOf(delivery),
+            headers.ofRaw(message));
     refusal = topics.refusalByKafka(destination, record.key() == null);
     if (refusal != null) {
       return refuse(delivery, refusal);
@@ -377,5 +383,14 @@ public final class RecordMapper {
   public double ageOf(Delivery delivery) {
     Long sent = MessageTime.sent(delivery);
     return sent == null ? -1 : Math.max(0, clock.millis() - sent) / 1e3;
+  }
+
+  /** For a message without {@code meta.created_at}; null leaves the time to the producer. */
+  private @Nullable Long timeOf(Delivery delivery) {
+    Long own = timestamp == TimestampSource.MESSAGE ? MessageTime.own(delivery) : null;
+    if (own != null && own - clock.millis() <= maxAheadMillis) {
+      return own;
+    }
+    return needsTimestamps ? clock.millis() : null;
   }
 }

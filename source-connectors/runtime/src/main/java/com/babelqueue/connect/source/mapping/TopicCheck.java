@@ -5,6 +5,8 @@ import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.KafkaTopics;
 import com.babelqueue.connect.broker.kafka.TopicState;
 import com.babelqueue.connect.config.AllowedNames;
+import com.babelqueue.connect.config.TopicTemplate;
+import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.SourceConfig.PoisonPolicy;
 import java.util.List;
@@ -28,6 +30,8 @@ public final class TopicCheck {
 
   /** What stands before a setting of the producer that this connector alone has. */
   private static final String PRODUCER = "producer.override.";
+
+  private static final EscapingLogger LOG = EscapingLogger.of(TopicCheck.class);
 
   private TopicCheck() {}
 
@@ -162,5 +166,37 @@ public final class TopicCheck {
 
   private static void refuse(String fault) throws BrokerException {
     throw BrokerException.misconfigured(SourceConfig.TOPIC.key(), fault, null);
+  }
+
+  /** Refuses named queues whose messages would all be dead letters, or warns if others work. */
+  public static void queueNames(SourceConfig config, BiConsumer<String, String> problems) {
+    if (SourceConfig.TOPIC_SANITIZE.of(config) || config.queuesSetting().endsWith(".pattern")) {
+      return;
+    }
+    List<String> illegal =
+        config.deliveryQueues().stream()
+            .filter(
+                queue ->
+                    !TopicTemplate.isLegal(
+                        String.valueOf(
+                            config
+                                .topic()
+                                .render(
+                                    variable ->
+                                        variable.equals(SourceConfig.VARIABLE_QUEUE)
+                                            ? queue
+                                            : "x"))))
+            .toList();
+    String fault =
+        "gives no legal topic name for the queues "
+            + illegal
+            + "; set "
+            + SourceConfig.TOPIC_SANITIZE
+            + "=true";
+    if (illegal.size() == config.queues().size()) {
+      problems.accept(SourceConfig.TOPIC.key(), fault);
+    } else if (!illegal.isEmpty()) {
+      LOG.warn("{} {}", SourceConfig.TOPIC, fault);
+    }
   }
 }

@@ -21,6 +21,7 @@ final class TopicChoice {
   private final TopicTemplate template;
   private final TopicTemplate deadLetterTemplate;
   private final AllowedNames allowed;
+  private final boolean sanitizes;
 
   /** Null where nothing is known of the topics. */
   private final @Nullable TopicStates states;
@@ -32,6 +33,7 @@ final class TopicChoice {
     this.template = config.topic();
     this.deadLetterTemplate = config.deadLetterTopic();
     this.allowed = config.allowedTopics();
+    this.sanitizes = SourceConfig.TOPIC_SANITIZE.of(config);
     this.states = states;
   }
 
@@ -73,9 +75,14 @@ final class TopicChoice {
     return message.header(variable.substring(SourceConfig.VARIABLE_HEADER.length()));
   }
 
-  private static String render(TopicTemplate template, UnaryOperator<String> values) {
+  private String render(TopicTemplate template, UnaryOperator<String> values) {
     String name = template.render(values);
-    return name == null ? "" : name;
+    if (name == null) {
+      return "";
+    }
+    String legal = sanitizes ? TopicTemplate.legalized(name) : name;
+    // Cut short, different names would share a topic.
+    return legal.length() == name.length() ? legal : name;
   }
 
   /** The topic of all messages of its queue; empty where each message chooses. */
@@ -107,7 +114,9 @@ final class TopicChoice {
           Poison.TOPIC,
           topic.isEmpty()
               ? "The message has no value for a variable of " + SourceConfig.TOPIC
-              : SourceConfig.TOPIC + " gives no legal topic name for this message");
+              : SourceConfig.TOPIC
+                  + " gives no legal topic name for this message; see "
+                  + SourceConfig.TOPIC_SANITIZE);
     }
     if (!template.isFixed() && !allowed.allow(topic)) {
       return new Poison(

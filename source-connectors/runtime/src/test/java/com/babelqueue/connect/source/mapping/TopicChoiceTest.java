@@ -6,10 +6,14 @@ import static com.babelqueue.connect.source.mapping.RecordMapperTest.map;
 import static com.babelqueue.connect.source.mapping.RecordMapperTest.produced;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.TestEnvelopes;
 import com.babelqueue.connect.source.TestSourceConfig;
+import com.babelqueue.connect.source.engine.EngineWalk;
+import java.time.Clock;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
@@ -80,5 +84,34 @@ class TopicChoiceTest {
 
   private static String queue(String name) {
     return "\"queue\":\"" + name + "\"";
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "events/subscriptions/s-a,events_subscriptions_s-a,1500",
+    "::consumer_offsets,__consumer_offsets.dlq,"
+  })
+  void ordinaryNamesBecomeTopicsButNoInternalOne(String queue, String topic, Long time) {
+    SourceConfig config =
+        new TestSourceConfig(
+            TestSourceConfig.settings(
+                "kafka.topic",
+                "${queue}",
+                "kafka.topic.sanitize",
+                "true",
+                "kafka.timestamp",
+                "message",
+                "message.format",
+                "raw"));
+    Delivery delivery =
+        Delivery.of(queue, new byte[1], "handle", 0)
+            .metadata(List.of(new NativeHeader("redis.stream.id", "1500-3")))
+            .build();
+    SourceRecord record =
+        ((RecordMappingResult.Produce)
+                new RecordMapper(config, EngineWalk.BINDING, null, Clock.systemUTC()).map(delivery))
+            .record();
+    assertThat(record.topic()).isEqualTo(topic);
+    assertThat(record.timestamp()).isEqualTo(time);
   }
 }

@@ -1,0 +1,27 @@
+package com.babelqueue.connect.sink.sending;
+
+/** A token bucket that holds one second's messages. Owned by the task's thread. */
+final class RateLimit {
+  private final int perSecond;
+  private double tokens;
+
+  /** Ticker value. */
+  private long filledAt;
+
+  /** Zero a second is no limit. */
+  RateLimit(int perSecond, long now) {
+    this.perSecond = perSecond;
+    this.filledAt = now;
+  }
+
+  /** How many messages may be sent now. */
+  int available(long now) {
+    tokens = Math.min(perSecond, tokens + (now - filledAt) / 1e9 * perSecond);
+    filledAt = now;
+    return perSecond == 0 ? Integer.MAX_VALUE : (int) tokens;
+  }
+
+  void sent(int messages) {
+    tokens -= messages;
+  }
+}
