@@ -48,6 +48,7 @@ nav:
       - Quickstart: quickstart.md
       - Concepts: concepts.md
       - Install and upgrade: install.md
+      - Switch from another connector: migration.md
       - Support matrix: support.md
       - Limitations: limitations.md
       - Comparison: comparison.md
@@ -72,6 +73,7 @@ nav:
       - Frameworks: frameworks.md
   - Operations:
       - Command line: command-line.md
+      - Running a cluster: operations.md
       - Monitoring: monitoring.md
       - Tuning: tuning.md
       - Troubleshooting: troubleshooting.md

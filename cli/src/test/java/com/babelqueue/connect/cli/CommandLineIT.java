@@ -112,23 +112,26 @@ class CommandLineIT {
     assertThat(cli.run("dlq show orders.dlq 0:1").exits(0).out())
         .contains("Remedy", "message.format", "{\"orderId\":2}");
     assertThat(cli.run("status").exits(0).out())
-        .containsPattern("orders-from-redis +source +RUNNING +1/1 +- +2")
+        .containsPattern("orders-from-redis +source +RUNNING +1/1 +0 +2")
         .containsPattern("orders.dlq +2 +\\d+[sm]");
 
     cli.run("status --json").isAsReleased("status");
 
     worker.rest().delete("orders-to-redis");
     assertThat(cli.run("dlq redrive orders.dlq").exits(0).out())
+        .contains("would redrive 1", "1 for a sink that is stopped, renamed or deleted");
+    assertThat(cli.run("dlq redrive orders.dlq --sink=*").exits(0).out())
         .contains("would redrive 2", "--yes");
     assertThat(kafka.topics()).doesNotContain("_orders.dlq.redriven");
-    assertThat(cli.run("dlq redrive orders.dlq --queue in --yes").exits(0).out())
+    assertThat(cli.run("dlq redrive orders.dlq --sink=* --queue in --yes").exits(0).out())
         .contains("1 to orders", "1 not matched");
     post(
         Files.readString(
                 Path.of(System.getProperty("babelqueue.root"), "config-examples/redrive.json"))
+            .replace("\"mode\"", "\"redrive.sink\": \"*\", \"mode\"")
             .replace("localhost:9092", kafka.bootstrapServers()));
     Await.until("the connector has redriven the other", LIMIT, () -> all("orders").size() >= 3);
-    assertThat(cli.run("dlq redrive orders.dlq --yes").exits(0).out())
+    assertThat(cli.run("dlq redrive orders.dlq --sink=* --yes").exits(0).out())
         .contains("Redrove 0", "2 already redriven");
 
     assertThat(all("orders"))

@@ -36,15 +36,21 @@ class FlagsGoldenTest {
     golden.assertStillHas("flags of " + spec.qualifiedName(), words);
     golden.assertStillHas("1.1.0 flags of " + spec.qualifiedName(), words);
     // One more would break every script.
-    golden.assertUnchanged(
-        "required by " + spec.qualifiedName(),
-        spec.requiredArgs().stream().map(ArgSpec::paramLabel).toList());
+    if (!spec.requiredArgs().isEmpty()) {
+      golden.assertUnchanged(
+          "required by " + spec.qualifiedName(),
+          spec.requiredArgs().stream().map(ArgSpec::paramLabel).toList());
+    }
     command.getSubcommands().values().forEach(this::assertStillHasItsFlags);
   }
 
   /** How many values it takes, what separates them, its default, and its choices. */
   private static List<String> describe(String name, ArgSpec argument) {
     List<String> words = new ArrayList<>(List.of(name + "(" + argument.arity() + ")"));
+    if (argument.isPositional() && argument.arity().contains(1)) {
+      // One that has become optional can still be given.
+      words.add(name + "(1)");
+    }
     if (argument.isMultiValue()) {
       words.add(name + ":repeats" + argument.splitRegex());
     }

@@ -2,6 +2,7 @@ package com.babelqueue.connect.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.validation.ForeignSettings;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -124,5 +125,74 @@ class InitTest {
 
     assertThat(run.json().path("config").path("identical.messages").asText()).isEqualTo(identical);
     assertThat(run.toString().contains("Does every message")).isEqualTo(asks);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    io.confluent.connect.sqs.source.SqsSourceConnector | sqs.url=https://q/1/a transforms=mine | sqs.queues=https://q/1/a transforms=formerRecord,mine
+    com.nordstrom.kafka.connect.sqs.SqsSourceConnector | sqs.queue.url=u topics=t sqs.message.attributes.partition.key=k | kafka.topic=t kafka.key=header:k
+    com.nordstrom.kafka.connect.sqs.SqsSinkConnector | sqs.queue.url=u topics=t | topics=t sqs.queue=u
+    io.confluent.connect.rabbitmq.RabbitMQSourceConnector | rabbitmq.queue=a,b rabbitmq.host=h rabbitmq.security.protocol=SSL | rabbitmq.addresses=h:5672 rabbitmq.ssl.enabled=true
+    com.github.jcustenborder.kafka.connect.rabbitmq.RabbitMQSinkConnector | rabbitmq.exchange= rabbitmq.routing.key=q | rabbitmq.queue=q
+    io.confluent.connect.azure.servicebus.ServiceBusSourceConnector | azure.servicebus.namespace=n azure.servicebus.sas.keyname=r azure.servicebus.sas.key=${file:/f:k} azure.servicebus.entity.name=t azure.servicebus.subscription=s \
+    | servicebus.queues=t/subscriptions/s servicebus.connection.string=Endpoint=sb://n.servicebus.windows.net/;SharedAccessKeyName=r;SharedAccessKey=${file:/f:k}
+    """)
+  void convertsAnotherProjectsConnector(String type, String theirs, String ours)
+      throws IOException {
+    Run run = convert(type, theirs + " confluent.license=hunter2").exits(0);
+    assertThat(run.json().path("config").properties())
+        .map(one -> one.getKey() + "=" + one.getValue().asText())
+        .contains(ours.split(" ", -1))
+        .contains("message.format=raw");
+    assertThat(run.err()).contains("Not carried over: confluent.license").doesNotContain("hunter2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "com.example.OtherSourceConnector",
+        "io.confluent.connect.sqs.source.SqsSourceConnector"
+      })
+  void writesNothingForAnUnknownOrIncompleteConnector(String type) throws IOException {
+    assertThat(convert(type, "").exits(1).out()).isEmpty();
+  }
+
+  @Test
+  void theMigrationPageHasEveryNameThatChanges() throws IOException {
+    String page =
+        Files.readString(Path.of(System.getProperty("babelqueue.root"), "docs", "migration.md"));
+    for (ForeignSettings.Name name : ForeignSettings.NAMES) {
+      if (!List.of(name.ofSource(), name.ofSink()).contains(name.theirs())) {
+        assertThat(page.lines())
+            .anyMatch(
+                row ->
+                    row.contains("`" + name.theirs() + "`")
+                        && row.contains(name.ofSource().replace("-", ""))
+                        && row.contains(name.ofSink().replace("-", "")));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "arn:aws:sqs:us-east-2:123456789012:shop-us",
+        "https://sqs.us-east-2.amazonaws.com/123456789012/shop-us"
+      })
+  void takesNameAndRegionFromTheQueue(String queue) throws IOException {
+    JsonNode connector = InProcess.piped("init", "source", "sqs", "--queue", queue).exits(0).json();
+    assertThat(connector.path("name").asText()).isEqualTo("shop-us-from-sqs");
+    assertThat(connector.at("/config/sqs.region").asText()).isEqualTo("us-east-2");
+  }
+
+  private Run convert(String type, String settings) throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("theirs.properties"),
+            ("connector.class=" + type + " " + settings).replace(' ', '\n'));
+    return InProcess.piped("init", "--from", file.toString());
   }
 }

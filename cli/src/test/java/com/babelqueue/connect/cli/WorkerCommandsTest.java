@@ -206,7 +206,7 @@ class WorkerCommandsTest {
       value = {
         "a.properties|redis.queues=orders # the queue|1|a line of its own",
         "a.properties|redis.queues=\"orders\"|1|has quotes",
-        "a.properties|redis.password=hunter2 #1|0|1 warning",
+        "a.properties|redis.password=hunter2 #1|0|2 warnings",
         "a.properties|redis.password=${REDIS_PASSWORD}|0|${env:REDIS_PASSWORD}",
         "a.properties|redis.uri=redis://app:$UMMER2026@host|0|${env:NAME}",
         "a.properties|redis.queues=$QUEUES|0|${env:QUEUES}",

@@ -7,6 +7,7 @@ import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Secrets;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.console.TextFile;
+import com.babelqueue.connect.cli.worker.ConnectorFile;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -22,6 +23,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -47,6 +51,7 @@ public final class InitCommand implements Callable<Integer> {
   /** What the examples call their queue and their topic. */
   private static final String EXAMPLE = "orders";
 
+  private static final Pattern REGION = Pattern.compile("[.:/]([a-z]{2,4}(?:-[a-z]+)+-\\d)[.:]");
   private static final String EXACTLY_ONCE = "exactly.once.support";
   private static final String IDENTICAL = "identical.messages";
   private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
@@ -77,12 +82,23 @@ public final class InitCommand implements Callable<Integer> {
 
   @Parameters(
       index = "0",
+      arity = "0..1",
       paramLabel = "source|sink",
       description = "A source reads a queue into Kafka; a sink writes a topic to a queue.")
   Direction direction = Direction.source;
 
-  @Parameters(index = "1", paramLabel = "BROKER", description = "${COMPLETION-CANDIDATES}.")
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "BROKER",
+      description = "${COMPLETION-CANDIDATES}.")
   Broker broker = Broker.sqs;
+
+  @Option(
+      names = "--from",
+      paramLabel = "FILE",
+      description = "Convert another project's connector instead.")
+  @Nullable Path from;
 
   @Option(
       names = "--queue",
@@ -154,10 +170,24 @@ public final class InitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    int words = spec.commandLine().getParseResult().matchedPositionals().size();
+    if (from != null) {
+      if (words > 0
+          || exactlyOnce
+          || Stream.of(queue, topic, address, region).anyMatch(Objects::nonNull)) {
+        throw new ParameterException(
+            spec.commandLine(), "With --from, change settings by --set only");
+      }
+      return convert(from);
+    }
+    if (words < 2) {
+      throw new ParameterException(
+          spec.commandLine(), "Missing required parameters: 'source|sink' and 'BROKER', or --from");
+    }
     String queueName =
         Objects.requireNonNullElse(queue, Objects.requireNonNullElse(topic, EXAMPLE));
     String topicName =
-        topic == null ? TopicTemplate.legalized(first(queueName).replace("*", "all")) : topic;
+        topic == null ? TopicTemplate.legalized(shortName(queueName).replace("*", "all")) : topic;
     if (queueName.isBlank()
         || !(TopicTemplate.isLegal(first(topicName)) || topicName.contains("${"))) {
       throw new ParameterException(
@@ -173,7 +203,13 @@ public final class InitCommand implements Callable<Integer> {
           "--exactly-once is for sources; for a sink use --set delivery.guarantee=...");
     }
     Map<String, String> config = config(queueName, topicName);
-    String subject = topicName.contains("${") ? queueName : topicName;
+    String subject = topicName.contains("${") ? shortName(queueName) : topicName;
+    if (name == null && queue != null && topic != null && !queue.equals(topic)) {
+      context
+          .terminal()
+          .note(
+              "The connector is named after its topic. Give a second one for that topic its own --name.");
+    }
     String connector =
         name != null
             ? name
@@ -214,10 +250,18 @@ public final class InitCommand implements Callable<Integer> {
         config.keySet().stream().filter(key -> key.startsWith(broker + ".")).toList();
     own.forEach(key -> config.replace(key, EXAMPLE, queueName));
     if (address != null) {
-      config.put(broker == Broker.sqs ? "sqs.endpoint" : own.get(0), address);
+      String key = addressKey(address, own.get(0));
+      if (broker != Broker.sqs && !key.equals(own.get(0))) {
+        config.remove(own.get(0));
+      }
+      config.put(key, address);
     }
     if (region != null) {
       config.put("sqs.region", region);
+    } else if (broker == Broker.sqs
+        && (queueName + " " + address).matches("arn:.*|.*://[^/]*(amazonaws\\.|api\\.aws).*")) {
+      Matcher named = REGION.matcher((queueName.contains(":") ? queueName : "") + " " + address);
+      config.put("sqs.region", named.find() ? named.group(1) : "");
     }
     config.put(direction == Direction.source ? "kafka.topic" : "topics", topicName);
     config.computeIfPresent(
@@ -313,5 +357,37 @@ public final class InitCommand implements Callable<Integer> {
 
   private ConfigFormat chosenFormat() {
     return json ? ConfigFormat.json : format != null ? format : ConfigFormat.of(output);
+  }
+
+  /** The first queue without its server, account or namespace. */
+  private String shortName(String queues) {
+    return broker == Broker.sqs || broker == Broker.pulsar
+        ? first(queues).replaceFirst(".*/|^arn:.*:", "")
+        : first(queues);
+  }
+
+  /** The setting that takes this form of address. */
+  private String addressKey(String given, String usual) {
+    return switch (broker) {
+      case sqs -> "sqs.endpoint";
+      case rabbitmq -> given.matches("[\\w.-]+:\\d+(,.*)?") ? "rabbitmq.addresses" : usual;
+      case redis -> given.contains("://") ? "redis.uri" : usual;
+      case servicebus -> given.matches("[\\w-]+(\\.[\\w-]+)+") ? "servicebus.namespace" : usual;
+      default -> usual;
+    };
+  }
+
+  private int convert(Path file) throws IOException {
+    Map<String, String> theirs = ConnectorFile.only(file);
+    Migration migration = new Migration(theirs);
+    broker = migration.product.broker;
+    direction = migration.source ? Direction.source : Direction.sink;
+    Map<String, String> config =
+        migration.to(Objects.requireNonNull(example().get("connector.class")));
+    settings.forEach(
+        (key, value) -> config.compute(key, (same, old) -> value.isEmpty() ? null : value));
+    write(name == null ? Objects.requireNonNull(theirs.get("name")) : name, config);
+    migration.notes.forEach(context.terminal()::note);
+    return 0;
   }
 }

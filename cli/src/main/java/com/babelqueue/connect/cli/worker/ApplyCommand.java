@@ -2,8 +2,14 @@ package com.babelqueue.connect.cli.worker;
 
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
+import com.babelqueue.connect.cli.console.Secrets;
+import com.babelqueue.connect.cli.console.Terminal;
+import com.babelqueue.connect.config.WildcardPattern;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -70,7 +76,7 @@ public final class ApplyCommand implements Callable<Integer> {
   }
 
   /** Returns what was done. */
-  private static String put(Worker worker, ConnectorFile.Entry entry) throws InterruptedException {
+  private String put(Worker worker, ConnectorFile.Entry entry) throws InterruptedException {
     String name = entry.connector().name();
     Map<String, String> config = entry.connector().config();
     String path = Worker.connector(name) + "/config";
@@ -86,6 +92,40 @@ public final class ApplyCommand implements Callable<Integer> {
       // An update would restart the tasks for nothing.
       return "unchanged";
     }
+    if (present.isOk()) {
+      noteChanges(
+          ConnectorState.ofFile(ConnectorState.settings(present.body())), entry.connector());
+    }
     return worker.change("PUT", path, config).status() == 201 ? "created" : "updated";
+  }
+
+  private void noteChanges(ConnectorState before, ConnectorState after) {
+    Terminal terminal = context.terminal();
+    terminal.secrets().addSettings(before.config());
+    Set<String> keys = new TreeSet<>(before.config().keySet());
+    keys.addAll(after.config().keySet());
+    keys.removeIf(key -> Objects.equals(before.config().get(key), after.config().get(key)));
+    for (String key : keys) {
+      terminal.note(
+          Secrets.isSecret(key)
+              ? key + " changes"
+              : key
+                  + ": "
+                  + terminal.secrets().mask(before.config().getOrDefault(key, "(not set)"))
+                  + " -> "
+                  + terminal.secrets().mask(after.config().getOrDefault(key, "(not set)")));
+      if (key.matches("(?!redrive|work)\\w+\\.(queues?|entity|exchange)|pulsar\\.topics?")) {
+        before.list(key).stream()
+            .filter(
+                queue ->
+                    after.list(key).stream()
+                        .noneMatch(kept -> new WildcardPattern(kept).matches(queue)))
+            .forEach(
+                queue ->
+                    terminal.note(
+                        "warning: %s will no longer be %s. To keep it, give the new connector another name."
+                            .formatted(queue, before.isSource() ? "read" : "written")));
+      }
+    }
   }
 }

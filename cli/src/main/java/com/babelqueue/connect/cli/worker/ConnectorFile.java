@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * .properties}, or Strimzi's resources. No error quotes the file, which may hold secrets.
  * Stateless.
  */
-final class ConnectorFile {
+public final class ConnectorFile {
   static final String CLASS = "connector.class";
 
   private static final Pattern RESOURCE = Pattern.compile("(?m)^(apiVersion|kind): ");
@@ -173,5 +173,14 @@ final class ConnectorFile {
             : "indentation and quotes";
     return new CommandFailure(
         file + " is not valid " + language + where + ". Check " + suspects + ".", e);
+  }
+
+  /** The settings of a file's only connector, with its name. */
+  public static Map<String, String> only(Path file) {
+    List<Entry> entries = read(TextFile.read(file));
+    if (entries.size() > 1) {
+      throw new CommandFailure(file + " has several connectors. Give each a file.");
+    }
+    return entries.get(0).settings();
   }
 }

@@ -45,6 +45,14 @@ final class FileMistakes {
       checkLaravelKeys(connector, problems);
     }
     if (connector.isOurs()) {
+      if (!connector.isReinjector() && connector.setting("message.format").isEmpty()) {
+        problems.add(
+            Problem.warning(
+                connector.name(),
+                "message.format",
+                "It is not set, so every message that is no BabelQueue envelope is poison",
+                "Set raw for ordinary messages, babelqueue for envelopes, or auto for both."));
+      }
       SettingsValidation.unusedTasks(connector.config())
           .ifPresent(
               warning -> problems.add(Problem.warning(connector.name(), "tasks.max", warning, "")));
