@@ -31,7 +31,7 @@ final class ConverterHeaders {
   /** The worker's own converter shows only in what it made of the record (CONNECT-11). */
   boolean isStale(String name, SinkRecord record) {
     boolean stale =
-        name.startsWith("apicurio.key.") || name.equals("__key_schema_id")
+        (name.startsWith("apicurio.key.") || name.equals("__key_schema_id"))
             ? decodesKeys || RawBody.isData(record.key())
             : (name.startsWith("apicurio.value.") || name.equals("__value_schema_id"))
                 && (decodesValues || RawBody.isData(record.value()));
