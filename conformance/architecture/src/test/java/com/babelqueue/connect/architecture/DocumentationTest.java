@@ -293,4 +293,19 @@ class DocumentationTest {
         });
     return texts;
   }
+
+  /** Otherwise it delivers the aborted records of an exactly-once source. */
+  @Test
+  void everyCompleteSinkReadsCommittedRecordsOnly() throws IOException {
+    Pattern sink =
+        Pattern.compile(
+            "(?s)\"connector.class\": \"com.babelqueue.connect.sink.(?!reinject).*?\\n\\s*}");
+    List<String> sinks = new ArrayList<>();
+    for (String folder : List.of("docs", "config-examples")) {
+      for (Path file : texts(Path.of(System.getProperty("babelqueue.root"), folder))) {
+        sink.matcher(Files.readString(file)).results().forEach(found -> sinks.add(found.group()));
+      }
+    }
+    assertThat(sinks).hasSizeGreaterThan(20).allMatch(one -> one.contains("read_committed"));
+  }
 }
