@@ -43,6 +43,7 @@ public final class KafkaWriter implements AutoCloseable {
   private final String clientId;
 
   private final RefusedTopics refusals;
+  private final CompactedReturns returns;
 
   /** How many producers there have been. */
   private int producers;
@@ -136,6 +137,7 @@ public final class KafkaWriter implements AutoCloseable {
     this.settings = settings;
     this.clientId = clientId;
     this.refusals = new RefusedTopics(settings, clientId, System::nanoTime);
+    this.returns = new CompactedReturns(settings, clientId, System::nanoTime);
   }
 
   /**
@@ -229,7 +231,7 @@ public final class KafkaWriter implements AutoCloseable {
       // The callback gets what the future would.
       Future<RecordMetadata> ignored =
           taker.producer.send(
-              record,
+              returns.prepare(record),
               (metadata, failure) -> {
                 if (failure == null) {
                   taker.workedAt = System.nanoTime();

@@ -62,7 +62,8 @@ public final class TopicReaders {
               + ", which get a returned record again unless they are BabelQueue sinks");
     }
     if (isCompacted(kafka, topic)) {
-      effects.add("is compacted, so a returned record replaces the newer value of its key");
+      effects.add(
+          "is compacted, so a returned record replaces the newer value of its key and reaches every sink");
     }
     return effects.isEmpty()
         ? Optional.empty()
@@ -107,21 +108,26 @@ public final class TopicReaders {
 
   private static boolean isCompacted(KafkaReader kafka, String topic)
       throws BrokerException, InterruptedException {
-    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
     try {
-      return kafka
-          .ask(
-              "reading the settings of " + topic,
-              admin -> admin.describeConfigs(List.of(resource)).all())
-          .values()
-          .stream()
-          .flatMap(config -> Stream.ofNullable(config.get("cleanup.policy")))
-          .anyMatch(policy -> String.valueOf(policy.value()).contains("compact"));
+      return hasCompactPolicy(kafka, topic);
     } catch (BrokerException e) {
       if (e.isRetriable() && !(e.getCause() instanceof UnknownTopicOrPartitionException)) {
         throw e;
       }
       return false;
     }
+  }
+
+  static boolean hasCompactPolicy(KafkaReader kafka, String topic)
+      throws BrokerException, InterruptedException {
+    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    return kafka
+        .ask(
+            "reading the settings of " + topic,
+            admin -> admin.describeConfigs(List.of(resource)).all())
+        .values()
+        .stream()
+        .flatMap(config -> Stream.ofNullable(config.get("cleanup.policy")))
+        .anyMatch(policy -> String.valueOf(policy.value()).contains("compact"));
   }
 }

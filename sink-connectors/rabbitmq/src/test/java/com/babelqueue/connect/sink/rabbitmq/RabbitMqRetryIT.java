@@ -377,4 +377,20 @@ class RabbitMqRetryIT {
     }
     return more;
   }
+
+  /** Compaction leaves only the returned copy, so a sink that skipped it would lose the key. */
+  @ParameterizedTest
+  @ValueSource(strings = {"compact", "delete"})
+  void aRetryNamesItsSinkOnlyWhereItCannotReplaceTheOriginal(String policy) throws Exception {
+    broker.createQueue(policy, Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
+    stage.kafka().createTopic(policy, 1, Map.of("cleanup.policy", policy));
+    stage.createTopic(policy + ".retry.1");
+    stage.createTopic(policy + ".dlq");
+    fill(policy);
+    stage.feed(policy, new byte[] {1}, Envelopes.of(1), Map.of());
+    stage.rest().put(policy, with(sink(policy), "retry.tiers", "1s"));
+    assertThat(read(policy + ".retry.1", 1).get(0).headers().headers("bq-sink"))
+        .hasSize(policy.equals("compact") ? 0 : 1);
+    stage.rest().delete(policy);
+  }
 }
