@@ -85,10 +85,10 @@ final class RefusedDeliveries {
         AttemptsRule.KAFKA.reconcile(
             pending.message.attempts(),
             HeaderText.last(pending.record.headers(), ContractHeaders.ATTEMPTS));
-    // A queue that has drained within the longest tier is slow, and no reason for a dead letter.
-    return attempts < maxAttempts - 1
+    // A queue that has drained while the record waited is slow, and no reason for a dead letter.
+    return attempts < Math.max(1, maxAttempts - 1)
         ? DRAINING
-        : Math.max(DRAINING, tiers.delay(tiers.count()).toNanos());
+        : Math.max(DRAINING, tiers.delay(tiers.afterFailure(attempts - 1)).toNanos());
   }
 
   /**
