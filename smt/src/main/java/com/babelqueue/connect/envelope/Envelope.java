@@ -23,6 +23,10 @@ public final class Envelope {
   private final int maxDepth;
   private final @Nullable Refusal refusal;
 
+  Envelope(EnvelopeReading reading, int maxDepth) {
+    this(reading, maxDepth, false);
+  }
+
   Envelope(EnvelopeReading reading, int maxDepth, boolean lenient) {
     this.reading = reading;
     this.maxDepth = maxDepth;

@@ -65,8 +65,9 @@ public final class EnvelopeScanner {
     if (broken != Refusal.MALFORMED_JSON && !Utf8.isValid(body)) {
       broken = Refusal.INVALID_UTF8;
     }
-    return new Envelope(
-        broken == null ? reading : new EnvelopeReading(body, broken), maxDepth, lenient);
+    return broken == null
+        ? new Envelope(reading, maxDepth, lenient)
+        : new Envelope(new EnvelopeReading(body, broken), maxDepth);
   }
 
   private @Nullable Refusal read(EnvelopeReading reading) {

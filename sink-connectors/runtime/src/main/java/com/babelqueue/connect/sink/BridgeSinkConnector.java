@@ -107,7 +107,7 @@ public abstract class BridgeSinkConnector extends SinkConnector {
 
   /** Refuses a replay that the broker would take for duplicates. */
   @Override
-  public final boolean alterOffsets(
+  public boolean alterOffsets(
       Map<String, String> props, Map<TopicPartition, @Nullable Long> offsets) {
     DeliveryCheck.replay(configure(props), offsets);
     return true;
