@@ -19,6 +19,8 @@ final class ChainCases {
           SourceChains::mirror,
           "transforms-parse-json.json",
           SourceChains::parseJson,
+          "transforms-to-struct.json",
+          SourceChains::toStruct,
           "transforms-validate-and-route.json",
           SourceChains::validateAndRoute,
           "transforms-wrap-records.json",

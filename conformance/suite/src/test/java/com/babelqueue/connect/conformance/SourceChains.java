@@ -102,4 +102,18 @@ final class SourceChains {
                 List.of(),
                 "{\"schema\":{\"type\":\"bytes\",\"optional\":false},\"payload\":\"b29wcw==\"}")));
   }
+
+  static ChainCase toStruct() {
+    return new ChainCase(
+        List.of(new ChainInput("legacy-orders", "Zoë")),
+        List.of(
+            new ChainOutput(
+                "legacy-orders",
+                List.of(),
+                "{\"schema\":{\"type\":\"struct\",\"fields\":["
+                    + "{\"type\":\"string\",\"optional\":false,\"field\":\"body\"},"
+                    + "{\"type\":\"string\",\"optional\":true,\"field\":\"routingKey\"}],"
+                    + "\"optional\":false,\"name\":\"Message\"},"
+                    + "\"payload\":{\"body\":\"Zoë\",\"routingKey\":null}}")));
+  }
 }
