@@ -32,6 +32,10 @@ record Run(int exit, byte[] bytes, String err) {
     golden.assertUnchanged("exit code of " + what, exit);
     Set<String> fields = new TreeSet<>();
     addFields("", json(), fields);
+    // In the releases a lag was a number or null, and a source's was null. Now it is known too.
+    if (fields.contains(".connectors[].lag:number")) {
+      fields.add(".connectors[].lag:null");
+    }
     golden.assertStillHas("fields of " + what, fields);
     golden.assertStillHas("1.1.0 fields of " + what, fields);
     return this;

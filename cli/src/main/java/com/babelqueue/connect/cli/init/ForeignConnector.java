@@ -22,7 +22,7 @@ enum ForeignConnector {
   CONFLUENT_SERVICE_BUS(
       "io.confluent.connect.azure.servicebus.",
       Broker.servicebus,
-      "The key is the message id, not a Struct. lockToken and lockedUntilUtc are missing, and messageProperties are headers.",
+      "The key is the message id, not a Struct. lockToken and lockedUntilUtc are missing, and messageProperties are headers. deliveryCount starts at 1, and enqueuedTimeUtc is in milliseconds; compare both with your records.",
       """
       deliveryCount:int64=header.servicebus.delivery.count
       enqueuedTimeUtc:int64=header.servicebus.enqueued.time
@@ -41,7 +41,7 @@ enum ForeignConnector {
   CONFLUENT_RABBITMQ(
       "io.confluent.connect.rabbitmq.",
       Broker.rabbitmq,
-      "The key is the message id. The message's own headers keep their names, and there is no delivery tag.",
+      "The key is the message id. The message's own headers keep their names, and there is no delivery tag. The header rabbitmq.redeliver is named rabbitmq.redelivered.",
       ""),
   JCUSTENBORDER_RABBITMQ(
       "com.github.jcustenborder.kafka.connect.rabbitmq.",

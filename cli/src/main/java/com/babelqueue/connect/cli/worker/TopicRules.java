@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.worker;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.kafka.TopicReaders;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
@@ -100,6 +101,9 @@ final class TopicRules {
     String nearest = NearestName.of(topic, others);
     boolean typo =
         nearest != null
+            // Retry, return and dead-letter topics resemble each other, and are often empty.
+            && (topics.isMissing(topic) || RetryTopic.workTopicOf(topic).equals(topic))
+            && !topic.contains(ReturnAddress.INFIX)
             && NearestName.isTypoOf(topic, nearest)
             // Topics are often numbered.
             && !topic.replaceAll("\\d", "").equals(nearest.replaceAll("\\d", ""));
