@@ -40,7 +40,11 @@ public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<
           "([^:=\\s]+):(string|bytes|int32|int64|float64|boolean)=(?:body|header\\.(.+))");
 
   private static final Setting<List<String>> FIELDS =
-      Setting.list("fields", ConfigDef.NO_DEFAULT_VALUE, (setting, value) -> partsOf(value))
+      Setting.list(
+              "fields",
+              ConfigDef.NO_DEFAULT_VALUE,
+              ConfigDef.LambdaValidator.with(
+                  (setting, value) -> partsOf(value), () -> "at least one field for the body"))
           .high(
               "The fields in order, each as NAME:TYPE=body or NAME:TYPE=header.HEADER. TYPE is string, bytes, int32,"
                   + " int64, float64 or boolean; int64 takes a time as milliseconds. A missing header gives null, and a"
