@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 public final class Suite {
   /** Keys that only explain, wherever they stand. */
-  static final Set<String> EXPLAINING =
+  public static final Set<String> EXPLAINING =
       Set.of("description", "source", "note", "notes", "comment", "$comment");
 
   private static final String MANIFEST = "manifest.json";

@@ -88,7 +88,7 @@ public abstract class SinkConformance extends SinkTest {
         .fieldNames()
         .forEachRemaining(
             member -> {
-              if (!member.equals(FIXTURE)) {
+              if (!member.equals(FIXTURE) && !Suite.EXPLAINING.contains(member)) {
                 expected.set(member, c.fields().value(member).deepCopy());
               }
             });
