@@ -391,6 +391,17 @@ class RabbitMqRetryIT {
     stage.rest().put(policy, with(sink(policy), "retry.tiers", "1s"));
     assertThat(read(policy + ".retry.1", 1).get(0).headers().headers("bq-sink"))
         .hasSize(policy.equals("compact") ? 0 : 1);
+
+    stage.feed(policy, new byte[] {2}, Envelopes.of(2), Map.of("bq-attempts", "2"));
+    read(policy + ".dlq", 1);
+    Map<String, String> redrive =
+        Stage.settings(Map.of("connector.class", "ReinjectSinkConnector"));
+    stage
+        .rest()
+        .put(policy + "-redrive", with(redrive, "topics", policy + ".dlq", "mode", "redrive"));
+    assertThat(read(policy, 3).get(2).headers().headers("bq-sink"))
+        .hasSize(policy.equals("compact") ? 0 : 1);
+    stage.rest().delete(policy + "-redrive");
     stage.rest().delete(policy);
   }
 }
