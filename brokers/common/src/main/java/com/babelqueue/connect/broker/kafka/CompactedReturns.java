@@ -6,12 +6,12 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 
 /**
  * Removes the sink's name from a record that returns to a compacted topic (RTY-7). It replaces the
@@ -53,7 +53,9 @@ final class CompactedReturns {
         record.timestamp(),
         record.key(),
         record.value(),
-        new RecordHeaders(record.headers().toArray()).remove(ContractHeaders.SINK));
+        Arrays.stream(record.headers().toArray())
+            .filter(header -> !header.key().equals(ContractHeaders.SINK))
+            .toList());
   }
 
   private boolean mayCompact(String topic) {
