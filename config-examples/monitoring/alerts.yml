@@ -46,9 +46,11 @@ groups:
         annotations:
           summary: "{{ $labels.connector }} wrote dead letters"
           description: "Their headers say why. docs/dead-letters.md tells how to bring them back."
+      # last_over_time keeps one missed scrape or lookup from starting the ten minutes again.
       - alert: BabelQueueSourceBehind
         expr: |
-          max by (connector, queue) (babelqueue_queue_depth) >= max by (connector, queue) (babelqueue_queue_depth offset 5m) > 0
+          max by (connector, queue) (last_over_time(babelqueue_queue_depth[2m]))
+            >= max by (connector, queue) (last_over_time(babelqueue_queue_depth[2m] offset 5m)) > 0
             unless on (connector) kafka_connect_tasks{state="paused"} > 0
         for: 10m
         labels: {severity: warning}

@@ -172,6 +172,7 @@ class MonitoringIT {
             .replaceAll("for: \\dm", "for: 10s")
             .replace("for: 10m", "for: 40s")
             .replace("offset 5m", "offset 5s")
+            .replace("queue_depth[2m]", "queue_depth[8s]")
             .replace("> 600", "> 30")
             .replace("30m:15s", "1m:1s"));
   }
