@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -134,14 +135,23 @@ class MonitoringIT {
 
   /** Waits while messages go on to arrive at the broker. */
   private static void awaitAlerts(Prometheus prometheus, ReadmeBridge bridge, String... expected) {
+    // The alerts of a slow source end with each message, so they need not fire at the same time.
+    Set<String> fired = new HashSet<>();
     Await.until(
         "the alerts are " + List.of(expected),
         LIMIT,
         () -> {
           bridge.send(2);
           List<String> firing = prometheus.alerts();
-          if (!Set.copyOf(firing).equals(Set.of(expected))) {
-            throw new IOException("firing: " + firing);
+          fired.addAll(firing);
+          if (!fired.containsAll(Set.of(expected)) || !Set.of(expected).containsAll(firing)) {
+            throw new IOException(
+                "firing: %s; fired: %s; share of scrapes: %s; samples of depth: %s"
+                    .formatted(
+                        firing,
+                        fired,
+                        prometheus.query("avg_over_time(up[4m])"),
+                        prometheus.query("count_over_time(babelqueue_queue_depth[4m])")));
           }
           return true;
         });
