@@ -82,13 +82,13 @@ class MonitoringIT {
                   .replaceAll("(?m)^(bootstrap.servers|plugin.path)=.*", ""),
               agent);
       bridge.post(kafka, proxy.address());
+      assertFlows("after the start", kafka, bridge);
       assertThat(bridge.throughCompose(kafka, compose, "hello")).isEqualTo("hello");
       // No deliberate action raises an alert.
       kafka.rest().restart("demo-in", true);
       kafka.rest().delete("demo-out");
       kafka.rest().pause("demo-in");
-      bridge.send(10);
-      assertThat(bridge.take(10, LIMIT)).as(kafka::output).hasSize(10);
+      assertFlows("after changes to its neighbours", kafka, bridge);
       long begin = Instant.now().getEpochSecond();
       for (String query : queries()) {
         Await.until(
@@ -130,6 +130,23 @@ class MonitoringIT {
           () -> prometheus.alerts().contains("BabelQueueWorkerGone orders-from-sqs"));
       assertThat(prometheus.alerts()).doesNotContain("BabelQueueWorkerGone demo-out");
       System.out.println("[release] each fault raised its alert, and no other");
+    }
+  }
+
+  /** CI prints only the first lines of a failure, so these say where the messages are. */
+  private static void assertFlows(String when, StockKafka kafka, ReadmeBridge bridge)
+      throws Exception {
+    bridge.send(10);
+    int arrived = bridge.take(10, LIMIT).size();
+    if (arrived != 10) {
+      List<String> evidence = new ArrayList<>(List.of(arrived + " of 10 arrived " + when));
+      for (String name : List.of("orders-from-sqs", "orders-to-rabbitmq")) {
+        evidence.add(kafka.rest().status(name).toString().replace('\n', ' '));
+        evidence.add(kafka.rest().offsets(name).toString());
+        List<String> lines = kafka.logged("[" + name + "|task");
+        evidence.addAll(lines.subList(Math.max(0, lines.size() - 3), lines.size()));
+      }
+      throw new AssertionError(String.join("\n", evidence));
     }
   }
 
@@ -179,10 +196,10 @@ class MonitoringIT {
     return Files.writeString(
         folder.resolve("alerts.yml"),
         rules
-            .replaceAll("for: \\dm", "for: 10s")
+            .replaceAll("for: \\dm", "for: 15s")
             .replace("for: 10m", "for: 40s")
             .replace("offset 5m", "offset 5s")
-            .replace("queue_depth[2m]", "queue_depth[8s]")
+            .replace("queue_depth[2m]", "queue_depth[15s]")
             .replace("> 600", "> 30")
             .replace("30m:15s", "1m:1s"));
   }

@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A real Prometheus that looks at one worker each second. One test thread. */
+/**
+ * A real Prometheus that scrapes one worker. The interval is also the timeout of a scrape, and on a
+ * busy machine one second is too short. One test thread.
+ */
 final class Prometheus implements AutoCloseable {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
@@ -43,7 +46,7 @@ final class Prometheus implements AutoCloseable {
         Files.writeString(
             folder.resolve("prometheus.yml"),
             """
-            global: {scrape_interval: 1s, evaluation_interval: 1s}
+            global: {scrape_interval: 4s, evaluation_interval: 1s}
             rule_files: [%s]
             scrape_configs:
               - job_name: connect
