@@ -45,6 +45,11 @@ public final class Release {
     release.addWhole(plugins, args[2], args[4]);
     release.addCommandLine(Path.of(args[0], "cli"));
     release.addChecksums();
+    Release copy = new Release(Path.of(args[0], "target", "release"), release.time);
+    copy.empty();
+    for (Path file : release.files()) {
+      Files.copy(file, copy.folder.resolve(file.getFileName()), StandardCopyOption.COPY_ATTRIBUTES);
+    }
     System.out.println("[release] " + release.folder);
   }
 
