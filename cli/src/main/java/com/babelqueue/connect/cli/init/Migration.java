@@ -93,11 +93,27 @@ final class Migration {
         (key, value) -> Boolean.toString(!value.equalsIgnoreCase("transient")));
     if (source) {
       required("rabbitmq.queue");
+      ours.computeIfPresent(
+          "kafka.topic",
+          (key, topic) ->
+              topic
+                  .replace("${envelope.exchange}", "${header.rabbitmq.exchange}")
+                  .replace("${envelope.routingKey}", "${header.rabbitmq.routing.key}"));
+      allowChosenTopics();
     } else if (ours.containsKey("rabbitmq.exchange")) {
       notes.add("A message without a bound queue is retried; rabbitmq.unroutable=drop lets it go.");
     } else {
       ours.remove("rabbitmq.routing.key");
       ours.put("rabbitmq.queue", required("rabbitmq.routing.key"));
+    }
+  }
+
+  private void allowChosenTopics() {
+    String topic = ours.getOrDefault("kafka.topic", "");
+    if (topic.contains("${header.")) {
+      ours.put("kafka.topic.allowed", topic.replaceAll("\\$\\{header[^}]*}", "*"));
+      notes.add(
+          "Messages choose their topic. Narrow kafka.topic.allowed to those that you expect.");
     }
   }
 
