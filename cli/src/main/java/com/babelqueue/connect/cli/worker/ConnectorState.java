@@ -2,6 +2,7 @@ package com.babelqueue.connect.cli.worker;
 
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
+import com.babelqueue.connect.broker.kafka.TransformChain;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -33,9 +34,6 @@ record ConnectorState(String name, JsonNode status, Map<String, String> config) 
           "Exiting Worker\\w+ due to .*|Tolerance exceeded in error handler.*"
               + "|Unrecoverable exception (from producer send callback|trying to send).*"
               + "|Failed to (start|construct|create) .*|([\\w$]+\\.)+[\\w$]+(Exception|Error)\\b.*");
-
-  /** So are transforms called that give records another topic. */
-  private static final Pattern ROUTING = Pattern.compile(".*(Rout|Topic).*");
 
   private static final Pattern BROKER_ADDRESS =
       Pattern.compile(
@@ -180,8 +178,7 @@ record ConnectorState(String name, JsonNode status, Map<String, String> config) 
   }
 
   boolean mayRoute() {
-    return list("transforms").stream()
-        .anyMatch(alias -> ROUTING.matcher(setting("transforms." + alias + ".type")).matches());
+    return new TransformChain(config).mayRoute();
   }
 
   /** The settings that say where its broker is. */

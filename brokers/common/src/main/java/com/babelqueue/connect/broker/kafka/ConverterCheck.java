@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -61,7 +62,7 @@ public final class ConverterCheck {
       problems.add(ENCODING, "would re-encode the message body; remove it, or set UTF-8");
     }
     if (hasKey && isMissing(KEY, props)) {
-      problems.add(KEY, missing(KEY));
+      problems.add(KEY, missing(KEY, props));
     }
     sourceChain(props, problems::add);
   }
@@ -188,6 +189,11 @@ public final class ConverterCheck {
     return !uses(props, VALUE, BYTE_ARRAY) && !uses(props, VALUE, FRAMES.toArray(String[]::new));
   }
 
+  /** Whether the value converter is AWS Glue's for Avro, which writes nothing but records. */
+  public static boolean isGlue(Map<String, String> props) {
+    return uses(props, VALUE, "AWSKafkaAvroConverter");
+  }
+
   /** Whether Connect drops a record on which a transform, a converter or Kafka fails. */
   public static boolean toleratesErrors(Map<String, String> props) {
     return props.getOrDefault("errors.tolerance", "").strip().equalsIgnoreCase("all");
@@ -214,14 +220,10 @@ public final class ConverterCheck {
           "On a worker without JMX metrics, a record on which a transform fails looks like a filtered"
               + " one, and dropped.records=settle acknowledges its message; remove that setting to keep it");
     }
-    if (!sink
-        && uses(props, VALUE, "ProtobufConverter")
-        && isMissing(VALUE + ".optional.for.nullables", props)
-        && isMissing(VALUE + ".wrapper.for.nullables", props)) {
-      warnings.put(
-          VALUE,
-          "ProtobufConverter writes null as 0 or an empty string, also in the unused branches of a union; set value.converter.optional.for.nullables=true");
+    if (!sink) {
+      registries(props, warnings::put);
     }
+    operands(props, sink, warnings::put);
     for (String prefix : new TransformChain(props).endangerDeadLetters(sink)) {
       warnings.put(
           prefix + "type",
@@ -239,6 +241,57 @@ public final class ConverterCheck {
     return warnings;
   }
 
+  private static void registries(Map<String, String> props, BiConsumer<String, String> warnings) {
+    if (uses(props, VALUE, "ProtobufConverter")
+        && isMissing(VALUE + ".optional.for.nullables", props)
+        && isMissing(VALUE + ".wrapper.for.nullables", props)) {
+      warnings.accept(
+          VALUE,
+          "ProtobufConverter writes null as 0 or an empty string, also in the unused branches of a union; set value.converter.optional.for.nullables=true");
+    }
+    if (isGlue(props)) {
+      for (String setting : new TransformChain(props).unionsNotForGlue()) {
+        warnings.accept(
+            setting,
+            "AWS Glue's converter writes a union as a record, and fails on a second one; set "
+                + setting
+                + "=glue");
+      }
+      if (!isMissing(VALUE + ".schemaName", props)) {
+        warnings.accept(
+            VALUE + ".schemaName",
+            "Dead letters would be registered under this name too, which a compatibility rule refuses; remove it so that each topic has its own schema, or set poison.policy=reject and route no records");
+      }
+    }
+  }
+
+  /** Null keys and predicates let these transforms work, so validation cannot refuse them. */
+  private static void operands(
+      Map<String, String> props, boolean sink, BiConsumer<String, String> warnings) {
+    TransformChain chain = new TransformChain(props);
+    Value key = plain(props, KEY);
+    Value value = plain(props, VALUE);
+    if (!sink) {
+      boolean keyless = props.getOrDefault("kafka.key", "none").strip().equalsIgnoreCase("none");
+      key = keyless ? Value.NONE : key == Value.BYTES ? key : Value.TEXT;
+      // For StringConverter, a source undoes the Base64 of a cast.
+      value =
+          value == Value.TEXT && (!chain.changesBody() || chain.endsInText()) ? value : Value.BYTES;
+    }
+    if (!sink && plain(props, KEY) != Value.UNKNOWN && chain.endsWithKeyFields()) {
+      warnings.accept(
+          KEY,
+          "The transforms make a key with fields, which key.converter fails on or writes as Struct{...}; use JsonConverter, or add ExtractField$Key");
+    }
+    OperandCheck.run(chain, key, value, sink, warnings);
+  }
+
+  private static Value plain(Map<String, String> props, String converter) {
+    return uses(props, converter, BYTE_ARRAY)
+        ? Value.BYTES
+        : uses(props, converter, STRING) ? Value.TEXT : Value.UNKNOWN;
+  }
+
   private static void refuse(
       String setting,
       Map<String, String> props,
@@ -246,7 +299,7 @@ public final class ConverterCheck {
       ConfigErrors problems) {
     String converter = props.getOrDefault(setting, "").strip();
     if (converter.isEmpty()) {
-      problems.add(setting, missing(setting));
+      problems.add(setting, missing(setting, props));
       return;
     }
     harmful
@@ -273,8 +326,12 @@ public final class ConverterCheck {
     return props.getOrDefault(setting, "").isBlank();
   }
 
-  private static String missing(String setting) {
-    return "is not set, and the worker's default converter may change the data; add \"%s\": \"%s\""
-        .formatted(setting, BYTES);
+  private static String missing(String setting, Map<String, String> props) {
+    return setting
+        + " is not set, and the worker's default converter may change the data; add "
+        + Stream.of(KEY, VALUE, HEADERS)
+            .filter(one -> isMissing(one, props))
+            .map(one -> "\"%s\": \"%s\"".formatted(one, BYTES))
+            .collect(Collectors.joining(", "));
   }
 }

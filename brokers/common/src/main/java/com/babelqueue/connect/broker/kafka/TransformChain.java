@@ -16,8 +16,9 @@ import java.util.stream.Stream;
  */
 public final class TransformChain {
 
-  /** What a record's value is. */
+  /** What a record's key or value is. */
   enum Value {
+    NONE,
     BYTES,
     TEXT,
     MAP,
@@ -171,7 +172,42 @@ public final class TransformChain {
         && steps.stream().noneMatch(step -> step.name().contains("."));
   }
 
-  private record Step(String prefix, Map<String, String> props) {
+  /** The settings of ParseJson that mark unions for another converter than AWS Glue's. */
+  List<String> unionsNotForGlue() {
+    return steps.stream()
+        .filter(
+            step ->
+                step.name().equals("ParseJson")
+                    && step.is("schema.types", "", "full")
+                    && !step.is("schema.unions", "", "glue"))
+        .map(step -> step.prefix + "schema.unions")
+        .toList();
+  }
+
+  /** Whether a transform is named like one that gives every record another topic. */
+  public boolean renames() {
+    return steps.stream().anyMatch(step -> step.name().matches(".*(Router|Topic)(\\$\\w+)?"));
+  }
+
+  /** The same, or like one that may give some records another. */
+  public boolean mayRoute() {
+    return steps.stream().anyMatch(step -> step.name().matches(".*(Rout|Topic).*"));
+  }
+
+  /** Whether a key with fields leaves the chain. */
+  boolean endsWithKeyFields() {
+    return steps.stream()
+        .map(Step::name)
+        .filter(name -> name.matches("ValueToKey|(Hoist|Extract)Field\\$Key|.*\\..*"))
+        .reduce("", (earlier, later) -> later)
+        .matches("ValueToKey|HoistField\\$Key");
+  }
+
+  List<Step> steps() {
+    return steps;
+  }
+
+  record Step(String prefix, Map<String, String> props) {
 
     String get(String key, String fallback) {
       return props.getOrDefault(prefix + key, fallback).strip();

@@ -57,6 +57,13 @@ class ConverterCheckTest {
     "ParseJson behavior=route > com.example.Mask predicate=p, a=b, ''",
     "ParseJson behavior=route > Filter predicate=p, a=b, transforms.t1.type",
     "ParseJson behavior=route > MaskField$Value, a=b, ''",
+    "ParseJson schema.types=full, value.converter=AWSKafkaAvroConverter, transforms.t0.schema.unions",
+    "ParseJson schema.types=full schema.unions=glue, value.converter=AWSKafkaAvroConverter, ''",
+    "ParseJson, value.converter=AWSKafkaAvroConverter value.converter.schemaName=a, value.converter.schemaName",
+    "ParseJson, value.converter=ProtobufConverter, value.converter",
+    "Cast$Value spec=string, topics=a, transforms.t0.type",
+    "ParseJson > SetSchemaMetadata$Value, a=b, transforms.t1.type",
+    "io.debezium.transforms.ToLogicalTopicRouter, kafka.key=id, transforms.t0.type",
     "ParseJson behavior=route > MaskField$Value, topics=a, transforms.t1.type"
   })
   void warnsOfWhatMayCostRecords(String chain, String more, String warned) {

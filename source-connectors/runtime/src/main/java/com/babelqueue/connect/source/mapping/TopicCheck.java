@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.KafkaTopics;
 import com.babelqueue.connect.broker.kafka.TopicState;
+import com.babelqueue.connect.broker.kafka.TransformChain;
 import com.babelqueue.connect.config.AllowedNames;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -15,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Looks during validation at the topics that the settings name: the one for all records, and those
@@ -24,9 +24,6 @@ import java.util.stream.Stream;
 public final class TopicCheck {
   /** The key by which {@code RouteByUrn} says what is allowed. */
   private static final Pattern ROUTES = Pattern.compile("transforms\\..+\\.topics\\.allowed");
-
-  /** So are transforms called that give records another topic, such as ExtractTopic$Value. */
-  private static final Pattern RENAMING = Pattern.compile(".*(Router|Topic)(\\$\\w+)?");
 
   /** What stands before a setting of the producer that this connector alone has. */
   private static final String PRODUCER = "producer.override.";
@@ -59,11 +56,7 @@ public final class TopicCheck {
 
   /** Whether Kafka knows the topics by the names that records have here. */
   public static boolean canAsk(SourceConfig config) {
-    Map<String, String> settings = config.originalsStrings();
-    return config.kafka().isPresent()
-        && Stream.of(settings.getOrDefault("transforms", "").split(",", -1))
-            .map(name -> settings.getOrDefault("transforms." + name.strip() + ".type", "").strip())
-            .noneMatch(type -> RENAMING.matcher(type).matches());
+    return config.kafka().isPresent() && !new TransformChain(config.originalsStrings()).renames();
   }
 
   /** Reports what the connector's own producer settings would do to messages. */
