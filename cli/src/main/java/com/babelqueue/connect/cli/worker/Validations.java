@@ -91,7 +91,10 @@ final class Validations implements AutoCloseable {
       return new Finding(Flow.unknown(reason), "");
     }
 
-    /** Whether a source's task has said that Kafka does not acknowledge its records. */
+    /**
+     * Whether a task of release 1.1.0, which has no codes, has said that Kafka does not acknowledge
+     * its records.
+     */
     boolean awaitsKafka() {
       return setting.equals(ConnectionKeys.CHECK_TASKS)
           && flow.detail().contains("waiting for Kafka");

@@ -33,8 +33,10 @@ final class Verdict {
         .anyMatch(task -> ConnectorState.stateOf(task).equals("UNASSIGNED"))) {
       return Flow.stalled("a task is assigned to no worker." + REASSIGNMENT);
     }
-    Flow seen = fromOutside(connector, finding, movement, topics);
     TaskReport report = tasks.worst().orElse(null);
+    boolean awaitsKafka =
+        report == null ? finding.awaitsKafka() : report.code() == TaskReport.Code.AWAITS_KAFKA;
+    Flow seen = fromOutside(connector, finding, awaitsKafka, movement, topics);
     Flow said = report == null ? seen : ofTask(connector, report, seen);
     if (said.kind() == Flow.Kind.STALLED) {
       return said;
@@ -79,11 +81,15 @@ final class Verdict {
 
   /** What the validation and Kafka show. */
   private static Flow fromOutside(
-      ConnectorState connector, Validations.Finding finding, Flow movement, List<Problem> topics) {
+      ConnectorState connector,
+      Validations.Finding finding,
+      boolean awaitsKafka,
+      Flow movement,
+      List<Problem> topics) {
     Flow validated = finding.flow();
     boolean refused = validated.kind() == Flow.Kind.STALLED;
     Optional<Problem> missing = topics.stream().filter(problem -> !problem.isWarning()).findFirst();
-    if (finding.awaitsKafka() && missing.isPresent()) {
+    if (awaitsKafka && missing.isPresent()) {
       return Flow.stalled(missing.get().line());
     }
     // Others may write to a source's topic, so movement there does not outweigh its broker.

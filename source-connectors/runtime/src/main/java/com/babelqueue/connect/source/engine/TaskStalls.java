@@ -35,7 +35,8 @@ public final class TaskStalls {
   /** Empty unless the settings have {@link ConnectionKeys#CHECK_TASKS} and a task stalls. */
   public static Optional<Config> asValidation(Map<String, String> settings) {
     String connector = settings.get(ConnectionKeys.CHECK_TASKS);
-    if (connector == null) {
+    // A command line that asks for the depth also asks for the reports, which have codes.
+    if (connector == null || settings.containsKey(TaskReport.DEPTH_KEY)) {
       return Optional.empty();
     }
     for (var task : MetricsRegistration.shown(connector, SourceMetrics.class).entrySet()) {
