@@ -31,6 +31,13 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- Only for moto, which plays AWS Glue's registry. -->
+    <dependency>
+      <groupId>com.babelqueue</groupId>
+      <artifactId>babelqueue-connect-testbroker-sqs</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The worker of the tests runs on their class path, and takes the converter from there. -->
     <dependency>
       <groupId>io.apicurio</groupId>
@@ -134,13 +141,37 @@
               </artifactItems>
             </configuration>
           </execution>
+          <execution>
+            <id>glue</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <outputDirectory>${project.build.directory}/glue</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>software.amazon.glue</groupId>
+                  <artifactId>schema-registry-kafkaconnect-converter</artifactId>
+                  <version>1.1.9</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- Glue's converter takes its credentials from AWS's default chain only. -->
+          <environmentVariables>
+            <AWS_ACCESS_KEY_ID>any</AWS_ACCESS_KEY_ID>
+            <AWS_SECRET_ACCESS_KEY>any</AWS_SECRET_ACCESS_KEY>
+          </environmentVariables>
           <systemPropertyVariables>
+            <babelqueue.glue>${project.build.directory}/glue</babelqueue.glue>
             <babelqueue.registry.jar>${project.build.directory}/registry/apicurio-registry-app-${apicurio-registry.version}-runner.jar</babelqueue.registry.jar>
           </systemPropertyVariables>
         </configuration>

@@ -16,6 +16,10 @@ public final class JsonHints {
   /** The name of a Struct that Apicurio's and Confluent's converters write as an Avro union. */
   public static final String UNION = "io.confluent.connect.avro.Union";
 
+  /** The same for AWS Glue's converter. */
+  public static final String GLUE_UNION =
+      "com.amazonaws.services.schemaregistry.kafkaconnect.avrodata.Union";
+
   /** Before a field's name: the name of its member, where the two differ. */
   public static final String NAME = "babelqueue.name.";
 
@@ -99,8 +103,12 @@ public final class JsonHints {
 
   /** Also the unions of Confluent's JSON Schema converter, and its generalized ones. */
   static boolean isUnion(Schema struct) {
-    return UNION.equals(struct.name())
+    return isAvroUnion(struct)
         || "io.confluent.connect.json.OneOf".equals(struct.name())
         || of(struct, "org.apache.kafka.connect.data.Union") != null;
+  }
+
+  static boolean isAvroUnion(Schema struct) {
+    return UNION.equals(struct.name()) || GLUE_UNION.equals(struct.name());
   }
 }

@@ -100,9 +100,7 @@ final class StructReader {
       return reader.lexeme();
     }
     try {
-      return JsonHints.UNION.equals(schema.name())
-          ? union(reader, schema, at)
-          : typed(reader, schema, at);
+      return JsonHints.isAvroUnion(schema) ? union(reader, schema, at) : typed(reader, schema, at);
     } catch (Misfit e) {
       throw misfit(at, String.valueOf(e.getMessage()));
     }

@@ -35,6 +35,7 @@ final class FullSchema {
   private final SchemaChoices choices;
   private final boolean sanitize;
   private final boolean numbersAsText;
+  private final String unionName;
   private final PayloadReader reader;
   private final Set<String> recordNames = new HashSet<>();
   private final Map<String, String> renamed = new LinkedHashMap<>();
@@ -43,7 +44,13 @@ final class FullSchema {
    * @param sanitize whether field names are made valid for Avro
    * @param reader reads the defaults as it will read the bodies
    */
-  FullSchema(JsonNode file, boolean sanitize, boolean numbersAsText, PayloadReader reader) {
+  FullSchema(
+      JsonNode file,
+      boolean sanitize,
+      boolean numbersAsText,
+      String unionName,
+      PayloadReader reader) {
+    this.unionName = unionName;
     this.choices = new SchemaChoices(file);
     this.sanitize = sanitize;
     this.numbersAsText = numbersAsText;
@@ -108,7 +115,7 @@ final class FullSchema {
     if (branches.size() < 2) {
       return branches.isEmpty() ? jsonText() : branches.get(0);
     }
-    SchemaBuilder union = SchemaBuilder.struct().name(JsonHints.UNION);
+    SchemaBuilder union = SchemaBuilder.struct().name(unionName);
     branches.forEach(branch -> union.field(AvroNames.branch(branch), branch.optional().build()));
     return union;
   }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.config.TextEncoding;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
+import com.babelqueue.connect.envelope.JsonHints;
 import com.babelqueue.connect.envelope.PayloadReader;
 import com.babelqueue.connect.envelope.PayloadReader.InexactNumbers;
 import com.babelqueue.connect.envelope.RecordBody;
@@ -51,6 +52,11 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
     FULL
   }
 
+  private enum Unions {
+    CONFLUENT,
+    GLUE
+  }
+
   private enum FieldNames {
     SANITIZE,
     KEEP
@@ -79,6 +85,11 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
                   + " stay as the schema evolves; use it for new Avro topics. basic gives only strings,"
                   + " booleans, 64-bit integers, doubles, arrays and Structs, and a string of JSON for"
                   + " a property without a single such type. The two schemas are not compatible.");
+
+  private static final Setting<Unions> SCHEMA_UNIONS =
+      Setting.oneOf("schema.unions", Unions.CONFLUENT)
+          .low(
+              "The converter for which schema.types=full marks unions: confluent, which suits Apicurio's too, or glue.");
 
   private static final Setting<String> SCHEMA_NAME =
       Setting.optionalText("schema.name")
@@ -122,6 +133,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
               SCHEMA_FILE,
               SCHEMA_JSON,
               SCHEMA_TYPES,
+              SCHEMA_UNIONS,
               SCHEMA_NAME,
               FIELD_NAMES,
               UNKNOWN_MEMBERS,
@@ -191,7 +203,9 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
     boolean sanitize = FIELD_NAMES.of(config) == FieldNames.SANITIZE;
     boolean numbersAsText = INEXACT_NUMBERS.of(config) == InexactNumbers.TEXT;
     if (SCHEMA_TYPES.of(config) == SchemaTypes.FULL) {
-      FullSchema full = new FullSchema(json, sanitize, numbersAsText, reader);
+      String union =
+          SCHEMA_UNIONS.of(config) == Unions.GLUE ? JsonHints.GLUE_UNION : JsonHints.UNION;
+      FullSchema full = new FullSchema(json, sanitize, numbersAsText, union, reader);
       Schema schema = full.root(name);
       unloggedNames = full.renamed();
       return body -> reader.struct(body, schema);

@@ -18,6 +18,7 @@ import com.babelqueue.connect.harness.WorkerSettings;
 import com.babelqueue.connect.testbroker.artemis.AmqpTestBroker;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
+import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Message;
 import java.io.ByteArrayOutputStream;
@@ -25,6 +26,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +42,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.apache.avro.Conversions;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
@@ -52,6 +59,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the Avro recipes of {@code config-examples/recipes} with Apicurio's registry and converter.
@@ -64,6 +73,8 @@ class AvroIT {
   private static final String ORDER_SCHEMA = "avro-order.schema.json";
   private static final String PLACED = "\"placed\":\"2026-01-31T08:00:00.123Z\"";
 
+  private static final String GLUE =
+      "com.amazonaws.services.schemaregistry.kafkaconnect.AWSKafkaAvroConverter";
   private static final Schema KEY =
       new Schema.Parser()
           .parse(
@@ -110,7 +121,8 @@ class AvroIT {
                 .withPlugin(
                     PluginJar.of("source-connectors/artemis"),
                     PluginJar.of("sink-connectors/artemis"),
-                    PluginJar.of("sink-connectors/redis"))
+                    PluginJar.of("sink-connectors/redis"),
+                    gluePlugin())
                 .withProperty("config.providers", "secrets")
                 .withProperty(
                     "config.providers.secrets.class", DirectoryConfigProvider.class.getName()),
@@ -284,6 +296,90 @@ class AvroIT {
     broker.send("trip", List.of("{\"requiredAndNew\":9}"));
     assertThat(worker.rest().awaitTaskFailed(source, LIMIT)).contains("Incompatible");
     Await.until("it is back on its queue", LIMIT, () -> broker.ready("trip") == 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"NONE", "ZLIB"})
+  void gluesConverterKeepsUnionsAndDeadLetters(String compression) throws Exception {
+    String name = "glue-" + compression;
+    String refused = "{\"ref\": true}";
+    List<String> bodies =
+        List.of(
+            "{\"ref\":\"A1\",\"pay\":true,\"total\":19.900000000," + PLACED + ",\"status\":null}",
+            "{\"ref\":7,\"pay\":{\"iban\":\"x\"},\"status\":\"paid\"}");
+    files.write(
+        ORDER_SCHEMA,
+"""
+{"title": "com.example.Order", "required": ["ref"], "properties": {
+  "ref": {"type": ["string", "integer"]},
+  "pay": {"oneOf": [{"properties": {"iban": {"type": "string"}}}, {"type": "boolean"}]},
+  "total": {"type": "number", "format": "decimal"},
+  "placed": {"type": "string", "format": "date-time"},
+  "status": {"type": ["string", "null"], "default": "new"}}}""");
+    createTopics(name, name + ".dlq");
+    broker.createQueue(name);
+    broker.createQueue(name + "-back");
+    broker.send(name, List.of(bodies.get(0), refused, bodies.get(1)));
+
+    try (SqsTestBroker moto = SqsTestBroker.startMoto()) {
+      List<String> glue =
+          List.of(
+              "value.converter=" + GLUE,
+              "value.converter.region=eu-west-1",
+              "value.converter.endpoint=http://127.0.0.1:" + moto.address().getPort(),
+              "value.converter.schemaAutoRegistrationEnabled=true",
+              "value.converter.avroRecordType=GENERIC_RECORD",
+              "value.converter.compression=" + compression,
+              "key.converter=" + ByteArrayConverter.class.getName());
+      createGlueRegistry(moto.address().getPort());
+      start(
+          "avro-orders-source",
+          glue,
+          "name=" + name,
+          "artemis.queues=" + name,
+          "kafka.topic=" + name,
+          "transforms.json.schema.unions=glue");
+      records(name, 2);
+      start(
+          "avro-changes-sink",
+          glue,
+          "name=" + name + "-back",
+          "topics=" + name,
+          "artemis.queue=" + name + "-back");
+
+      assertThat(texts(name + "-back", 2)).isEqualTo(bodies);
+      records(name + ".dlq", 1);
+      assertThat(dlq(0, "show", name + ".dlq", "0:0", "--body")).isEqualTo(refused);
+    }
+  }
+
+  private static void createGlueRegistry(int port) throws IOException, InterruptedException {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port))
+            .version(HttpClient.Version.HTTP_1_1)
+            .timeout(LIMIT)
+            .header(
+                "Authorization",
+                "AWS4-HMAC-SHA256 Credential=any/20260101/eu-west-1/glue/aws4_request, SignedHeaders=host, Signature=0")
+            .header("X-Amz-Target", "AWSGlue.CreateRegistry")
+            .header("Content-Type", "application/x-amz-json-1.1")
+            .POST(HttpRequest.BodyPublishers.ofString("{\"RegistryName\":\"default-registry\"}"))
+            .build();
+    assertThat(
+            HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()).body())
+        .contains("RegistryArn");
+  }
+
+  /** With the manifest that connect-plugin-path.sh sync-manifests would add. */
+  private static Path gluePlugin() throws IOException {
+    Path folder = Path.of(System.getProperty("babelqueue.glue"));
+    try (ZipOutputStream jar =
+        new ZipOutputStream(Files.newOutputStream(folder.resolve("manifest.jar")))) {
+      jar.putNextEntry(
+          new ZipEntry("META-INF/services/org.apache.kafka.connect.storage.Converter"));
+      jar.write(GLUE.getBytes(UTF_8));
+    }
+    return folder;
   }
 
   @Test

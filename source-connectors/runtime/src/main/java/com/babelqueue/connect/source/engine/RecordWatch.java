@@ -69,7 +69,8 @@ public final class RecordWatch {
     this.tolerant = ConverterCheck.toleratesErrors(settings);
     boolean mayGarble = ConverterCheck.mayWriteAddresses(settings);
     this.mayWriteAddresses = mayGarble && !new TransformChain(settings).endsInText();
-    this.follows = tolerant || (mayGarble && config.hasTransforms());
+    this.follows =
+        tolerant || (mayGarble && config.hasTransforms()) || ConverterCheck.isGlue(settings);
     this.settles = config.droppedRecords() == DroppedRecords.SETTLE;
     this.decided = settings.containsKey(SourceConfig.DROPPED_RECORDS.key());
     this.offsetsPass = config.isExactlyOnce() || config.hasLogs();

@@ -6,6 +6,7 @@ import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.mapping.RecordProgress.Step;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.header.Headers;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -90,7 +91,10 @@ public final class MessageRecord extends SourceRecord {
   @Override
   public @Nullable Object value() {
     if (progress.step == Step.CONVERTERS) {
-      Object value = mapper.values.forConverter(content.value(), delivery);
+      Object value =
+          isWrapped()
+              ? new Struct(RecordValues.WRAPPED_LETTER).put("body", content.value())
+              : mapper.values.forConverter(content.value(), delivery);
       progress.saw(value);
       progress.converted = true;
       return value;
@@ -101,6 +105,9 @@ public final class MessageRecord extends SourceRecord {
 
   @Override
   public @Nullable Schema valueSchema() {
+    if (isWrapped()) {
+      return RecordValues.WRAPPED_LETTER;
+    }
     return standIn() == null && !isHidden() ? content.valueSchema() : null;
   }
 
@@ -112,6 +119,12 @@ public final class MessageRecord extends SourceRecord {
   @Override
   public @Nullable Schema keySchema() {
     return standIn() == null ? content.keySchema() : null;
+  }
+
+  private boolean isWrapped() {
+    return deadLetter
+        && progress.step == Step.CONVERTERS
+        && mapper.values.wraps(content.valueSchema());
   }
 
   private boolean isHidden() {

@@ -13,6 +13,7 @@ import java.util.Date;
 import java.util.Map;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -33,11 +34,19 @@ final class RecordValues {
   /** A schema or its id around a body, and the headers of a registry's converter. */
   private static final int FRAME_BYTES = 128;
 
+  /** A stored format: in Avro such a record ends with the body, where the command line finds it. */
+  static final Schema WRAPPED_LETTER =
+      SchemaBuilder.struct()
+          .name("com.babelqueue.DeadLetter")
+          .field("body", Schema.BYTES_SCHEMA)
+          .build();
+
   /** Transforms leave dead letters alone, so these always reach the converter as they are made. */
   private final boolean textLetters;
 
   private final boolean textRecords;
   private final boolean typed;
+  private final boolean wrapsLetters;
   private final boolean mayWriteAddresses;
 
   RecordValues(SourceConfig config) {
@@ -47,6 +56,7 @@ final class RecordValues {
             settings.getOrDefault("value.converter", "").strip(), "StringConverter");
     this.textRecords = textLetters && !ConverterCheck.changesBodies(settings);
     this.mayWriteAddresses = ConverterCheck.mayWriteAddresses(settings);
+    this.wrapsLetters = ConverterCheck.isGlue(settings);
     this.typed = ConverterCheck.isTyped(settings);
   }
 
@@ -58,6 +68,13 @@ final class RecordValues {
   /** The most that the converter adds to a dead letter's body: a frame, and Base64. */
   long growth(long bodyBytes) {
     return typed ? FRAME_BYTES + bodyBytes / 3 : 0;
+  }
+
+  /**
+   * Whether the converter can write a dead letter of this schema only as a {@link #WRAPPED_LETTER}.
+   */
+  boolean wraps(@Nullable Schema letter) {
+    return wrapsLetters && letter != null && letter.type() == Schema.Type.BYTES;
   }
 
   /** Whether dead letters have to be text. */

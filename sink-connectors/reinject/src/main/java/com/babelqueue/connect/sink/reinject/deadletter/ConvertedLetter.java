@@ -8,11 +8,14 @@ import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.envelope.Refusal;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.zip.InflaterInputStream;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +28,12 @@ final class ConvertedLetter {
   private static final String APICURIO = "apicurio.";
   private static final String JSON_FRAME = "{\"schema\":{\"type\":\"bytes\",";
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** AWS Glue's version 3, its code 5 for zlib, and a schema's id. */
+  private static final int GLUE_FRAME_BYTES = 18;
+
+  /** A header alone must not decide how much heap a value takes. */
+  private static final int MAX_INFLATED_BYTES = 32 << 20;
 
   private ConvertedLetter() {}
 
@@ -84,11 +93,13 @@ final class ConvertedLetter {
     return CarriedRecord.of(stored.key(), body, headers).drop(DeadLetterHeaders.BODY);
   }
 
-  private static byte @Nullable [] matching(byte[] value, String described) {
+  private static byte @Nullable [] matching(byte[] stored, String described) {
     if (!described.matches("\\d{1,9}:.*")) {
       return null;
     }
-    int from = value.length - Integer.parseInt(described.substring(0, described.indexOf(':')));
+    int length = Integer.parseInt(described.substring(0, described.indexOf(':')));
+    byte[] value = inflated(stored, length);
+    int from = value.length - length;
     if (from >= 0 && DeadLetterHeaders.describe(value, from, value.length).equals(described)) {
       return Arrays.copyOfRange(value, from, value.length);
     }
@@ -154,6 +165,20 @@ final class ConvertedLetter {
       return value == null ? null : JSON.readTree(value);
     } catch (IOException e) {
       return null;
+    }
+  }
+
+  /** What AWS Glue's converter has compressed; any other value as it is. */
+  private static byte[] inflated(byte[] value, int bodyBytes) {
+    if (value.length <= GLUE_FRAME_BYTES || value[0] != 3 || value[1] != 5) {
+      return value;
+    }
+    try (InputStream avro =
+        new InflaterInputStream(
+            new ByteArrayInputStream(value, GLUE_FRAME_BYTES, value.length - GLUE_FRAME_BYTES))) {
+      return avro.readNBytes(Math.min(bodyBytes + Long.BYTES, MAX_INFLATED_BYTES));
+    } catch (IOException e) {
+      return value;
     }
   }
 }
