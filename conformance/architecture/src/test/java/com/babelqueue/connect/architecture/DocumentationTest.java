@@ -96,7 +96,7 @@ class DocumentationTest {
       }
     }
 
-    assertThat(named).containsKey("README.md: babelqueue-kafka-connect-" + version);
+    assertThat(named).containsKey("README.md: babelqueue-kafka-connect-sqs-source-" + version);
     named.values().removeIf(version::equals);
     assertThat(named).as("versions other than %s of pom.xml", version).isEmpty();
   }

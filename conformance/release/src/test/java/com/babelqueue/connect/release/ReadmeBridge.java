@@ -39,14 +39,19 @@ final class ReadmeBridge implements AutoCloseable {
     to.createQueue(QUEUE);
   }
 
-  /** Puts the release where the README says, but for the folder. */
+  /**
+   * Unpacks as the README says, but the archive of all plugins, so that each Kafka loads them all.
+   * It has the same folders as the connectors' own archives.
+   */
   Path install(Path folder) throws IOException {
     String archive = "babelqueue-kafka-connect-" + ReleaseFolder.VERSION + ".zip";
+    String shown = "babelqueue-kafka-connect-sqs-source-" + ReleaseFolder.VERSION + ".zip";
+    assertThat(ReleaseFolder.file(shown)).exists();
     Path plugins = folder.resolve("plugins");
     run(
         "unzip",
         Map.of(
-            archive,
+            shown,
             ReleaseFolder.file(archive).toString(),
             "/opt/kafka-plugins",
             plugins.toString()));
@@ -151,10 +156,15 @@ final class ReadmeBridge implements AutoCloseable {
     }
   }
 
-  /** The one that the README shows, with its line breaks. */
+  /** With line breaks, which have to arrive too. */
   String envelope() {
-    int start = readme.indexOf("{\"job\"");
-    return readme.substring(start, readme.indexOf("}\n```", start) + 1);
+    return """
+    {"job": "urn:babel:orders:created", "trace_id": "7b3f1c9e-2d4a-4c55-9a60-1f0e8b7d6c21",
+     "data": {"order_id": 1042},
+     "meta": {"id": "f1e2d3c4-b5a6-4789-8abc-def012345678", "queue": "orders", "lang": "php",
+              "schema_version": 1, "created_at": 1717430400000}, "attempts": 0}
+    """
+        .strip();
   }
 
   /** Sends it so many times. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TopicReader;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +34,13 @@ final class SmallTopics {
   }
 
   void assertTheExampleDelivers() throws Exception {
-    kafka.rest().put("example", source("example"));
+    Path example =
+        Path.of(System.getProperty("babelqueue.root"), "config-examples/sqs-source.json");
+    Map<String, String> settings = source("example");
+    settings.put(
+        BATCH_SIZE,
+        new ObjectMapper().readTree(example.toFile()).path("config").path(BATCH_SIZE).asText());
+    kafka.rest().put("example", settings);
 
     assertDelivered("example");
   }
