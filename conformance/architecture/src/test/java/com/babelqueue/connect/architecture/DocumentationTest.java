@@ -294,18 +294,33 @@ class DocumentationTest {
     return texts;
   }
 
-  /** Otherwise it delivers the aborted records of an exactly-once source. */
+  /** The advice of docs/delivery.md and docs/tuning.md. */
   @Test
-  void everyCompleteSinkReadsCommittedRecordsOnly() throws IOException {
-    Pattern sink =
-        Pattern.compile(
-            "(?s)\"connector.class\": \"com.babelqueue.connect.sink.(?!reinject).*?\\n\\s*}");
-    List<String> sinks = new ArrayList<>();
-    for (String folder : List.of("docs", "config-examples")) {
-      for (Path file : texts(Path.of(System.getProperty("babelqueue.root"), folder))) {
-        sink.matcher(Files.readString(file)).results().forEach(found -> sinks.add(found.group()));
+  void everyCompleteConnectorFollowsOurAdvice() throws IOException {
+    Pattern connector = Pattern.compile("(?s)\"connector.class\": \"com.babelqueue.*?\\n\\s*}");
+    List<String> connectors = new ArrayList<>();
+    for (String path : List.of("README.md", "docs", "config-examples")) {
+      for (Path file : texts(Path.of(System.getProperty("babelqueue.root"), path))) {
+        connector
+            .matcher(Files.readString(file))
+            .results()
+            .forEach(found -> connectors.add(found.group()));
       }
     }
-    assertThat(sinks).hasSizeGreaterThan(20).allMatch(one -> one.contains("read_committed"));
+
+    assertThat(connectors).hasSizeGreaterThan(40).allSatisfy(DocumentationTest::assertSafe);
+  }
+
+  private static void assertSafe(String connector) {
+    assertThat(connector)
+        .contains("\"key.converter\"", "\"value.converter\"", "\"header.converter\"")
+        .doesNotContainPattern("override.batch.size\": \"(?!65536)");
+    if (connector.contains("connect.sink.") && !connector.contains("ReinjectSink")) {
+      // Otherwise it delivers the aborted records of an exactly-once source.
+      assertThat(connector).contains("read_committed");
+      if (connector.contains("\"errors.tolerance\": \"all\"")) {
+        assertThat(connector).contains("errors.deadletterqueue.topic.name");
+      }
+    }
   }
 }

@@ -1,0 +1,68 @@
+package com.babelqueue.connect.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.babelqueue.connect.contract.LeastRights;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The Kafka ACLs in docs/permissions.md are those that {@code check --acls} prints. */
+class PermissionsPageTest {
+  private static final Pattern OPERATION = Pattern.compile("--operation (\\w+)");
+  private static final String SINK = "sink redis --topic orders --name orders-sink";
+  private static final String DEAD_LETTERS =
+      "errors.deadletterqueue.topic.name, which init sets for a sink";
+
+  @TempDir Path folder;
+
+  @Test
+  void listsTheAclsOfTheSourceThatInitWrites() throws IOException {
+    assertThat(printed("source redis --queue orders"))
+        .hasSameElementsAs(
+            listed("source", "topic.creation.default.*, which init sets for a source"));
+  }
+
+  @Test
+  void listsTheAclsOfTheSinkThatInitWrites() throws IOException {
+    assertThat(printed(SINK)).hasSameElementsAs(listed("sink", DEAD_LETTERS));
+  }
+
+  @Test
+  void listsTheAclsOfAnExactlyOnceSinkWithRetries() throws IOException {
+    String settings =
+        " --set kafka.bootstrap.servers=kafka:9092 --set retry.tiers=5s"
+            + " --set delivery.guarantee=exactly-once";
+
+    assertThat(printed(SINK + settings))
+        .hasSameElementsAs(
+            listed(
+                "sink",
+                DEAD_LETTERS,
+                "kafka.client.* of a sink",
+                "delivery.guarantee of a sink",
+                "exactly once into Redis, to detect a loss across a restart"));
+  }
+
+  private static List<String> listed(String... rows) {
+    return Stream.of(rows).flatMap(row -> LeastRights.of("Apache Kafka", row).stream()).toList();
+  }
+
+  private List<String> printed(String arguments) throws IOException {
+    Run init = InProcess.piped((Object[]) ("init " + arguments).split(" ", -1)).exits(0);
+    Path file = Files.writeString(folder.resolve("connector.json"), init.out());
+    Run check = InProcess.piped("check", file, "--acls").exits(0);
+    return check.out().lines().flatMap(PermissionsPageTest::asInTheTable).toList();
+  }
+
+  private static Stream<String> asInTheTable(String grant) {
+    String kind = grant.contains("--group") ? " Group " : " Topic ";
+    String name = grant.substring(grant.lastIndexOf(' ') + 1).replace("retry.1", "retry.*");
+    return OPERATION.matcher(grant).results().map(found -> found.group(1) + kind + name);
+  }
+}
