@@ -47,7 +47,7 @@ nav:
       - Tutorial: tutorial.md
       - Quickstart: quickstart.md
       - Concepts: concepts.md
-      - Install and upgrade: install.md
+      - Install: install.md
       - Switch from another connector: migration.md
       - Support matrix: support.md
       - Limitations: limitations.md
