@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * SOURCE-16 on a worker without and one with exactly-once: whatever transforms, converters and
+ * SOURCE-17 on a worker without and one with exactly-once: whatever transforms, converters and
  * Kafka do, no message is lost or garbled. This is the same for all sources.
  */
 @SystemTest

@@ -6,7 +6,7 @@ import com.babelqueue.connect.source.SourceConfig.DroppedRecords;
 import com.babelqueue.connect.source.engine.InFlightMessage.Drop;
 
 /**
- * Decides about a message whose record Connect dropped (SOURCE-16). A refusal may be an outage, so
+ * Decides about a message whose record Connect dropped (SOURCE-17). A refusal may be an outage, so
  * it counts against a message only if a later record was written between two of its attempts. Owned
  * by the engine's thread.
  */
