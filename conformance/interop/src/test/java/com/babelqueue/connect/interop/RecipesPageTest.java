@@ -16,17 +16,20 @@ class RecipesPageTest {
 
   /** {@link RecipesIT} runs the files. */
   @Test
-  void showsExactlyTheFilesOfTheRecipes() throws IOException {
+  void showsOrLinksEachFileOfTheRecipes() throws IOException {
     Path root = Path.of(System.getProperty("babelqueue.root"));
+    String page = Files.readString(root.resolve("docs/recipes.md"));
     List<String> files = new ArrayList<>();
     try (DirectoryStream<Path> recipes =
         Files.newDirectoryStream(root.resolve("config-examples/recipes"))) {
       for (Path recipe : recipes) {
-        files.add(Files.readString(recipe));
+        if (!page.contains("recipes/" + recipe.getFileName() + ")")) {
+          files.add(Files.readString(recipe));
+        }
       }
     }
 
-    assertThat(JSON.matcher(Files.readString(root.resolve("docs/recipes.md"))).results())
+    assertThat(JSON.matcher(page).results())
         .extracting(block -> block.group(1))
         .containsExactlyInAnyOrderElementsOf(files);
   }
