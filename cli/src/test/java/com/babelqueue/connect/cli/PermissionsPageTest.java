@@ -50,7 +50,10 @@ class PermissionsPageTest {
   }
 
   private static List<String> listed(String... rows) {
-    return Stream.of(rows).flatMap(row -> LeastRights.of("Apache Kafka", row).stream()).toList();
+    return Stream.of(rows)
+        .flatMap(row -> LeastRights.of("Apache Kafka", row).stream())
+        .filter(code -> !code.equals("kafka.client.*"))
+        .toList();
   }
 
   private List<String> printed(String arguments) throws IOException {

@@ -30,11 +30,16 @@ final class ReadmeBridge implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private final String readme;
+  private final String envelope;
   private final SqsTestBroker from = SqsTestBroker.start();
   private final RabbitMqTestBroker to = RabbitMqTestBroker.start();
 
   ReadmeBridge() throws Exception {
     readme = Files.readString(Path.of(System.getProperty("babelqueue.root"), "README.md"));
+    String contract =
+        Files.readString(
+            Path.of(System.getProperty("babelqueue.root"), "docs/reference/contract.md"));
+    envelope = contract.split("```(json)?", -1)[1].strip();
     from.createQueue(QUEUE);
     to.createQueue(QUEUE);
   }
@@ -156,15 +161,9 @@ final class ReadmeBridge implements AutoCloseable {
     }
   }
 
-  /** With line breaks, which have to arrive too. */
+  /** The one that the contract shows, with its line breaks. */
   String envelope() {
-    return """
-    {"job": "urn:babel:orders:created", "trace_id": "7b3f1c9e-2d4a-4c55-9a60-1f0e8b7d6c21",
-     "data": {"order_id": 1042},
-     "meta": {"id": "f1e2d3c4-b5a6-4789-8abc-def012345678", "queue": "orders", "lang": "php",
-              "schema_version": 1, "created_at": 1717430400000}, "attempts": 0}
-    """
-        .strip();
+    return envelope;
   }
 
   /** Sends it so many times. */
