@@ -11,7 +11,14 @@ import java.util.function.BiConsumer;
  */
 final class OperandCheck {
   private static final Set<String> NEED_FIELDS =
-      Set.of("ExtractField", "InsertField", "MaskField", "ReplaceField", "Flatten", "HeaderFrom");
+      Set.of(
+          "ExtractField",
+          "InsertField",
+          "MaskField",
+          "ReplaceField",
+          "Flatten",
+          "HeaderFrom",
+          "SetSchemaMetadata");
   private static final Set<String> FAIL_ON_NULL = Set.of("MaskField", "HeaderFrom");
 
   private OperandCheck() {}
@@ -45,8 +52,8 @@ final class OperandCheck {
               ? "set value.converter to StringConverter"
               : "put ParseJson before it, or use ToStruct");
     }
-    return value == Value.MAP && kind(step).equals("SetSchemaMetadata")
-        ? "fails without a schema; give ParseJson schema.file or schema.json"
+    return (isPlain(value) || value == Value.MAP) && kind(step).equals("SetSchemaMetadata")
+        ? "needs a Struct; put ParseJson with schema.file or schema.json before it"
         : "";
   }
 

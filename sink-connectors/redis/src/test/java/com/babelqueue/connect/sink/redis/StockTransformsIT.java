@@ -23,6 +23,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -134,6 +135,20 @@ ValueToKey ReplaceField$Key HeaderFrom$Key MaskField$Key TimestampConverter$Key 
       assertThat(advice(settings)).isEmpty();
       assertThat(json.readTree(deliver(settings).toString()))
           .isEqualTo(json.readTree(List.of(expected, expected).toString()));
+    }
+  }
+
+  @Test
+  void aStructTakesASchemaName() throws Exception {
+    List<String> chain =
+        Stream.of("$Key", "$Value")
+            .flatMap(
+                part ->
+                    Stream.of(
+                        "HoistField" + part, "SetSchemaMetadata" + part, "ExtractField" + part))
+            .toList();
+    for (boolean source : List.of(true, false)) {
+      assertThat(deliver(settings(source, "String", "body.data.id", chain))).isEqualTo(BODIES);
     }
   }
 
