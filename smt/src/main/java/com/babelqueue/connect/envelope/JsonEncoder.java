@@ -98,6 +98,9 @@ final class JsonEncoder {
 
   /** The key of a map may be any value: bytes are Base64, and all but text is its JSON. */
   static String name(@Nullable Object key) {
+    if (key instanceof String text) {
+      return text;
+    }
     if (key instanceof byte[] || key instanceof ByteBuffer) {
       String quoted = value(key);
       return quoted.substring(1, quoted.length() - 1);
@@ -152,10 +155,10 @@ final class JsonEncoder {
     }
     if (value == null || value instanceof Boolean) {
       out.append(value);
-    } else if (value instanceof CharSequence text) {
-      JsonText.quote(out, text);
     } else if (value instanceof Number number) {
       writeNumber(number);
+    } else if (value instanceof CharSequence text) {
+      JsonText.quote(out, text);
     } else if (isObject(value)) {
       writeObject(membersOf(value), depth);
     } else if (value instanceof Collection<?> list) {

@@ -73,6 +73,19 @@ public final class JsonHints {
     return struct.parameters() == null ? null : of(struct, hint + field.name());
   }
 
+  /** Whether each field is the member of its name, which saves a lookup of hints for each. */
+  static boolean keepsNames(Schema struct) {
+    Map<String, String> parameters = struct.parameters();
+    if (parameters != null) {
+      for (String hint : parameters.keySet()) {
+        if (hint.startsWith(NAME) || hint.equals(ADDITIONAL)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
   /** The field of a member; null when it has none of its own. */
   static @Nullable Field field(Schema struct, String member) {
     Field field = struct.field(member);

@@ -43,6 +43,10 @@ final class JsonText {
 
   static void quote(StringBuilder out, CharSequence text) {
     out.append('"');
+    if (text instanceof String string && needsNoEscape(string)) {
+      out.append(string).append('"');
+      return;
+    }
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (Character.isSurrogate(c) && isUnpaired(text, i)) {
@@ -124,5 +128,15 @@ final class JsonText {
       }
     }
     return text.toString();
+  }
+
+  private static boolean needsNoEscape(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c < ' ' || c == '"' || c == '\\' || Character.isSurrogate(c)) {
+        return false;
+      }
+    }
+    return true;
   }
 }

@@ -219,7 +219,7 @@ public final class PayloadReader {
       if (reader.readValue() != JsonType.OBJECT) {
         throw new IllegalArgumentException("is no JSON object");
       }
-      return structs.struct(reader, schema, "");
+      return structs.struct(reader, schema, new StructReader.Pointer(null, ""));
     } catch (BrokenJson e) {
       throw new IllegalArgumentException("is no JSON that can be read", e);
     }
@@ -233,7 +233,7 @@ public final class PayloadReader {
    */
   public @Nullable Object value(byte[] json, Schema schema, String path) {
     try {
-      return structs.read(json, schema, path);
+      return structs.read(json, schema, new StructReader.Pointer(null, path));
     } catch (BrokenJson e) {
       throw new IllegalArgumentException("is no JSON that can be read", e);
     }

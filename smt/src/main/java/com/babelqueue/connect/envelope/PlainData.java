@@ -49,6 +49,12 @@ public final class PlainData {
       // Twice, since a union is a level here and none in JSON.
       throw new IllegalArgumentException("the value is nested too deeply");
     }
+    // Most values end here, before the slower tests for interfaces.
+    if (value instanceof String || value instanceof Number || value instanceof Boolean) {
+      return schema == null || (schema.name() == null && schema.parameters() == null)
+          ? value
+          : scalar(schema, value);
+    }
     if (value instanceof Struct struct) {
       BigDecimal decimal = variableScaleDecimal(struct);
       if (decimal != null) {
@@ -107,12 +113,15 @@ public final class PlainData {
   private static Map<Object, @Nullable Object> members(Struct struct, int depth) {
     Schema schema = struct.schema();
     Map<Object, @Nullable Object> members = new LinkedHashMap<>();
+    boolean sameNames = JsonHints.keepsNames(schema);
     for (Field field : schema.fields()) {
       Object value = of(field.schema(), StructuredEnvelope.valueOf(struct, field), depth + 1);
-      if (value instanceof Map<?, ?> others && JsonHints.isAdditional(schema, field)) {
+      if (!sameNames
+          && value instanceof Map<?, ?> others
+          && JsonHints.isAdditional(schema, field)) {
         others.forEach(members::putIfAbsent);
       } else if (value != null || JsonHints.ofValue(struct, JsonHints.OMIT_NULL, field) == null) {
-        members.put(JsonHints.member(schema, field), value);
+        members.put(sameNames ? field.name() : JsonHints.member(schema, field), value);
       }
     }
     return members;

@@ -18,6 +18,18 @@ import org.jspecify.annotations.Nullable;
  * {@link PayloadReader}. Immutable; for any thread.
  */
 final class StructReader {
+  /** Where a value is in the body. Only an error pays for its text. */
+  record Pointer(@Nullable Pointer parent, Object step) {
+    Pointer child(Object next) {
+      return new Pointer(this, next);
+    }
+
+    @Override
+    public String toString() {
+      return parent == null ? step.toString() : parent + "/" + step;
+    }
+  }
+
   private final TypedScalars scalars;
   private final boolean dropsUnknown;
   private final boolean needsUtf8;
@@ -33,29 +45,31 @@ final class StructReader {
    *
    * @param at the path that errors name
    */
-  @Nullable Object read(byte[] json, Schema schema, String at) throws BrokenJson {
+  @Nullable Object read(byte[] json, Schema schema, Pointer at) throws BrokenJson {
     JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
     reader.readValue();
     return value(reader, schema, at);
   }
 
   /** The object that the reader has just opened. */
-  Struct struct(JsonReader reader, Schema schema, String at) throws BrokenJson {
+  Struct struct(JsonReader reader, Schema schema, Pointer at) throws BrokenJson {
     Struct struct = new Struct(schema);
     boolean[] present = new boolean[schema.fields().size()];
     String additionalName = JsonHints.of(schema, JsonHints.ADDITIONAL);
     Field additional = additionalName == null ? null : schema.field(additionalName);
     Map<String, @Nullable Object> others = new LinkedHashMap<>();
+    boolean sameNames = JsonHints.keepsNames(schema);
     while (reader.nextMember()) {
       String name = reader.name();
       reader.readValue();
-      Field field = JsonHints.field(schema, name);
+      Field field = sameNames ? schema.field(name) : JsonHints.field(schema, name);
       if (field != null) {
-        struct.put(field, value(reader, field.schema(), at + "/" + name));
+        struct.put(field, value(reader, field.schema(), at.child(name)));
         present[field.index()] = true;
       } else if (additional != null) {
         others.put(
-            whole(name, at + "/*"), value(reader, additional.schema().valueSchema(), at + "/*"));
+            whole(name, at.child("*")),
+            value(reader, additional.schema().valueSchema(), at.child("*")));
       } else if (dropsUnknown) {
         reader.finishValue();
       } else {
@@ -71,18 +85,18 @@ final class StructReader {
     return additional == null || others.isEmpty() ? struct : struct.put(additional, others);
   }
 
-  private @Nullable Object absent(Struct struct, Field field, String at) throws BrokenJson {
+  private @Nullable Object absent(Struct struct, Field field, Pointer at) throws BrokenJson {
     String fallback = JsonHints.ofValue(struct, JsonHints.DEFAULT, field);
     if (fallback != null) {
       return read(fallback.getBytes(UTF_8), field.schema(), at);
     }
     if (!field.schema().isOptional() && field.schema().defaultValue() == null) {
-      throw misfit(at + "/" + JsonHints.member(struct.schema(), field), "is required");
+      throw misfit(at.child(JsonHints.member(struct.schema(), field)), "is required");
     }
     return field.schema().defaultValue();
   }
 
-  private @Nullable Object value(JsonReader reader, Schema schema, String at) throws BrokenJson {
+  private @Nullable Object value(JsonReader reader, Schema schema, Pointer at) throws BrokenJson {
     JsonType type = reader.type();
     if (type == JsonType.NULL) {
       // Converters would put the default in its place.
@@ -107,7 +121,7 @@ final class StructReader {
   }
 
   /** At most one branch is for objects and one for lists, so only scalars are tried twice. */
-  private Struct union(JsonReader reader, Schema schema, String at) throws BrokenJson, Misfit {
+  private Struct union(JsonReader reader, Schema schema, Pointer at) throws BrokenJson, Misfit {
     Misfit last = null;
     for (Field branch : schema.fields()) {
       if (TypedScalars.takes(branch.schema(), reader.type())) {
@@ -127,7 +141,7 @@ final class StructReader {
                 .collect(Collectors.joining(" or ", "must be ", "")));
   }
 
-  private Object typed(JsonReader reader, Schema schema, String at) throws BrokenJson, Misfit {
+  private Object typed(JsonReader reader, Schema schema, Pointer at) throws BrokenJson, Misfit {
     if (!TypedScalars.takes(schema, reader.type())) {
       throw new Misfit("must be " + TypedScalars.expected(schema));
     }
@@ -137,13 +151,13 @@ final class StructReader {
         List<@Nullable Object> items = new ArrayList<>();
         while (reader.nextItem()) {
           reader.readValue();
-          items.add(value(reader, schema.valueSchema(), at + "/" + items.size()));
+          items.add(value(reader, schema.valueSchema(), at.child(items.size())));
         }
         yield items;
       }
       case MAP -> {
         // The keys are data, so errors do not name them.
-        String any = at + "/*";
+        Pointer any = at.child("*");
         Map<String, @Nullable Object> entries = new LinkedHashMap<>();
         while (reader.nextMember()) {
           String key = whole(reader.name(), any);
@@ -159,7 +173,7 @@ final class StructReader {
     };
   }
 
-  private String whole(String text, String at) {
+  private String whole(String text, Pointer at) {
     if (needsUtf8 && !JsonText.isWhole(text)) {
       throw misfit(
           at,
@@ -169,8 +183,8 @@ final class StructReader {
     return text;
   }
 
-  private static IllegalArgumentException misfit(String at, String fault) {
+  private static IllegalArgumentException misfit(Pointer at, String fault) {
     return new IllegalArgumentException(
-        "does not fit the schema: " + (at.isEmpty() ? "it" : at) + " " + fault);
+        "does not fit the schema: " + (at.toString().isEmpty() ? "it" : at) + " " + fault);
   }
 }

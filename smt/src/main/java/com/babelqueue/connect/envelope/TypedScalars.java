@@ -43,6 +43,9 @@ final class TypedScalars {
 
   private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
 
+  /** So many digits always fit a long. */
+  private static final int LONG_DIGITS = 18;
+
   private final boolean rounds;
 
   TypedScalars(boolean rounds) {
@@ -101,7 +104,10 @@ final class TypedScalars {
     return switch (schema.type()) {
       case STRING -> text;
       case BOOLEAN -> reader.type() == JsonType.TRUE;
-      case INT64 -> integer(text);
+      case INT64 ->
+          reader.type() == JsonType.INTEGER && text.length() <= LONG_DIGITS
+              ? Long.valueOf(text)
+              : integer(text);
       case FLOAT64 -> float64(text);
       default -> throw new IllegalArgumentException("has a schema of type " + schema.type());
     };
@@ -191,13 +197,26 @@ final class TypedScalars {
   }
 
   private static @Nullable Instant instant(Matcher parts) {
-    String millis = parts.group(3) == null ? "" : "." + parts.group(3);
+    String text = parts.group();
+    String millis = parts.group(3) == null ? "000" : parts.group(3) + "00";
     try {
-      return LocalDateTime.parse(parts.group(1) + "T" + parts.group(2) + millis)
+      // The pattern has fixed these positions, and a formatter costs as much as several fields.
+      return LocalDateTime.of(
+              digits(text, 0, 4),
+              digits(text, 5, 7),
+              digits(text, 8, 10),
+              digits(text, 11, 13),
+              digits(text, 14, 16),
+              digits(text, 17, 19),
+              digits(millis, 0, 3) * 1_000_000)
           .toInstant(ZoneOffset.of(parts.group(5).toUpperCase(Locale.ROOT)));
     } catch (DateTimeException e) {
       return null;
     }
+  }
+
+  private static int digits(String text, int from, int to) {
+    return Integer.parseInt(text, from, to, 10);
   }
 
   private static Date date(String text) throws Misfit {

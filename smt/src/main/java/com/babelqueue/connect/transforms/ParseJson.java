@@ -261,7 +261,9 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   private @Nullable R parse(R record, byte[] body, Headers headers) {
     byte[] json = body;
     try {
-      if (TextEncoding.explain(json).isPresent()) {
+      // No other encoding begins an object with these two bytes.
+      boolean utf8 = json.length > 1 && json[0] == '{' && json[1] == '"';
+      if (!utf8 && TextEncoding.explain(json).isPresent()) {
         json = TextEncoding.decode(json).getBytes(UTF_8);
       }
     } catch (IllegalArgumentException e) {
