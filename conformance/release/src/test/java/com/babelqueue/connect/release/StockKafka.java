@@ -124,6 +124,8 @@ final class StockKafka implements AutoCloseable {
             transaction.state.log.min.isr=1
             group.initial.rebalance.delay.ms=0
             auto.create.topics.enable=false
+            # The docs' envelope is from 2024, and retention goes by that time.
+            log.retention.ms=-1
             """
                 .formatted(
                     port,
