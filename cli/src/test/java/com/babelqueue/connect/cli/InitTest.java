@@ -137,6 +137,11 @@ class InitTest {
     com.nordstrom.kafka.connect.sqs.SqsSinkConnector | sqs.queue.url=u topics=t | topics=t sqs.queue=u
     io.confluent.connect.rabbitmq.RabbitMQSourceConnector | rabbitmq.queue=a,b rabbitmq.host=h rabbitmq.security.protocol=SSL | rabbitmq.addresses=h:5672 rabbitmq.ssl.enabled=true
     com.github.jcustenborder.kafka.connect.rabbitmq.RabbitMQSinkConnector | rabbitmq.exchange= rabbitmq.routing.key=q | rabbitmq.queue=q
+    com.github.jcustenborder.kafka.connect.rabbitmq.RabbitMQSourceConnector | rabbitmq.queue=q kafka.topic=${envelope["exchange"]} transforms=k transforms.k.type=a.rabbitmq.ExtractHeader$Key transforms.k.header.name=h \
+    | kafka.topic=${header.rabbitmq.exchange} kafka.key=header:h transforms=formerRecord
+    io.confluent.connect.azure.servicebus.ServiceBusSourceConnector | azure.servicebus.connection.string=Endpoint=sb://n/;EntityPath=q transforms=k transforms.k.type=a.ExtractField$Key transforms.k.field=MessageId \
+    | servicebus.queues=q kafka.key=id transforms=formerRecord
+    com.nordstrom.kafka.connect.sqs.SqsSinkConnector | sqs.queue.url=u value.converter=a.JsonConverter value.converter.schemas.enable=false | value.converter=org.apache.kafka.connect.converters.ByteArrayConverter
     com.github.jcustenborder.kafka.connect.rabbitmq.RabbitMQSourceConnector | rabbitmq.queue=q kafka.topic=mq.${envelope.routingKey} | kafka.topic=mq.${header.rabbitmq.routing.key} kafka.topic.allowed=mq.*
     io.confluent.connect.azure.servicebus.ServiceBusSourceConnector | azure.servicebus.namespace=n azure.servicebus.sas.keyname=r azure.servicebus.sas.key=${file:/f:k} azure.servicebus.entity.name=t azure.servicebus.subscription=s \
     | servicebus.queues=t/subscriptions/s servicebus.connection.string=Endpoint=sb://n.servicebus.windows.net/;SharedAccessKeyName=r;SharedAccessKey=${file:/f:k}

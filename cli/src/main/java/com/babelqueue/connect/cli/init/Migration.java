@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Another project's connector as one of ours. Its notes name settings, never their values. */
@@ -17,6 +18,7 @@ final class Migration {
   private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
   private static final String TEXT = "org.apache.kafka.connect.storage.StringConverter";
   private static final String VALUE = "value.converter";
+  private static final Pattern ENTITY_PATH = Pattern.compile("(?i);\\s*EntityPath=([^;]+)");
   private static final String AZURE = "azure.servicebus.";
 
   final ForeignConnector product;
@@ -49,6 +51,7 @@ final class Migration {
     if (source) {
       sourceRecords();
     } else {
+      keepJson();
       ours.putIfAbsent("consumer.override.isolation.level", "read_committed");
       notes.add("Record headers are sent with the message; headers.exclude=* sends none.");
     }
@@ -97,8 +100,11 @@ final class Migration {
           "kafka.topic",
           (key, topic) ->
               topic
-                  .replace("${envelope.exchange}", "${header.rabbitmq.exchange}")
-                  .replace("${envelope.routingKey}", "${header.rabbitmq.routing.key}"));
+                  .replaceAll(
+                      "\\$\\{envelope\\W+exchange[\"'\\]]*}", "\\${header.rabbitmq.exchange}")
+                  .replaceAll(
+                      "\\$\\{envelope\\W+routingKey[\"'\\]]*}",
+                      "\\${header.rabbitmq.routing.key}"));
       allowChosenTopics();
     } else if (ours.containsKey("rabbitmq.exchange")) {
       notes.add("A message without a bound queue is retried; rabbitmq.unroutable=drop lets it go.");
@@ -113,21 +119,17 @@ final class Migration {
     if (topic.contains("${header.")) {
       ours.put("kafka.topic.allowed", topic.replaceAll("\\$\\{header[^}]*}", "*"));
       notes.add(
-          "Messages choose their topic. Narrow kafka.topic.allowed to those that you expect.");
+          "Messages choose their topic. Narrow kafka.topic.allowed to those that you expect, and set kafka.bootstrap.servers, or one missing topic stalls all messages.");
     }
   }
 
   private void serviceBus() {
-    String namespace = required(AZURE + "namespace");
-    ours.put(
-        "servicebus.connection.string",
-        "Endpoint=sb://%s/;SharedAccessKeyName=%s;SharedAccessKey=%s"
-            .formatted(
-                namespace.matches("[^$]*\\.servicebus\\..*")
-                    ? namespace
-                    : namespace + ".servicebus.windows.net",
-                required(AZURE + "sas.keyname"),
-                required(AZURE + "sas.key")));
+    String given = theirs.get(AZURE + "connection.string");
+    ours.put("servicebus.connection.string", given == null ? connectionString() : given);
+    Matcher entity = ENTITY_PATH.matcher(given == null ? "" : given);
+    if (entity.find()) {
+      theirs.putIfAbsent(AZURE + "entity.name", entity.group(1));
+    }
     String subscription = theirs.get(AZURE + "subscription");
     ours.put(
         "servicebus.queues",
@@ -135,7 +137,19 @@ final class Migration {
             + (subscription == null ? "" : "/subscriptions/" + subscription));
   }
 
+  private String connectionString() {
+    String namespace = required(AZURE + "namespace");
+    return "Endpoint=sb://%s/;SharedAccessKeyName=%s;SharedAccessKey=%s"
+        .formatted(
+            namespace.matches("[^$]*\\.servicebus\\..*")
+                ? namespace
+                : namespace + ".servicebus.windows.net",
+            required(AZURE + "sas.keyname"),
+            required(AZURE + "sas.key"));
+  }
+
   private void sourceRecords() {
+    keyTransforms();
     ours.putIfAbsent("kafka.key", "id");
     ours.put("headers.metadata", "true");
     notes.add(product.difference + " Properties are also in mq_ headers.");
@@ -155,6 +169,55 @@ final class Migration {
         notes.add(
             "Not carried over: value.converter, which would wrap the body in its own format.");
       }
+    }
+  }
+
+  /** Replaces by kafka.key a transform that only picks the key out of their record. */
+  private void keyTransforms() {
+    List<String> kept = new ArrayList<>();
+    for (String entry : ours.getOrDefault("transforms", "").split(",", -1)) {
+      String prefix = "transforms." + entry.strip() + ".";
+      String key =
+          ours.containsKey(prefix + "predicate")
+                  || kept.stream()
+                      .anyMatch(
+                          alias ->
+                              theirs
+                                  .getOrDefault("transforms." + alias + ".type", "")
+                                  .endsWith("Key"))
+              ? ""
+              : keyOf(prefix);
+      if (!key.isEmpty()) {
+        ours.keySet().removeIf(name -> name.startsWith(prefix));
+        ours.put("kafka.key", key);
+        notes.add("kafka.key takes the place of " + prefix + "type.");
+      } else if (!entry.isBlank()) {
+        kept.add(entry.strip());
+      }
+    }
+    ours.computeIfPresent(
+        "transforms", (key, all) -> kept.isEmpty() ? null : String.join(",", kept));
+  }
+
+  private String keyOf(String prefix) {
+    String type = theirs.getOrDefault(prefix + "type", "");
+    if (type.endsWith(".rabbitmq.ExtractHeader$Key")) {
+      return "header:" + required(prefix + "header.name");
+    }
+    return type.endsWith(".ExtractField$Key")
+            && "messageId".equalsIgnoreCase(theirs.get(prefix + "field"))
+        ? "id"
+        : "";
+  }
+
+  /** JsonConverter would wrap integers beyond 64 bits and round long decimals. */
+  private void keepJson() {
+    if (ours.getOrDefault(VALUE, "").endsWith(".JsonConverter")
+        && "false".equalsIgnoreCase(ours.get(VALUE + ".schemas.enable"))
+        && !ours.containsKey("transforms")) {
+      ours.keySet().removeIf(key -> key.startsWith(VALUE));
+      ours.put(VALUE, BYTES);
+      notes.add("value.converter is now ByteArrayConverter, which sends the JSON unchanged.");
     }
   }
 

@@ -18,6 +18,7 @@ public final class ForeignSettings {
       sqs.url sqs.queues sqs.queue
       sqs.queue.url sqs.queues sqs.queue
       sqs.region sqs.region
+      aws.region sqs.region
       sqs.endpoint.url sqs.endpoint
       aws.access.key.id sqs.access.key.id
       aws.secret.key.id sqs.secret.access.key
@@ -49,6 +50,7 @@ public final class ForeignSettings {
       rabbitmq.exchange - rabbitmq.exchange
       rabbitmq.routing.key - rabbitmq.routing.key
       rabbitmq.delivery.mode - message.persistent
+      azure.servicebus.connection.string servicebus.connection.string
       azure.servicebus.namespace servicebus.connection.string
       azure.servicebus.sas.keyname servicebus.connection.string
       azure.servicebus.sas.key servicebus.connection.string
