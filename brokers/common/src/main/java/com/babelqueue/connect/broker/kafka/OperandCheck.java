@@ -37,7 +37,7 @@ final class OperandCheck {
       if (!fault.isEmpty()) {
         warnings.accept(step.prefix() + "type", step.name() + " " + fault);
       }
-      key = keyBehind(step, key);
+      key = step.name().equals("ValueToKey") && value == Value.MAP ? value : keyBehind(step, key);
       value = step.apply(value);
     }
   }
@@ -58,8 +58,13 @@ final class OperandCheck {
   }
 
   private static String ofKey(Step step, Value key) {
-    boolean debezium =
-        step.name().matches("io\\.debezium\\.transforms\\.(ByLogicalTable|ToLogicalTopic)Router");
+    if (step.name().equals("io.debezium.transforms.outbox.EventRouter")) {
+      return "works only in Debezium's own source connector: it ignores other records, and gives a sink's no partition; put it there";
+    }
+    boolean debezium = step.isDebeziumsRouter();
+    if (debezium && key == Value.MAP) {
+      return "needs a Struct as the key; set schema.file or schema.json of ParseJson";
+    }
     if (!debezium && !step.name().endsWith("$Key")) {
       return "";
     }

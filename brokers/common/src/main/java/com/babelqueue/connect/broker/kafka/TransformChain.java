@@ -197,6 +197,7 @@ public final class TransformChain {
   /** Whether a key with fields leaves the chain. */
   boolean endsWithKeyFields() {
     return steps.stream()
+        .filter(step -> !step.isDebeziumsRouter())
         .map(Step::name)
         .filter(name -> name.matches("ValueToKey|(Hoist|Extract)Field\\$Key|.*\\..*"))
         .reduce("", (earlier, later) -> later)
@@ -220,6 +221,10 @@ public final class TransformChain {
     /** The simple name of a known transform, which Connect takes too; the full one of others. */
     String name() {
       return get("type", "").replace(OURS, "").replace(CONNECTS, "");
+    }
+
+    boolean isDebeziumsRouter() {
+      return name().matches("io\\.debezium\\.transforms\\.(ByLogicalTable|ToLogicalTopic)Router");
     }
 
     boolean keepsValue() {
