@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -48,10 +49,16 @@ public final class ConnectWorkerProcess implements RunningWorker {
   private final ClassArchive classes;
   private final List<String> arguments;
   private final ConnectRest rest;
+  private final Map<String, String> environment;
   // Owned by the test thread; null while no process runs.
   private ChildProcess process;
 
-  private ConnectWorkerProcess(WorkerSettings settings, String maxHeap, List<String> options) {
+  private ConnectWorkerProcess(
+      WorkerSettings settings,
+      String maxHeap,
+      List<String> options,
+      Map<String, String> environment) {
+    this.environment = environment;
     directory = TempDirectory.create("worker");
     plugins = PluginFolder.of(settings.plugins());
     int port = FreePorts.next();
@@ -78,14 +85,21 @@ public final class ConnectWorkerProcess implements RunningWorker {
    * @throws HarnessException when it does not within ten minutes; with the end of its output
    */
   public static ConnectWorkerProcess start(WorkerSettings settings, String maxHeap) {
+    return startIn(System.getenv(), settings, maxHeap);
+  }
+
+  /** The same with these environment variables only, and with more JVM options. */
+  public static ConnectWorkerProcess startIn(
+      Map<String, String> environment, WorkerSettings settings, String maxHeap, String... added) {
     List<String> options = new ArrayList<>(FRUGAL);
+    options.addAll(List.of(added));
     String more = System.getProperty("test.jvm.option", "");
     if (!more.isEmpty()) {
       options.add(more);
     }
     options.addAll(UNVERIFIED);
 
-    return start(settings, maxHeap, options);
+    return started(new ConnectWorkerProcess(settings, maxHeap, options, environment));
   }
 
   /**
@@ -95,7 +109,10 @@ public final class ConnectWorkerProcess implements RunningWorker {
    */
   public static ConnectWorkerProcess start(
       WorkerSettings settings, String maxHeap, List<String> options) {
-    ConnectWorkerProcess worker = new ConnectWorkerProcess(settings, maxHeap, options);
+    return started(new ConnectWorkerProcess(settings, maxHeap, options, System.getenv()));
+  }
+
+  private static ConnectWorkerProcess started(ConnectWorkerProcess worker) {
     try {
       worker.restart();
       return worker;
@@ -170,11 +187,11 @@ public final class ConnectWorkerProcess implements RunningWorker {
     stop();
     List<String> command = classes.java();
     command.addAll(arguments);
+    ProcessBuilder builder = new ProcessBuilder(command).directory(directory.path().toFile());
+    builder.environment().clear();
+    builder.environment().putAll(environment);
     ChildProcess starting =
-        ChildProcess.start(
-            "Connect worker",
-            new ProcessBuilder(command).directory(directory.path().toFile()),
-            directory.path().resolve("output"));
+        ChildProcess.start("Connect worker", builder, directory.path().resolve("output"));
     process = starting;
     try {
       Await.until(

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Collectors;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
@@ -40,6 +41,12 @@ public record TlsMaterial(
 
   /** Makes them; stores and files lie in the directory. */
   public static TlsMaterial create(TempDirectory directory, TlsListener listener) {
+    return create(directory, listener, List.of());
+  }
+
+  /** The same with a certificate that also names these hosts. */
+  public static TlsMaterial create(
+      TempDirectory directory, TlsListener listener, List<String> hosts) {
     String password = "changeit";
     Path keyStore = directory.path().resolve("server.p12");
     boolean forAll = listener == TlsListener.FOR_ALL;
@@ -49,7 +56,9 @@ public record TlsMaterial(
         password,
         ALIAS,
         "BasicConstraints:critical=ca:true",
-        "SubjectAlternativeName=dns:localhost" + (forAll ? ",ip:127.0.0.1" : ""));
+        "SubjectAlternativeName=dns:localhost"
+            + hosts.stream().map(host -> ",dns:" + host).collect(Collectors.joining())
+            + (forAll ? ",ip:127.0.0.1" : ""));
     if (!forAll) {
       runKeytool(directory, keyStore, password, CLIENT, "ExtendedKeyUsage=clientAuth");
     }

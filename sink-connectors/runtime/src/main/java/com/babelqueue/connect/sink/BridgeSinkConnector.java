@@ -56,6 +56,11 @@ public abstract class BridgeSinkConnector extends SinkConnector {
   /** The key that holds the broker's address, blamed when the broker cannot be reached. */
   protected abstract String addressSetting();
 
+  /** The same where the settings choose among several such keys. */
+  protected String addressSetting(SinkConfig parsed) {
+    return addressSetting();
+  }
+
   /** The strongest promise that the broker can keep; at-least-once by default. */
   protected Delivery strongestDelivery() {
     return Delivery.AT_LEAST_ONCE;
@@ -153,6 +158,11 @@ public abstract class BridgeSinkConnector extends SinkConnector {
     @Override
     public String address() {
       return addressSetting();
+    }
+
+    @Override
+    public String address(SinkConfig parsed) {
+      return addressSetting(parsed);
     }
   }
 }

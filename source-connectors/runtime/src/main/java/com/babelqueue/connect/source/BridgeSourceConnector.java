@@ -78,6 +78,11 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   /** The key that holds the broker's address, blamed when the broker cannot be reached. */
   protected abstract String addressSetting();
 
+  /** The same where the settings choose among several such keys. */
+  protected String addressSetting(SourceConfig parsed) {
+    return addressSetting();
+  }
+
   /**
    * Prefixes, with their dot, of keys that go to the client's own loader unseen; none by default.
    */
@@ -316,6 +321,11 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     @Override
     public String address() {
       return addressSetting();
+    }
+
+    @Override
+    public String address(SourceConfig parsed) {
+      return addressSetting(parsed);
     }
   }
 }

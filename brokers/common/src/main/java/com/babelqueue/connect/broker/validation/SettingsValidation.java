@@ -85,7 +85,9 @@ public final class SettingsValidation {
     rules.checkTogether(parsed, problems);
     if (!problems.any() && ConnectionKeys.VALIDATE_CONNECTION.of(parsed)) {
       ConnectionCheck.run(
-              () -> rules.connect(parsed), rules.address(), ConnectionKeys.validateTimeout(parsed))
+              () -> rules.connect(parsed),
+              rules.address(parsed),
+              ConnectionKeys.validateTimeout(parsed))
           .ifPresent(failure -> problems.add(failure.setting(), failure.message()));
     }
     return byKey;
@@ -154,6 +156,11 @@ public final class SettingsValidation {
 
     /** The key that holds the broker's address, blamed when the broker cannot be reached. */
     String address();
+
+    /** The same where the settings choose among several such keys. */
+    default String address(T parsed) {
+      return address();
+    }
   }
 
   /** The warning for a source that has fewer queues to assign than {@code tasks.max}. */

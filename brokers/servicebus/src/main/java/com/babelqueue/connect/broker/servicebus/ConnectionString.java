@@ -26,6 +26,8 @@ final class ConnectionString {
   /** Where its emulator does. */
   private static final int EMULATOR_PORT = 5672;
 
+  private static final int HTTPS_PORT = 443;
+
   private static final String EMULATOR = "usedevelopmentemulator";
   private static final String ENDPOINT = "endpoint";
   private static final String ENTITY_PATH = "entitypath";
@@ -137,11 +139,15 @@ final class ConnectionString {
   }
 
   /** Where its namespace is, unresolved. */
-  InetSocketAddress address() {
+  InetSocketAddress address(AmqpTransportType transport) {
     URI endpoint = URI.create(parts.get(ENDPOINT));
-    int usual = isOfEmulator() ? EMULATOR_PORT : PORT;
+    int usual = isOfEmulator() ? EMULATOR_PORT : port(transport);
     return InetSocketAddress.createUnresolved(
         endpoint.getHost(), endpoint.getPort() < 0 ? usual : endpoint.getPort());
+  }
+
+  static int port(AmqpTransportType transport) {
+    return transport == AmqpTransportType.AMQP ? PORT : HTTPS_PORT;
   }
 
   boolean isOfEmulator() {

@@ -5,7 +5,6 @@ import com.azure.core.util.Configuration;
 import com.azure.identity.AzureAuthorityHosts;
 import com.azure.identity.ClientCertificateCredentialBuilder;
 import com.azure.identity.ClientSecretCredentialBuilder;
-import com.azure.identity.CredentialBuilderBase;
 import com.azure.identity.DefaultAzureCredentialBuilder;
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.HttpAddress;
@@ -47,7 +46,7 @@ final class EntraLogin {
               "Application certificate",
               "A PEM file with the application's certificate and its key.");
 
-  private static final Setting<String> MANAGED_IDENTITY =
+  static final Setting<String> MANAGED_IDENTITY =
       Setting.text("servicebus.managed.identity.client.id")
           .low(
               "Managed identity",
@@ -144,24 +143,19 @@ final class EntraLogin {
             text(CERTIFICATE).map(file -> new File(file).lastModified()).orElse(0L));
     if (known == null || !now.equals(builtFrom)) {
       builtFrom = now;
-      known = build();
+      TokenRequests http = new TokenRequests(new HttpProxy(config));
+      known = http.explaining(build(http));
       credential = known;
     }
     return known;
   }
 
-  /** The key of what proves the application, which may have run out; empty for a machine's own. */
+  /** The key to blame for a refusal; empty where the environment alone says who logs in. */
   Optional<String> proof() {
-    return Stream.of(SECRET, CERTIFICATE)
+    return Stream.of(SECRET, CERTIFICATE, MANAGED_IDENTITY)
         .filter(setting -> text(setting).isPresent())
         .map(Setting::key)
         .findFirst();
-  }
-
-  /** Not for a machine's own identity, which comes from an address that no proxy reaches. */
-  private <B extends CredentialBuilderBase<B>> B throughProxy(B builder) {
-    new HttpProxy(config).forHttp().ifPresent(builder::httpClient);
-    return builder;
   }
 
   /** Where tokens come from. */
@@ -182,9 +176,10 @@ final class EntraLogin {
         .orElse(AzureAuthorityHosts.AZURE_PUBLIC_CLOUD);
   }
 
-  private TokenCredential build() {
+  private TokenCredential build(TokenRequests http) {
     if (text(SECRET).isPresent()) {
-      return throughProxy(new ClientSecretCredentialBuilder())
+      return new ClientSecretCredentialBuilder()
+          .httpClient(http)
           .authorityHost(authority())
           .tenantId(text(TENANT).orElse(null))
           .clientId(text(CLIENT).orElse(null))
@@ -192,7 +187,8 @@ final class EntraLogin {
           .build();
     }
     if (text(CERTIFICATE).isPresent()) {
-      return throughProxy(new ClientCertificateCredentialBuilder())
+      return new ClientCertificateCredentialBuilder()
+          .httpClient(http)
           .authorityHost(authority())
           .tenantId(text(TENANT).orElse(null))
           .clientId(text(CLIENT).orElse(null))
@@ -200,7 +196,7 @@ final class EntraLogin {
           .build();
     }
     DefaultAzureCredentialBuilder chain =
-        new DefaultAzureCredentialBuilder().authorityHost(authority());
+        new DefaultAzureCredentialBuilder().httpClient(http).authorityHost(authority());
     text(MANAGED_IDENTITY).ifPresent(chain::managedIdentityClientId);
     return chain.build();
   }

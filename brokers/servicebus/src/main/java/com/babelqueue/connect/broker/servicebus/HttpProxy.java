@@ -1,35 +1,45 @@
 package com.babelqueue.connect.broker.servicebus;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.azure.core.amqp.AmqpTransportType;
 import com.azure.core.amqp.ProxyAuthenticationType;
 import com.azure.core.amqp.ProxyOptions;
 import com.azure.core.http.HttpClient;
+import com.azure.core.http.HttpHeaderName;
+import com.azure.core.http.HttpRequest;
+import com.azure.core.http.HttpResponse;
 import com.azure.core.http.ProxyOptions.Type;
+import com.azure.core.util.Configuration;
+import com.azure.core.util.Context;
 import com.azure.core.util.HttpClientOptions;
+import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.HttpAddress;
 import com.babelqueue.connect.config.Setting;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
+import java.net.ProxySelector;
 import java.net.URI;
+import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * The proxy of one connector, for all that it says to Azure: AMQP over web sockets, the management
- * and an application's login. Without one the SDK follows the worker's own settings. For any
- * thread.
+ * and Microsoft Entra. Without one the SDK follows the worker's own settings. For any thread.
  */
 final class HttpProxy {
   static final Setting<String> ADDRESS =
       Setting.text("servicebus.proxy.url", null, new HttpAddress())
           .low(
               "Proxy",
-              "An HTTP proxy, such as http://proxy:3128, for Service Bus and for the authentication of servicebus.client.id. Needs "
+              "An HTTP proxy, such as http://proxy:3128, for Service Bus and Microsoft Entra. Needs "
                   + "servicebus.transport=websockets.");
 
   private static final Setting<String> USERNAME =
@@ -94,7 +104,86 @@ final class HttpProxy {
   Optional<HttpClient> forHttp() {
     return address()
         .map(at -> new com.azure.core.http.ProxyOptions(Type.HTTP, at))
-        .map(proxy -> username == null ? proxy : proxy.setCredentials(username, password))
-        .map(proxy -> HttpClient.createDefault(new HttpClientOptions().setProxyOptions(proxy)));
+        .map(proxy -> HttpClient.createDefault(new HttpClientOptions().setProxyOptions(proxy)))
+        .map(
+            client ->
+                authorization()
+                    .<HttpClient>map(login -> new Authenticated(client, login))
+                    .orElse(client));
+  }
+
+  /** The value of Proxy-Authorization; empty without a user. */
+  Optional<String> authorization() {
+    return Optional.ofNullable(username)
+        .map(
+            user ->
+                "Basic "
+                    + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(UTF_8)));
+  }
+
+  /** Whether the SDK takes a proxy of the worker's for web sockets to this address. */
+  boolean isOfWorker(InetSocketAddress to) {
+    if (url != null) {
+      return false;
+    }
+    ProxySelector selector = ProxySelector.getDefault();
+    try {
+      return ProxyOptions.fromConfiguration(Configuration.getGlobalConfiguration())
+              .isProxyAddressConfigured()
+          || (selector != null
+              && selector
+                  .select(URI.create("https://" + to.getHostString() + ":" + to.getPort()))
+                  .stream()
+                  .anyMatch(proxy -> proxy.type() != Proxy.Type.DIRECT));
+    } catch (IllegalArgumentException e) {
+      // A malformed host name, which the SDK reports.
+      return false;
+    }
+  }
+
+  /**
+   * @param remedy follows the advice to check the user and the password; may be empty
+   */
+  static BrokerException refusedLogin(String remedy, @Nullable Throwable cause) {
+    return BrokerException.misconfigured(
+        PASSWORD.key(),
+        "the proxy refused the authentication (HTTP 407); check "
+            + USERNAME
+            + " and the password"
+            + remedy,
+        cause);
+  }
+
+  /**
+   * Sets the header itself, which the JDK gives to the proxy only. A client that knows the password
+   * drops each request's own Authorization header (JDK-8326949).
+   */
+  private static final class Authenticated implements HttpClient {
+    private final HttpClient client;
+    private final String authorization;
+
+    Authenticated(HttpClient client, String authorization) {
+      this.client = client;
+      this.authorization = authorization;
+    }
+
+    @Override
+    public Mono<HttpResponse> send(HttpRequest request) {
+      return send(request, Context.NONE);
+    }
+
+    @Override
+    public Mono<HttpResponse> send(HttpRequest request, Context context) {
+      return client.send(signed(request), context);
+    }
+
+    @Override
+    public HttpResponse sendSync(HttpRequest request, Context context) {
+      return client.sendSync(signed(request), context);
+    }
+
+    private HttpRequest signed(HttpRequest request) {
+      return request.copy().setHeader(HttpHeaderName.PROXY_AUTHORIZATION, authorization);
+    }
   }
 }

@@ -14,6 +14,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.servicebus.internal.SdkInternals;
 import com.babelqueue.connect.broker.tls.TlsFault;
 import com.microsoft.aad.msal4j.MsalServiceException;
+import java.net.HttpURLConnection;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.Locale;
@@ -75,6 +76,11 @@ public final class ServiceBusFailures {
    */
   public BrokerException of(String attempted, @Nullable Throwable failure) {
     String said = attempted + " failed: " + describe(failure);
+    if (status(failure) == HttpURLConnection.HTTP_PROXY_AUTH) {
+      return HttpProxy.refusedLogin(
+          ", and start the worker with -Djdk.http.auth.tunneling.disabledSchemes= so that Java sends them",
+          failure);
+    }
     // Only the default credential chain wraps what Entra answers.
     if (find(failure, ClientAuthenticationException.class).isPresent()
         || find(failure, MsalServiceException.class).isPresent()) {
@@ -116,6 +122,12 @@ public final class ServiceBusFailures {
    * as well.
    */
   private static boolean isRefusedLogin(@Nullable Throwable failure) {
+    int status = status(failure);
+    return status >= 400 && status < 500 && !PASSING_STATUS.contains(status);
+  }
+
+  /** Of the HTTP response; 0 without one. */
+  private static int status(@Nullable Throwable failure) {
     return find(failure, MsalServiceException.class)
         .map(MsalServiceException::statusCode)
         .or(
@@ -123,8 +135,7 @@ public final class ServiceBusFailures {
                 find(failure, HttpResponseException.class)
                     .map(HttpResponseException::getResponse)
                     .map(HttpResponse::getStatusCode))
-        .filter(status -> status >= 400 && status < 500 && !PASSING_STATUS.contains(status))
-        .isPresent();
+        .orElse(0);
   }
 
   private BrokerException judge(String said, @Nullable Throwable failure) {

@@ -165,7 +165,7 @@ public final class ServiceBusSettings {
   /**
    * Looks whether anything is there, which the SDK would tell with a dozen lines for each attempt.
    *
-   * @throws BrokerException an outage
+   * @throws BrokerException an outage, or a refused certificate or proxy password
    */
   public void tryAddress() throws BrokerException {
     Optional<InetSocketAddress> proxy = proxy().address();
@@ -173,21 +173,23 @@ public final class ServiceBusSettings {
       PortCheck.check(HttpProxy.ADDRESS.key(), List.of(proxy.get()));
       checkProtocol(HttpProxy.ADDRESS.key(), List.of(proxy.get()), WireProtocol.HTTP);
     }
-    // Web sockets may go through a proxy of the worker's, too.
+    InetSocketAddress address =
+        connectionString == null
+            ? InetSocketAddress.createUnresolved(
+                namespace().orElse(""), ConnectionString.port(transport()))
+            : connectionString.address(transport());
+    boolean plain = connectionString != null && connectionString.isOfEmulator();
     if (transport() == AmqpTransportType.AMQP) {
-      List<InetSocketAddress> address =
-          List.of(
-              connectionString == null
-                  ? InetSocketAddress.createUnresolved(
-                      namespace().orElse(""), ConnectionString.PORT)
-                  : connectionString.address());
-      PortCheck.check(addressKey(), address);
-      boolean plain = connectionString != null && connectionString.isOfEmulator();
+      PortCheck.check(addressKey(), List.of(address));
       // The usual port of a namespace cannot be mistaken.
-      if (plain || address.get(0).getPort() != ConnectionString.PORT) {
-        checkProtocol(addressKey(), address, plain ? WireProtocol.AMQP_1_0 : WireProtocol.TLS);
+      if (plain || address.getPort() != ConnectionString.PORT) {
+        checkProtocol(
+            addressKey(), List.of(address), plain ? WireProtocol.AMQP_1_0 : WireProtocol.TLS);
       }
+    } else if (proxy().isOfWorker(address)) {
+      return;
     }
+    new HandshakeCheck(addressKey(), address, !plain, proxy()).run(operationTimeout().dividedBy(2));
   }
 
   private void checkProtocol(String key, List<InetSocketAddress> address, WireProtocol expected)

@@ -115,6 +115,11 @@ public final class ServiceBusSinkConnector extends BridgeSinkConnector {
   }
 
   @Override
+  protected String addressSetting(SinkConfig parsed) {
+    return ((ServiceBusSinkConfig) parsed).settings().addressKey();
+  }
+
+  @Override
   protected SinkConfig.Delivery strongestDelivery() {
     return SinkConfig.Delivery.EFFECTIVELY_ONCE;
   }

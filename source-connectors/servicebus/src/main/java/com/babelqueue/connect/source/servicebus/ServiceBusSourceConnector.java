@@ -113,6 +113,11 @@ public final class ServiceBusSourceConnector extends BridgeSourceConnector {
   }
 
   @Override
+  protected String addressSetting(SourceConfig parsed) {
+    return ((ServiceBusSourceConfig) parsed).settings().addressKey();
+  }
+
+  @Override
   protected Map<String, Long> depths(SourceConfig parsed) {
     ServiceBusSourceConfig config = (ServiceBusSourceConfig) parsed;
     return ServiceBusClients.depths(config.settings(), config.entities());

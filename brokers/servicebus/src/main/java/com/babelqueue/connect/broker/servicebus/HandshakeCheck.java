@@ -1,0 +1,118 @@
+package com.babelqueue.connect.broker.servicebus;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.tls.TlsFault;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+
+/**
+ * Opens the proxy's tunnel and the TLS session that the SDK is about to open. The SDK retries a
+ * refusal of either until its time is up, and then reports only that. Immutable; for any thread.
+ *
+ * @param setting the key that holds the namespace's address
+ * @param verifies whether the SDK verifies the certificate, which it does not for an emulator
+ */
+record HandshakeCheck(
+    String setting, InetSocketAddress namespace, boolean verifies, HttpProxy proxy) {
+  private static final Pattern STATUS = Pattern.compile("HTTP/\\S+ (\\d{3})");
+  private static final int MAX_HEAD_BYTES = 16 * 1024;
+
+  /**
+   * @param limit for each response
+   * @throws BrokerException for a refusal; any other failure is left to the SDK
+   */
+  void run(Duration limit) throws BrokerException {
+    Optional<InetSocketAddress> via = proxy.address();
+    if (via.isEmpty() && !verifies) {
+      return;
+    }
+    int millis = (int) limit.toMillis();
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(
+          via.orElseGet(
+              () -> new InetSocketAddress(namespace.getHostString(), namespace.getPort())),
+          millis);
+      socket.setSoTimeout(millis);
+      if (via.isPresent()) {
+        tunnel(socket);
+      }
+      if (verifies) {
+        verify(socket);
+      }
+    } catch (IOException e) {
+      TlsFault fault = TlsFault.in(e).orElse(null);
+      if (fault != null && fault.kind() == TlsFault.Kind.UNTRUSTED) {
+        throw BrokerException.misconfigured(
+            setting,
+            fault.describe() + "; add its issuer to the worker's javax.net.ssl.trustStore",
+            e);
+      } else if (fault != null && fault.kind() == TlsFault.Kind.OTHER_HOST) {
+        throw BrokerException.misconfigured(
+            setting,
+            fault.describe() + "; use the namespace's own host name, also for a private endpoint",
+            e);
+      }
+    }
+  }
+
+  private void tunnel(Socket socket) throws IOException, BrokerException {
+    String target = namespace.getHostString() + ":" + namespace.getPort();
+    String login =
+        proxy.authorization().map(value -> "Proxy-Authorization: " + value + "\r\n").orElse("");
+    String request = "CONNECT " + target + " HTTP/1.1\r\nHost: " + target + "\r\n" + login + "\r\n";
+    socket.getOutputStream().write(request.getBytes(UTF_8));
+    int status = status(new DataInputStream(socket.getInputStream()));
+    if (status == HttpURLConnection.HTTP_PROXY_AUTH) {
+      throw HttpProxy.refusedLogin("", null);
+    } else if (status >= HttpURLConnection.HTTP_BAD_REQUEST) {
+      throw BrokerException.outage(
+          "the proxy in %s opened no tunnel to the namespace (HTTP %d); check its rules, and %s"
+              .formatted(HttpProxy.ADDRESS, status, setting),
+          null);
+    }
+  }
+
+  /** Reads no further than the response's head. */
+  private static int status(DataInputStream in) throws IOException {
+    StringBuilder head = new StringBuilder();
+    while (head.length() < MAX_HEAD_BYTES && head.indexOf("\r\n\r\n", head.length() - 4) < 0) {
+      head.append((char) in.readUnsignedByte());
+    }
+    Matcher status = STATUS.matcher(head);
+    if (!status.lookingAt()) {
+      throw new IOException("not an HTTP response");
+    }
+    return Integer.parseInt(status.group(1));
+  }
+
+  private void verify(Socket plain) throws IOException {
+    try (SSLSocket tls =
+        (SSLSocket)
+            SSLContext.getDefault()
+                .getSocketFactory()
+                .createSocket(plain, namespace.getHostString(), namespace.getPort(), true)) {
+      SSLParameters parameters = tls.getSSLParameters();
+      parameters.setEndpointIdentificationAlgorithm("HTTPS");
+      tls.setSSLParameters(parameters);
+      tls.startHandshake();
+      // Closing would wait that long for the server to close as well.
+      tls.setSoTimeout(1);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IOException(e);
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package com.babelqueue.connect.broker.servicebus;
+
+import com.azure.core.credential.TokenCredential;
+import com.azure.core.exception.ClientAuthenticationException;
+import com.azure.core.http.HttpClient;
+import com.azure.core.http.HttpRequest;
+import com.azure.core.http.HttpResponse;
+import com.azure.core.util.Configuration;
+import com.azure.core.util.Context;
+import java.net.HttpURLConnection;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * The HTTP client of one credential. It reaches Microsoft Entra through the connector's proxy, and
+ * the machine's own identity endpoint, which no proxy reaches, without. It also keeps the two
+ * refusals whose status Azure's libraries drop. For any thread.
+ */
+final class TokenRequests implements HttpClient {
+  private final HttpClient usual = HttpClient.createDefault();
+  private final HttpClient toEntra;
+
+  /** Null unless the last response was such a refusal; written by the HTTP clients' threads. */
+  private volatile @Nullable HttpResponse refusal;
+
+  TokenRequests(HttpProxy proxy) {
+    toEntra = proxy.forHttp().orElse(usual);
+  }
+
+  @Override
+  public Mono<HttpResponse> send(HttpRequest request) {
+    return send(request, Context.NONE);
+  }
+
+  @Override
+  public Mono<HttpResponse> send(HttpRequest request, Context context) {
+    boolean local = isOfMachine(request.getUrl().toString());
+    int refused = local ? HttpURLConnection.HTTP_BAD_REQUEST : HttpURLConnection.HTTP_PROXY_AUTH;
+    return (local ? usual : toEntra)
+        .send(request, context)
+        .doOnNext(response -> refusal = response.getStatusCode() == refused ? response : null)
+        .doOnError(failure -> refusal = null);
+  }
+
+  /** Entra always has TLS; of the identity endpoints only one that the environment names may. */
+  private static boolean isOfMachine(String url) {
+    String named =
+        Configuration.getGlobalConfiguration().get(Configuration.PROPERTY_IDENTITY_ENDPOINT, "");
+    return url.startsWith("http:") || (!named.isEmpty() && url.startsWith(named));
+  }
+
+  /** Adds the refusal to the failures of a credential that uses this client. */
+  TokenCredential explaining(TokenCredential credential) {
+    return request -> credential.getToken(request).onErrorMap(this::explain);
+  }
+
+  private Throwable explain(Throwable failure) {
+    HttpResponse last = refusal;
+    if (last == null) {
+      return failure;
+    }
+    return new ClientAuthenticationException(
+        last.getStatusCode() == HttpURLConnection.HTTP_PROXY_AUTH
+            ? "the proxy requires authentication (HTTP 407)"
+            : "the managed identity is not assigned to this machine (HTTP 400); assign it, or name one that is in "
+                + EntraLogin.MANAGED_IDENTITY,
+        last,
+        failure);
+  }
+}
