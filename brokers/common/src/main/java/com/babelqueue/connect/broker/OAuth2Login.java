@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.tls.TlsClient;
+import com.babelqueue.connect.broker.tls.TlsFault;
 import com.babelqueue.connect.config.Setting;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -14,6 +15,7 @@ import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.types.Password;
@@ -157,6 +159,14 @@ public final class OAuth2Login {
         default -> throw outage("responded with HTTP status " + call.getResponseCode());
       }
     } catch (IOException e) {
+      Optional<TlsFault> fault = TlsFault.in(e).filter(TlsFault::isOfCertificate);
+      if (fault.isPresent()) {
+        throw outage(
+            "failed the TLS handshake: "
+                + fault.get().describe().replace("the broker", "the server")
+                + "; check "
+                + tls.keyOf(fault.get()));
+      }
       // Its text may hold a part of the answer.
       throw explained(outage("gave no valid response (" + e.getClass().getSimpleName() + ")"));
     }

@@ -7,10 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.babelqueue.connect.broker.tls.TlsClient;
 import com.babelqueue.connect.broker.tls.TlsSettings;
 import com.babelqueue.connect.config.Setting;
+import com.babelqueue.connect.harness.TcpProxy;
+import com.babelqueue.connect.harness.TempDirectory;
+import com.babelqueue.connect.harness.TlsListener;
+import com.babelqueue.connect.harness.TlsMaterial;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -43,6 +48,29 @@ class OAuth2LoginTest {
             BrokerException.class, e -> assertThat(e.setting()).isEqualTo("mq.oauth2.client.id"));
   }
 
+  @Test
+  void namesARefusedCertificateOfTheProvider() throws Exception {
+    loginAtProviderOf("app/1", "a+b%c=");
+    try (TempDirectory keys = TempDirectory.create("keys")) {
+      TlsMaterial tls = TlsMaterial.create(keys, TlsListener.FOR_KNOWN_CLIENTS);
+      Map<String, String> trusting =
+          Map.of(
+              "mq.ssl.truststore.location",
+              tls.trustStore().toString(),
+              "mq.ssl.truststore.password",
+              tls.password());
+      try (TcpProxy front = TcpProxy.withTls(provider.getAddress(), tls)) {
+        String named = "https://localhost:" + front.port();
+
+        assertThatThrownBy(loginAt(named, Map.of())::token)
+            .hasMessageContainingAll("is not trusted", "mq.ssl.truststore.location");
+        assertThatThrownBy(loginAt("https://127.0.0.1:" + front.port(), trusting)::token)
+            .hasMessageContainingAll("for another host", "mq.oauth2.token.endpoint.url");
+        assertThat(loginAt(named, trusting).token()).isEqualTo("granted");
+      }
+    }
+  }
+
   /** The provider expects this id and secret on the wire. */
   private OAuth2Login loginAtProviderOf(String id, String secret) throws IOException {
     provider = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -60,6 +88,10 @@ class OAuth2LoginTest {
           }
         });
     provider.start();
+    return loginAt("http://127.0.0.1:" + provider.getAddress().getPort(), Map.of());
+  }
+
+  private static OAuth2Login loginAt(String url, Map<String, String> more) {
 
     ConfigDef definition = new ConfigDef();
     Setting<String> login = Setting.text("mq.login").high("");
@@ -67,17 +99,11 @@ class OAuth2LoginTest {
     tls.define(definition, login, "^mqs:");
     OAuth2Settings keys = new OAuth2Settings("mq.");
     keys.define(definition);
-    AbstractConfig config =
-        new AbstractConfig(
-            definition,
-            Map.of(
-                "mq.oauth2.token.endpoint.url",
-                "http://127.0.0.1:" + provider.getAddress().getPort(),
-                "mq.oauth2.client.id",
-                "app/1",
-                "mq.oauth2.client.secret",
-                "a+b%c="),
-            false);
+    Map<String, String> props = new HashMap<>(more);
+    props.put("mq.oauth2.token.endpoint.url", url);
+    props.put("mq.oauth2.client.id", "app/1");
+    props.put("mq.oauth2.client.secret", "a+b%c=");
+    AbstractConfig config = new AbstractConfig(definition, props, false);
     return new OAuth2Login(keys, config, new TlsClient(tls, config, "mq.login", false), 60_000);
   }
 }

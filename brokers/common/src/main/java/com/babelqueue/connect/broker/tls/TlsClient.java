@@ -255,16 +255,19 @@ public final class TlsClient {
     }
   }
 
+  /** The setting to change. */
+  public String keyOf(TlsFault fault) {
+    return switch (fault.kind()) {
+      case UNTRUSTED -> trustStore.locationKey();
+      case OTHER_HOST -> keys.verify.key();
+      case CLIENT_CERTIFICATE -> keyStore.locationKey();
+      case PROTOCOL, NO_TLS -> addressAsks ? addressKey : keys.enabled.key();
+    };
+  }
+
   private BrokerException blame(TlsFault fault, @Nullable Throwable failure) {
-    String key =
-        switch (fault.kind()) {
-          case UNTRUSTED -> trustStore.locationKey();
-          case OTHER_HOST -> keys.verify.key();
-          case CLIENT_CERTIFICATE -> keyStore.locationKey();
-          case PROTOCOL, NO_TLS -> addressAsks ? addressKey : keys.enabled.key();
-        };
     return BrokerException.misconfigured(
-        key,
+        keyOf(fault),
         "TLS with the broker given by " + addressKey + " failed: " + fault.describe(),
         failure);
   }

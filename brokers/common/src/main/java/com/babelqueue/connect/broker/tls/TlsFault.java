@@ -85,6 +85,11 @@ public record TlsFault(Kind kind, @Nullable String said) {
     return kind != Kind.PROTOCOL;
   }
 
+  /** Whether one side refused the certificate of the other. */
+  public boolean isOfCertificate() {
+    return kind != Kind.PROTOCOL && kind != Kind.NO_TLS;
+  }
+
   /** For an operator, as the end of a sentence. */
   public String describe() {
     // The words for a peer without TLS may hold what it sent.

@@ -12,6 +12,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.pulsar.client.api.Authentication;
 import org.apache.pulsar.client.api.ClientBuilder;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
@@ -74,12 +75,29 @@ public final class PulsarClients {
     settings.tryAddresses();
     settings.tryTls();
     try {
-      return building.build(settings.builder());
+      Authentication authentication = settings.authentication();
+      PulsarClient client = building.build(settings.builder(authentication));
+      if (authentication != null && settings.usesOAuth2()) {
+        fetchToken(client, authentication);
+      }
+      return client;
     } catch (ConfigException e) {
       throw BrokerException.misconfigured(
           PulsarSettings.AUTH_PLUGIN.key(), String.valueOf(e.getMessage()), e);
     } catch (PulsarClientException | RuntimeException e) {
       throw failures.judge("cannot make a client", e);
+    }
+  }
+
+  /** The client would ask while it connects, and report any failure as a closed connection. */
+  private static void fetchToken(PulsarClient client, Authentication authentication)
+      throws PulsarClientException {
+    try {
+      // The token is the same for all brokers, and the plugin keeps it.
+      authentication.getAuthData("");
+    } catch (PulsarClientException | RuntimeException e) {
+      close(client);
+      throw e;
     }
   }
 

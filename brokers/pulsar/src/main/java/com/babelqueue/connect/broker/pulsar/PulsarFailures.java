@@ -4,6 +4,8 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
 import java.net.UnknownHostException;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,11 @@ import org.jspecify.annotations.Nullable;
  * thread. What concerns one message or one topic of many is told apart by {@link SendRefusal}.
  */
 public final class PulsarFailures {
+  /** How the OAuth 2 plugin ends a refusal: with its code of RFC 6749, section 5.2, or Auth0's. */
+  private static final Pattern OAUTH2_REFUSAL =
+      Pattern.compile(
+          "\\((invalid_\\w+|unauthorized_client|unsupported_grant_type|access_denied)\\)$");
+
   private final PulsarSettings settings;
   private final String topicsKey;
   private final @Nullable String subscriptionTypeKey;
@@ -69,7 +76,7 @@ public final class PulsarFailures {
     if (cause instanceof PulsarClientException.AuthenticationException
         || cause instanceof PulsarClientException.GettingAuthenticationDataException
         || cause instanceof PulsarClientException.UnsupportedAuthenticationException) {
-      return blame(settings.credentialKey(), "the cluster does not accept the login", failure);
+      return judgeLogin(doing, String.valueOf(cause.getMessage()), failure);
     }
     if (cause instanceof PulsarClientException.AuthorizationException) {
       return blame(
@@ -95,6 +102,35 @@ public final class PulsarFailures {
               failure);
     }
     return Optional.empty();
+  }
+
+  /** The OAuth 2 plugin throws one type for everything, without a cause, so only its text tells. */
+  private Optional<BrokerException> judgeLogin(
+      String doing, String said, @Nullable Throwable failure) {
+    String key = settings.credentialKey();
+    if (said.startsWith("Unable to read private key")) {
+      // The rest of the text may quote the key.
+      return blame(key, "its privateKey cannot be read; check the URL and its JSON", null);
+    }
+    if (!said.startsWith("Unable to obtain an access token")
+        && !said.startsWith("Unable to retrieve OAuth 2.0")) {
+      return blame(key, "the cluster does not accept the login", failure);
+    }
+    Matcher refusal = OAUTH2_REFUSAL.matcher(said);
+    return refusal.find()
+        ? blame(
+            key,
+            "the identity provider does not accept the client ("
+                + refusal.group(1)
+                + "); check its id, secret, audience and scope",
+            failure)
+        : Optional.of(
+            BrokerException.outage(
+                doing
+                    + ": the identity provider in "
+                    + key
+                    + " gave no valid response; check issuerUrl, and that its certificate is trusted (trustCertsFilePath)",
+                failure));
   }
 
   private static String topicFault(Throwable cause) {

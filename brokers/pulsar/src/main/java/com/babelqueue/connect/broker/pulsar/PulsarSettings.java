@@ -149,6 +149,10 @@ public final class PulsarSettings {
     return AUTH_PLUGIN.of(config) == null ? AUTH_TOKEN.key() : AUTH_PARAMS.key();
   }
 
+  boolean usesOAuth2() {
+    return String.valueOf(AUTH_PLUGIN.of(config)).endsWith(".AuthenticationOAuth2");
+  }
+
   /** The TLS of these settings. */
   TlsClient tls() {
     return tls;
@@ -210,7 +214,7 @@ public final class PulsarSettings {
    *
    * @throws ConfigException naming the key that the client refuses
    */
-  ClientBuilder builder() {
+  ClientBuilder builder(@Nullable Authentication authentication) {
     ClientBuilder builder =
         PulsarClient.builder()
             .operationTimeout(OPERATION_TIMEOUT_MS, TimeUnit.MILLISECONDS)
@@ -223,7 +227,7 @@ public final class PulsarSettings {
             .loadConf(Map.of("statsIntervalSeconds", 0, "memoryLimitBytes", 0))
             .loadConf(PassThrough.CLIENT.of(config))
             .serviceUrl(SERVICE_URL.of(config).strip());
-    Authentication authentication = authentication();
+
     if (authentication != null) {
       builder.authentication(authentication);
     }

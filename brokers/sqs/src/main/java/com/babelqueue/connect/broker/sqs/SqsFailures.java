@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.sqs;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
 import com.babelqueue.connect.broker.tls.TlsFault;
+import java.net.HttpURLConnection;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
@@ -193,6 +194,10 @@ public final class SqsFailures {
   private BrokerException judge(String attempted, AwsServiceException answer) {
     String code = code(answer);
     String said = attempted + " failed: " + code;
+    if (answer.statusCode() == HttpURLConnection.HTTP_PROXY_AUTH) {
+      said +=
+          "; the worker's proxy refused the authentication, so check http.proxyUser and http.proxyPassword, or the user in HTTPS_PROXY";
+    }
     if (BAD_SIGNATURE.contains(code)) {
       settings.credentialMemory().forget();
       return BrokerException.misconfigured(

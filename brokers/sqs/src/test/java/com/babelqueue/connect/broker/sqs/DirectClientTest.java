@@ -300,6 +300,18 @@ class DirectClientTest {
   }
 
   @Test
+  void namesAProxyThatRefusesTheAuthentication() throws Exception {
+    try (ScriptedAws proxy = ScriptedAws.accepting()) {
+      proxy.next(10, 407, "", Map.of("Proxy-Authenticate", "Basic realm=\"out\""));
+      withProperties(
+          Map.of("http.proxyHost", "127.0.0.1", "http.proxyPort", Integer.toString(proxy.port())),
+          () ->
+              assertThatThrownBy(() -> open(aws.address()))
+                  .hasMessageContainingAll("407", "http.proxyPassword"));
+    }
+  }
+
+  @Test
   void checksTheCertificateAndItsHostName() throws Exception {
     try (TempDirectory directory = TempDirectory.create("tls")) {
       TlsMaterial tls = TlsMaterial.create(directory, TlsListener.FOR_KNOWN_CLIENTS);
