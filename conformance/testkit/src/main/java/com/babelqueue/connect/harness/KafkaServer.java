@@ -315,6 +315,16 @@ public final class KafkaServer implements AutoCloseable {
     startServer();
   }
 
+  /** Restarts the node, which then tells its clients to connect to another port. */
+  public void restartAdvertising(int oldPort, int newPort) {
+    properties.put(
+        "advertised.listeners",
+        properties
+            .getProperty("advertised.listeners")
+            .replaceFirst(":" + oldPort + "\\b", ":" + newPort));
+    restart();
+  }
+
   /** Stops the node and removes its data. */
   @Override
   public void close() {

@@ -36,6 +36,9 @@ final class KafkaClients {
   /**
    * Kafka's clients log each failed connection and each request for a missing topic, by default
    * every second, and a rebootstrap more often still. Clients older than a setting ignore it.
+   *
+   * <p>A rebootstrap would also skip the probe, and Kafka 3.7 has none. Instead a client that gets
+   * no response is closed, and the next request makes one that starts from the bootstrap addresses.
    */
   private static final Map<String, Object> QUIET =
       Map.of(

@@ -36,7 +36,10 @@ public final class KafkaReader implements AutoCloseable {
   private final String clientId;
   private final Duration timeout;
 
-  /** Null after Kafka has refused the login, so that the next request uses rotated credentials. */
+  /**
+   * Null after a refused login or a timeout, so that the next request uses rotated credentials and
+   * finds brokers that have moved.
+   */
   private @Nullable Clients clients;
 
   private record Clients(Map<String, Object> properties, Admin admin) {}
@@ -121,7 +124,8 @@ public final class KafkaReader implements AutoCloseable {
 
   /** Classifies what a client threw as an outage or a misconfiguration. */
   public BrokerException failed(String attempted, Throwable failure) {
-    if (failure instanceof AuthenticationException) {
+    if (failure instanceof AuthenticationException
+        || failure instanceof org.apache.kafka.common.errors.TimeoutException) {
       close();
     }
     return KafkaFailures.of(attempted, failure);
@@ -129,6 +133,7 @@ public final class KafkaReader implements AutoCloseable {
 
   /** The outage of a request without a response. */
   public BrokerException timedOut(String attempted) {
+    close();
     return BrokerException.outage(
         attempted + " failed: no response within " + timeout.toSeconds() + " s",
         new TimeoutException());

@@ -76,18 +76,18 @@ public final class KafkaWriter implements AutoCloseable {
     /** Whether it was closed for a failed login that no write has reported. */
     private volatile boolean loginFailed;
 
-    /** When it was made or Kafka last took a record of it, as {@link System#nanoTime}. */
-    private volatile long workedAt = System.nanoTime();
-
     private final CountDownLatch closing = new CountDownLatch(1);
 
     Connection(Producer<byte[], byte[]> producer) {
       this.producer = producer;
     }
 
-    /** One that has lost all its brokers finds no topic either, and never looks for others. */
+    /**
+     * One that has lost all its brokers finds no topic either, and never looks for others. The rate
+     * covers up to a minute; a producer without any response still has the bootstrap addresses.
+     */
     boolean mayHaveLostBrokers() {
-      return System.nanoTime() - workedAt >= TopicLookups.RENEWAL.toNanos();
+      return isPositive("response-total") && !isPositive("response-rate");
     }
 
     /** Writes to other topics end first, so that no two producers write to one partition. */
@@ -106,7 +106,7 @@ public final class KafkaWriter implements AutoCloseable {
     void watchLogins() {
       try {
         while (!closing.await(LOGIN_CHECK.toMillis(), TimeUnit.MILLISECONDS)) {
-          if (hasFailedLogin()) {
+          if (isPositive("failed-(re)?authentication-total")) {
             close(CLOSE_LIMIT);
             loginFailed = !refused;
             doubtful = true;
@@ -117,9 +117,9 @@ public final class KafkaWriter implements AutoCloseable {
       }
     }
 
-    private boolean hasFailedLogin() {
+    private boolean isPositive(String names) {
       return producer.metrics().entrySet().stream()
-          .filter(metric -> metric.getKey().name().matches("failed-(re)?authentication-total"))
+          .filter(metric -> metric.getKey().name().matches(names))
           .anyMatch(metric -> metric.getValue().metricValue() instanceof Double n && n > 0);
     }
 
@@ -233,9 +233,7 @@ public final class KafkaWriter implements AutoCloseable {
           taker.producer.send(
               returns.prepare(record),
               (metadata, failure) -> {
-                if (failure == null) {
-                  taker.workedAt = System.nanoTime();
-                }
+
                 // What times out on this thread has only found no topic.
                 if (failure instanceof TimeoutException
                     && (Thread.currentThread() != writing || taker.mayHaveLostBrokers())) {

@@ -72,15 +72,7 @@ final class RedriveLedgers implements AutoCloseable {
     if (kafka == null) {
       kafka = KafkaReader.open(config.kafka(), clientId + "-ledger", TIMEOUT);
     }
-    try {
-      return start(kafka, at);
-    } catch (BrokerException e) {
-      if (e.isRetriable()) {
-        // A new client starts from the bootstrap addresses, so it finds brokers that have moved.
-        kafka.close();
-      }
-      throw e;
-    }
+    return start(kafka, at);
   }
 
   /** The topics that a group reads now. Only after {@link #of}. */
