@@ -15,6 +15,9 @@
   <properties>
     <release.folder>${project.build.directory}/release</release.folder>
     <stock.last3>3.9.2</stock.last3>
+    <stock.newest>4.4.0</stock.newest>
+    <!-- The newest without KAFKA-20734. -->
+    <stock.tutorial>4.2.2</stock.tutorial>
     <!-- These tests run last and mostly wait, so they need not take turns. -->
     <forkCount>3</forkCount>
     <stock.folder>${project.build.directory}/stock-kafka</stock.folder>
@@ -133,8 +136,29 @@
                 <argument>-Dmaven.repo.local=${settings.localRepository}</argument>
                 <argument>-f</argument>
                 <argument>${project.basedir}/stock-kafka/pom.xml</argument>
-                <argument>-Dkafka.version=${kafka.version}</argument>
-                <argument>-DoutputDirectory=${stock.folder}/${kafka.version}</argument>
+                <argument>-Dkafka.version=${stock.newest}</argument>
+                <argument>-DoutputDirectory=${stock.folder}/${stock.newest}</argument>
+                <argument>dependency:copy-dependencies</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>stock-kafka-tutorial</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${release.tests.skip}</skip>
+              <executable>${maven.home}/bin/mvn</executable>
+              <arguments>
+                <argument>-B</argument>
+                <argument>-q</argument>
+                <argument>-Dmaven.repo.local=${settings.localRepository}</argument>
+                <argument>-f</argument>
+                <argument>${project.basedir}/stock-kafka/pom.xml</argument>
+                <argument>-Dkafka.version=${stock.tutorial}</argument>
+                <argument>-DoutputDirectory=${stock.folder}-tutorial/${stock.tutorial}</argument>
                 <argument>dependency:copy-dependencies</argument>
               </arguments>
             </configuration>
@@ -175,6 +199,7 @@
             <babelqueue.release>${release.folder}</babelqueue.release>
             <babelqueue.version>${project.version}</babelqueue.version>
             <babelqueue.stock.kafka>${stock.folder}</babelqueue.stock.kafka>
+            <babelqueue.tutorial.kafka>${stock.folder}-tutorial/${stock.tutorial}</babelqueue.tutorial.kafka>
             <babelqueue.jmx.exporter>${project.build.directory}/jmx_prometheus_javaagent.jar</babelqueue.jmx.exporter>
           </systemPropertyVariables>
         </configuration>

@@ -77,7 +77,7 @@ final class StockKafka implements AutoCloseable {
     return versions;
   }
 
-  /** The folder with the version that the project is built with. */
+  /** The folder with the newest version. */
   static Path newest() {
     List<Path> versions = versions();
     return versions.get(versions.size() - 1);

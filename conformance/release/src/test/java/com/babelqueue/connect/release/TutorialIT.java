@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * longer, and a folder made of Kafka's published jars takes the place of the download.
  */
 class TutorialIT {
+  private static final Path KAFKA = Path.of(System.getProperty("babelqueue.tutorial.kafka"));
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
 
@@ -57,7 +58,7 @@ class TutorialIT {
   @Test
   void everyCommandPrintsWhatThePageShows() throws Exception {
     assumeTrue(ChildProcess.program("redis-cli").isPresent(), "needs redis-cli on the PATH");
-    StockKafka stock = new StockKafka(StockKafka.thisJava(), StockKafka.newest(), folder);
+    StockKafka stock = new StockKafka(StockKafka.thisJava(), KAFKA, folder);
     unpack(stock);
     try (RedisTestBroker redis = RedisTestBroker.start()) {
       String host = redis.address().getHostString();
@@ -70,7 +71,7 @@ class TutorialIT {
               .replace("localhost:9092", "localhost:" + kafkaPort)
               .replace("localhost:8083", "localhost:" + workerPort);
       List<MatchResult> steps = STEP.matcher(page).results().toList();
-      assertThat(steps.get(0).group(1)).contains("kafka_2.13-" + StockKafka.newest().getFileName());
+      assertThat(steps.get(0).group(1)).contains("kafka_2.13-" + KAFKA.getFileName());
 
       for (MatchResult step : steps.subList(1, steps.size())) {
         if (step.group(3) == null) {
