@@ -49,6 +49,23 @@
                   <pattern>META-INF/native/libnetty</pattern>
                   <shadedPattern>META-INF/native/liborg_apache_pulsar_shade_netty</shadedPattern>
                 </relocation>
+                <!-- The same for its HTTP client, which finds the other three inside it. -->
+                <relocation>
+                  <pattern>org.asynchttpclient</pattern>
+                  <shadedPattern>org.apache.pulsar.shade.org.asynchttpclient</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.typesafe.netty</pattern>
+                  <shadedPattern>org.apache.pulsar.shade.com.typesafe.netty</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.reactivestreams</pattern>
+                  <shadedPattern>org.apache.pulsar.shade.org.reactivestreams</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>javax.activation</pattern>
+                  <shadedPattern>org.apache.pulsar.shade.javax.activation</shadedPattern>
+                </relocation>
               </relocations>
             </configuration>
           </execution>

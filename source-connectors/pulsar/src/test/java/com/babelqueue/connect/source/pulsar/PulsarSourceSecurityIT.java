@@ -50,6 +50,18 @@ class PulsarSourceSecurityIT extends TlsContract {
     assertArrives(withStores(HOST), 1);
   }
 
+  /** The plugin jar has another HTTP client than the one that Pulsar's client was built with. */
+  @Test
+  void topicsAreLookedUpOverHttp() throws Exception {
+    broker.createQueue("http");
+    broker.send("http", List.of(Envelopes.of(3)));
+
+    assertArrives(
+        ConnectFixture.sourceSettings(
+            broker, "http", "http", "pulsar.service.url", broker.admin().url().toString()),
+        3);
+  }
+
   @Test
   void aTaskThatMeetsACertificateNobodyTrustsFailsAndNamesTheKey() {
     Map<String, String> settings = settings(HOST, true);
