@@ -73,8 +73,8 @@ final class Settlements {
   private long acceptedAt;
 
   /**
-   * Whether acknowledgements follow each other so fast that waiting fills a batch. Where each call
-   * is paid for, that saves nine of ten.
+   * Whether acknowledgements follow each other so fast that waiting gathers three or more. Where
+   * each call is paid for, that saves up to nine of ten.
    */
   private boolean steady;
 
@@ -140,7 +140,7 @@ final class Settlements {
     int batch = receiver.settlementBatch();
     steady =
         linger.compareTo(LINGER) > 0
-            && now - acceptedAt < linger.toNanos() / batch
+            && now - acceptedAt < linger.toNanos() / 2
             && !inFlight.areMostlyTakenBy(batch, (long) batch * delivery.size());
     acceptedAt = now;
   }

@@ -241,6 +241,23 @@ class SourceEngineSettlementsTest {
     assertThat(broker.acceptCalls).isEqualTo(calls);
   }
 
+  @Test
+  void aTrickleThatFillsNoBatchStillSharesCalls() throws Exception {
+    broker.withSettlementThreads(0).withSettlementBatch(10).withQueueLinger(Duration.ofMillis(500));
+    EngineWalk walk = new EngineWalk(ticker, broker);
+
+    for (int i = 0; i < 21; i++) {
+      broker.sendMany(1);
+      walk.acknowledge(walk.poll());
+      walk.walk();
+      ticker.advance(Duration.ofMillis(100));
+    }
+    walk.walk();
+
+    assertThat(broker.settled).hasSize(21);
+    assertThat(broker.acceptCalls).isEqualTo(5);
+  }
+
   /** Ends calls until the engine begins no more. */
   private static void answerAll(EngineWalk walk) throws InterruptedException {
     while (!walk.settlers.isEmpty()) {

@@ -2,22 +2,37 @@ package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.source.Delivery;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Says how long a receive call may wait for messages.
  *
  * <p>A task that stops cannot sit a long wait out, and what SQS hands to a call that was given up
  * stays invisible until its visibility timeout is over. That would hit the very messages that a
- * stop hands back, so no call waits long while this task holds messages of the queue. Any thread.
+ * stop hands back, so no call waits long while this task holds messages of the queue. Otherwise a
+ * call waits for at least twice the time between the queue's last two arrivals, since AWS charges
+ * for each. Any thread.
  */
 final class PollWaits {
   /** What a stop sits out. */
   private static final Duration SHORT = Duration.ofSeconds(1);
 
   private final Duration longest;
+
+  /** By queue. */
+  private final Map<String, Arrival> arrivals = new ConcurrentHashMap<>();
+
+  /**
+   * The last response with messages.
+   *
+   * @param at the ticker's value
+   * @param gap since the one before; zero if that is unknown, or the queue may have more
+   */
+  private record Arrival(long at, Duration gap) {}
 
   /** How many messages of each queue are received and not settled. */
   private final Map<String, Integer> held = new ConcurrentHashMap<>();
@@ -27,6 +42,38 @@ final class PollWaits {
    */
   PollWaits(Duration longest) {
     this.longest = longest;
+  }
+
+  /** A response has brought messages; it is full if the call asked for no more. */
+  void arrived(String queue, boolean full, long now) {
+    arrivals.compute(
+        queue,
+        (name, last) ->
+            new Arrival(
+                now, last == null || full ? Duration.ZERO : Duration.ofNanos(now - last.at())));
+  }
+
+  /** Whether a short wait is likely to end before the next message. */
+  boolean isQuiet(String queue) {
+    return gap(queue).compareTo(SHORT) > 0;
+  }
+
+  /** The wanted wait, or a longer one that is likely to see the next message. */
+  Duration extended(String queue, Duration wanted) {
+    return Collections.max(List.of(wanted, gap(queue).multipliedBy(2)));
+  }
+
+  private Duration gap(String queue) {
+    Arrival last = arrivals.get(queue);
+    return last == null ? Duration.ZERO : last.gap();
+  }
+
+  /** Waits until the task holds no message of the queue, or the limit is over. */
+  synchronized void awaitSettled(String queue, Duration limit) throws InterruptedException {
+    long end = System.nanoTime() + limit.toNanos();
+    while (holds(queue) && end - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+    }
   }
 
   /** The wanted wait, or what is allowed of it now. */
@@ -48,9 +95,10 @@ final class PollWaits {
   }
 
   /** These are deleted, handed back, or left to their visibility timeout. */
-  void settled(List<Delivery> deliveries) {
+  synchronized void settled(List<Delivery> deliveries) {
     for (Delivery delivery : deliveries) {
       held.computeIfPresent(delivery.queue(), (queue, count) -> count > 1 ? count - 1 : null);
     }
+    notifyAll();
   }
 }

@@ -48,6 +48,9 @@ final class ReceiveCalls implements AutoCloseable {
   /** The longest wait of a call that keeps capacity from others. */
   private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
+  /** How long the next call to a quiet queue waits for Kafka to take the last messages. */
+  private static final Duration SETTLEMENT_WAIT = Duration.ofMillis(250);
+
   private static final EscapingLogger LOG = EscapingLogger.of(ReceiveCalls.class);
 
   private final SqsSourceConfig config;
@@ -102,9 +105,16 @@ final class ReceiveCalls implements AutoCloseable {
             config.largestMessage());
   }
 
-  /** Waits for the response. A queue that is throttled or skipped counts as empty. */
+  /**
+   * Waits for the response. A queue that is throttled or skipped counts as empty. So does a quiet
+   * one that was just emptied, which leaves it to one long poll.
+   */
   List<Delivery> receive(ResolvedQueue queue, int max, Duration wait)
       throws BrokerException, InterruptedException {
+    if (!wait.isZero() && waits.isQuiet(queue.name())) {
+      waits.awaitSettled(queue.name(), SETTLEMENT_WAIT);
+      return List.of();
+    }
     try (Call call = new Call(queue, max, wait, true)) {
       if (call.count == 0) {
         return List.of();
@@ -125,7 +135,7 @@ final class ReceiveCalls implements AutoCloseable {
 
   /** The same without a thread that waits; such a queue rests before it is asked again. */
   CompletableFuture<List<Delivery>> longPoll(ResolvedQueue queue, int max, Duration wait) {
-    Call call = new Call(queue, max, wait, false);
+    Call call = new Call(queue, max, waits.extended(queue.name(), wait), false);
     if (call.count == 0) {
       return nothingAfter(NO_CAPACITY_PAUSE);
     }
@@ -270,6 +280,9 @@ final class ReceiveCalls implements AutoCloseable {
         timeout.relax();
       }
       waits.received(queue.name(), response.size());
+      if (!response.isEmpty()) {
+        waits.arrived(queue.name(), response.size() >= count, now);
+      }
       unreadable.remove(queue.name());
       if (slowed.remove(queue.name()) != null) {
         LOG.info("Queue {} is read at full speed again", queue.name());

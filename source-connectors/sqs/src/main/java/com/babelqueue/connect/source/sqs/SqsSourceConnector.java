@@ -8,6 +8,7 @@ import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsFailures;
 import com.babelqueue.connect.broker.sqs.SqsQueue;
 import com.babelqueue.connect.broker.sqs.SqsSettings;
+import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.BridgeSourceConnector;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
@@ -17,6 +18,7 @@ import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityBatchRequestEntry;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
 
 /**
@@ -25,6 +27,8 @@ import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
  * <p>Called by the worker's herder threads, one call at a time.
  */
 public final class SqsSourceConnector extends BridgeSourceConnector {
+  private static final EscapingLogger LOG = EscapingLogger.of(SqsSourceConnector.class);
+
   /** Renewals are counted in whole seconds, too. */
   private static final Duration NO_TIME_TO_RENEW = Duration.ofSeconds(1);
 
@@ -87,7 +91,29 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
         throw clients.failure("deleting from queue " + queue.name(), e);
       }
     }
+    checkRenewal(clients, queue);
     return config.withTimeout(queue);
+  }
+
+  /** Only a warning, since a source whose Kafka keeps up works without this permission. */
+  private static void checkRenewal(SqsClients clients, ResolvedQueue queue) {
+    try {
+      ChangeMessageVisibilityBatchRequestEntry none =
+          ChangeMessageVisibilityBatchRequestEntry.builder()
+              .id("0")
+              .receiptHandle("none")
+              .visibilityTimeout(0)
+              .build();
+      clients
+          .sqs()
+          .changeMessageVisibilityBatch(request -> request.queueUrl(queue.url()).entries(none));
+    } catch (SdkException e) {
+      if (SqsFailures.isDenied(e)) {
+        LOG.warn(
+            "SQS denies changing the visibility of messages in queue {}, so those that wait for Kafka are delivered twice, and the task may fail. Grant sqs:ChangeMessageVisibility",
+            queue.name());
+      }
+    }
   }
 
   @Override

@@ -6,6 +6,8 @@ import com.babelqueue.connect.source.Delivery;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PollWaitsTest {
   private static final Delivery MESSAGE = Delivery.of("q", new byte[0], "receipt", 0).build();
@@ -29,6 +31,23 @@ class PollWaitsTest {
     assertThat(waits.bounded("q", LONG)).hasSeconds(1);
     waits.settled(List.of(MESSAGE));
     assertThat(waits.bounded("q", LONG)).hasSeconds(20);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "15000, false, true, 30",
+    "2000, false, true, 4",
+    "100, false, false, 1",
+    "15000, true, false, 1"
+  })
+  void oneCallSpansTheGapOfAQuietQueue(long millisApart, boolean full, boolean quiet, int seconds) {
+    waits.arrived("q", false, 0);
+    assertThat(waits.isQuiet("q")).isFalse();
+
+    waits.arrived("q", full, Duration.ofMillis(millisApart).toNanos());
+
+    assertThat(waits.isQuiet("q")).isEqualTo(quiet);
+    assertThat(waits.extended("q", Duration.ofSeconds(1))).hasSeconds(seconds);
   }
 
   @Test

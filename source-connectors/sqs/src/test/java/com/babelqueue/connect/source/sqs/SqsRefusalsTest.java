@@ -191,6 +191,20 @@ class SqsRefusalsTest {
   }
 
   @Test
+  void validationWarnsThatVisibilityMayNotBeChanged() {
+    broker.createQueue("unrenewable");
+    try (LogCapture log = LogCapture.of("Grant sqs:ChangeMessageVisibility")) {
+      assertThat(errors("unrenewable")).isEmpty();
+      assertThat(log.lines()).isEmpty();
+
+      gateway.refuseAll("ChangeMessageVisibilityBatch", "unrenewable", "AccessDeniedException");
+
+      assertThat(errors("unrenewable")).isEmpty();
+      assertThat(log.lines()).singleElement().asString().contains("queue unrenewable");
+    }
+  }
+
+  @Test
   void validationNoticesThatRejectedMessagesWouldComeForEver() {
     broker.createQueue("dead");
     broker.createQueue("without-redrive");
