@@ -83,6 +83,17 @@ class RefusedRecordsTest {
   }
 
   @Test
+  void warnsOnceOfEachReason() {
+    ParseJson<SourceRecord> parse = configured(new ParseJson<SourceRecord>(), "behavior", "route");
+
+    String log =
+        LoggedText.of(
+            () -> Stream.of("x", "y").forEach(body -> parse.apply(source(body, headers()))));
+
+    assertThat(log).containsOnlyOnce("WARN A record goes to orders.dlq as malformed_json");
+  }
+
+  @Test
   void takesNoHeaderForAProof() {
     SourceRecord pretended = source("{}", headers("bq-error-reason", "malformed_json"));
     assertThatThrownBy(() -> configured(new ValidateEnvelope<SourceRecord>()).apply(pretended))

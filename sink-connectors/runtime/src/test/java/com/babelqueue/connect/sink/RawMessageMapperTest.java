@@ -406,9 +406,9 @@ class RawMessageMapperTest {
     assertThat(headers(raw(record(ORDER, "rabbitmq.binary.headers", "x")))).isEmpty();
   }
 
-  @Test
-  void aSchemasIdTravelsOnlyWithTheBytesThatNeedIt() {
-    String id = "apicurio.value.globalId";
+  @ParameterizedTest
+  @CsvSource({"apicurio.value.globalId", "__value_schema_id"})
+  void aSchemasIdTravelsOnlyWithTheBytesThatNeedIt(String id) {
 
     assertThat(headers(raw(record(Map.of(), id, "1"))))
         .containsExactly("mq_content_type=application/json");

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigValue;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -137,5 +138,15 @@ class ConverterCheckTest {
     assertThat(
             blamed(problems -> ConverterCheck.sink(settings(chain, value, "ByteArray"), problems)))
         .hasSize(errors);
+  }
+
+  @Test
+  void oneErrorNamesAllMissingConverters() {
+    Config found = new Config(new ArrayList<>());
+    ConverterCheck.source(Map.of(), false, new ConfigErrors(found));
+
+    assertThat(found.configValues().get(0).errorMessages().get(0))
+        .startsWith("value.converter is not set")
+        .contains("key.converter", "header.converter");
   }
 }

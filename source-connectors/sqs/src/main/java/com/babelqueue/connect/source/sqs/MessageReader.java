@@ -7,10 +7,12 @@ import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.sqs.PackedAttribute;
 import com.babelqueue.connect.broker.sqs.SqsBinding;
+import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.DeliveryBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import software.amazon.awssdk.services.sqs.model.Message;
 
 /**
@@ -18,6 +20,11 @@ import software.amazon.awssdk.services.sqs.model.Message;
  * attribute for what SQS has no room for. Immutable; for any thread.
  */
 final class MessageReader {
+  private static final EscapingLogger LOG = EscapingLogger.of(MessageReader.class);
+
+  /** Set by any thread that receives. */
+  private final AtomicBoolean pointersExplained = new AtomicBoolean();
+
   private final boolean unwrapsSns;
   private final boolean writesMetadata;
   private final long largestMessage;
@@ -59,6 +66,7 @@ final class MessageReader {
       metadata.addAll(notification.get().metadata());
       reading.body(message.body().getBytes(UTF_8));
     }
+    warnOfPointer(message);
     Optional<PackedAttribute.Contents> packed = PackedAttribute.unpack(message);
     packed.ifPresent(contents -> reading.body(contents.body().asByteArrayUnsafe()));
     packed.map(PackedAttribute.Contents::fault).ifPresent(reading::unreadable);
@@ -81,5 +89,15 @@ final class MessageReader {
         .versionField(SqsBinding.versionField(message))
         .attemptsField(SqsBinding.attemptsField(message))
         .overhead(message.receiptHandle().length() + NativeHeader.sizeOf(headers));
+  }
+
+  private void warnOfPointer(Message message) {
+    if ((message.messageAttributes().containsKey("ExtendedPayloadSize")
+            || message.messageAttributes().containsKey("SQSLargePayloadSize"))
+        && !pointersExplained.getAndSet(true)) {
+      LOG.warn(
+          "Message {} is a pointer of SQS's extended client, so its payload stays in S3 and only the pointer reaches Kafka. Keep such objects until consumers have fetched them",
+          message.messageId());
+    }
   }
 }

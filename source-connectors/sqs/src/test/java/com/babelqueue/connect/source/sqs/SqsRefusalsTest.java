@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.harness.LogCapture;
+import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver.Unsettled;
 import com.babelqueue.connect.testbroker.sqs.SqsGateway;
@@ -188,6 +189,21 @@ class SqsRefusalsTest {
     assertThat(errors("undeletable")).isEmpty();
     gateway.refuseAll(DELETE, "undeletable", "AccessDeniedException");
     assertThat(errors("undeletable")).containsExactly("sqs.access.key.id");
+  }
+
+  @Test
+  void warnsOnceThatPayloadsStayInS3() throws Exception {
+    broker.createQueue("pointers");
+    for (String body : List.of("a", "b")) {
+      broker.send("pointers", NativeMessage.of(body, Map.of("ExtendedPayloadSize", "300000")));
+    }
+    try (LogCapture log = LogCapture.of("payload stays in S3");
+        OpenReceiver receiver = open("pointers")) {
+      assertThat(receiver.receiveAll(2))
+          .extracting(OpenReceiver::body)
+          .containsExactlyInAnyOrder("a", "b");
+      assertThat(log.lines()).hasSize(1);
+    }
   }
 
   @Test
