@@ -157,12 +157,16 @@ final class JsonEncoder {
       out.append(value);
     } else if (value instanceof Number number) {
       writeNumber(number);
-    } else if (value instanceof CharSequence text) {
+    } else if (value instanceof String text) {
       JsonText.quote(out, text);
+    } else if (value instanceof Map<?, ?> map && hasTextKeys(map)) {
+      writeObject(map, depth);
     } else if (isObject(value)) {
       writeObject(membersOf(value), depth);
     } else if (value instanceof Collection<?> list) {
       writeList(list, depth);
+    } else if (value instanceof CharSequence text) {
+      JsonText.quote(out, text);
     } else if (value instanceof byte[] bytes) {
       JsonText.quote(out, Base64.getEncoder().encodeToString(bytes));
     } else if (value instanceof ByteBuffer buffer) {
@@ -186,24 +190,34 @@ final class JsonEncoder {
     out.append(PlainNumbers.text(number));
   }
 
-  private void writeObject(Map<String, Object> members, int depth) {
-    String separator = "{";
-    for (Map.Entry<String, Object> member : members.entrySet()) {
+  /** Other keys can have the same name in JSON, so their map is copied first. */
+  private static boolean hasTextKeys(Map<?, ?> map) {
+    for (Map.Entry<?, ?> member : map.entrySet()) {
+      if (!(member.getKey() instanceof String)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void writeObject(Map<?, ?> members, int depth) {
+    char separator = '{';
+    for (Map.Entry<?, ?> member : members.entrySet()) {
       out.append(separator);
-      JsonText.quote(out, member.getKey());
+      JsonText.quote(out, name(member.getKey()));
       out.append(':');
       write(member.getValue(), depth + 1);
-      separator = ",";
+      separator = ',';
     }
     out.append(members.isEmpty() ? "{}" : "}");
   }
 
   private void writeList(Collection<?> list, int depth) {
-    String separator = "[";
+    char separator = '[';
     for (Object item : list) {
       out.append(separator);
       write(item, depth + 1);
-      separator = ",";
+      separator = ',';
     }
     out.append(list.isEmpty() ? "[]" : "]");
   }
