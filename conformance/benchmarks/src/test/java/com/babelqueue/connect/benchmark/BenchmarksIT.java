@@ -83,7 +83,7 @@ class BenchmarksIT {
     assertThat(results)
         .extracting(result -> result.path("reference").asText())
         .containsExactlyInAnyOrder(
-            "itself", "Kafka near", "no TLS", "200 messages", "steady state");
+            "itself", "Kafka near", "Kafka near", "no TLS", "200 messages", "steady state");
     assertThat(results)
         .allSatisfy(
             result -> {
@@ -93,7 +93,7 @@ class BenchmarksIT {
             });
     assertThat(results)
         .filteredOn(result -> !result.path("reference").asText().equals("itself"))
-        .hasSize(4)
+        .hasSize(5)
         .allSatisfy(
             result -> assertThat(result.path("more").has("spread of the other, %")).isTrue());
   }

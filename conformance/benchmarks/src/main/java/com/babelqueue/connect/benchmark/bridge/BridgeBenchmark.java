@@ -53,8 +53,9 @@ public final class BridgeBenchmark {
     this.stage = stage;
     this.options = options;
     String name = options.run(broker);
-    WarmWorker worker = new WarmWorker(stage, options, "orders", Load.ORDERS);
-    this.envelopes = new WarmWorker(stage, options, "envelopes", Load.ENVELOPES);
+    WarmWorker worker =
+        new WarmWorker(stage, options, "orders", Load.ORDERS, stage.asInProduction());
+    this.envelopes = new WarmWorker(stage, options, "envelopes", Load.ENVELOPES, Map.of());
     this.example = new ExampleBenchmark(name, stage, envelopes, options, this::add);
     this.plan = new PlanBenchmark(name, stage, worker, options, this::add);
     this.conditions = new ConditionsBenchmark(name, stage, worker, options, this::add);

@@ -28,6 +28,19 @@ final class ConditionsBenchmark {
   private static final Map<String, String> LARGER_FETCH =
       Map.of("consumer.override.max.partition.fetch.bytes", "8388608");
 
+  /** As the tuning guide has it for a source. */
+  private static final Map<String, String> COMPRESSED =
+      Map.of(
+          "producer.override.compression.type",
+          "zstd",
+          "producer.override.enable.idempotence",
+          "true");
+
+  /**
+   * Kafka's producer learns how well a topic compresses in about 180 batches, and underfills those.
+   */
+  private static final int UNTIL_BATCHES_ARE_FULL = 50_000;
+
   private final String name;
   private final Stage stage;
   private final WarmWorker worker;
@@ -73,20 +86,48 @@ final class ConditionsBenchmark {
             .withCpu(subject(direction), "first " + options.minute() + " s", "steady state", null));
   }
 
+  /** Kafka is behind the proxy on every side, so that they differ in its delay alone. */
   void distantKafka(String direction) throws Exception {
-    Map<String, String> far = stage.distantKafka();
+    int far = DistantKafka.MILLIS;
     List<Condition> conditions = new ArrayList<>();
-    conditions.add(new Condition("the example", worker.with(direction, Load.ORDERS, far), null));
+    conditions.add(new Condition("the example", kafkaAt(far, direction, Map.of(), 0), null));
     if (direction.equals("sink")) {
-      Map<String, String> tuned = new HashMap<>(far);
-      tuned.putAll(LARGER_FETCH);
       conditions.add(
           new Condition(
               "a fetch of 8 MiB",
-              worker.with(direction, Load.ORDERS, tuned),
+              kafkaAt(far, direction, LARGER_FETCH, 0),
               Bound.atLeast(WANTED_AT_A_DISTANCE)));
+    } else {
+      int untimed = options.messages() == 0 ? UNTIL_BATCHES_ARE_FULL : 0;
+      conditions.add(
+          new Condition(
+              "zstd and idempotence", kafkaAt(far, direction, COMPRESSED, untimed), null));
     }
-    compare(Question.KAFKA_DISTANCE, direction, conditions, "Kafka near", worker.usual(direction));
+    compare(
+        Question.KAFKA_DISTANCE,
+        direction,
+        conditions,
+        "Kafka near",
+        kafkaAt(0, direction, Map.of(), 0));
+  }
+
+  /** A side whose clock starts after so many further, untimed messages. */
+  private Side kafkaAt(int millis, String direction, Map<String, String> tuning, int untimed) {
+    Map<String, String> settings = new HashMap<>(stage.distantKafka().overrides());
+    settings.putAll(tuning);
+    Side side =
+        worker.with(
+            direction,
+            Load.ORDERS,
+            settings,
+            crossing ->
+                Crossing.of(
+                    crossing.count(),
+                    () -> {
+                      long arrived = crossing.arrived();
+                      return arrived < untimed ? 0 : arrived;
+                    }));
+    return stage.distantKafka().at(millis, (run, messages) -> side.move(run, untimed + messages));
   }
 
   /** Both sides pass a proxy, so that they differ in the encryption alone. */

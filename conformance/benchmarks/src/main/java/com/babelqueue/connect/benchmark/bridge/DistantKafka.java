@@ -17,14 +17,22 @@ record DistantKafka(KafkaServer server, TcpProxy far) implements AutoCloseable {
   static DistantKafka start(Encryption encryption) {
     int port = FreePorts.next();
     TcpProxy far = TcpProxy.to("127.0.0.1", port);
-    far.delayAnswers(Duration.ofMillis(MILLIS));
+
     return new DistantKafka(
         KafkaServer.startWithListeners(
             port, far.port(), encryption.material(), encryption.kafkaPort()),
         far);
   }
 
-  /** What puts a connector's producer and consumer at the distance. */
+  /** Runs a side that has the {@link #overrides} with this round trip to Kafka. */
+  Side at(int millis, Side side) {
+    return (run, messages) -> {
+      far.delayAnswers(Duration.ofMillis(millis));
+      return side.move(run, messages);
+    };
+  }
+
+  /** What puts a connector's producer and consumer behind the proxy. */
   Map<String, String> overrides() {
     String address = "127.0.0.1:" + far.port();
     return Map.of(

@@ -9,14 +9,11 @@ import com.babelqueue.connect.harness.TlsMaterial;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** A TLS proxy in front of the broker, and the port of Kafka's TLS listener. One thread. */
 @NullMarked
 final class Encryption implements AutoCloseable {
-  /** Pulsar redirects clients past a proxy, and the emulator's connection string excludes TLS. */
-  private static final Set<String> UNREACHABLE = Set.of("pulsar", "servicebus");
 
   private final TempDirectory directory = TempDirectory.create("tls");
   private final TlsMaterial material = TlsMaterial.create(directory, TlsListener.FOR_ALL);
@@ -29,8 +26,9 @@ final class Encryption implements AutoCloseable {
     this.proxy = TcpProxy.withTls(broker.address(), material);
   }
 
+  /** Pulsar redirects clients past a proxy. */
   static boolean reaches(String broker) {
-    return !UNREACHABLE.contains(broker);
+    return !broker.equals("pulsar");
   }
 
   TlsMaterial material() {
@@ -48,14 +46,22 @@ final class Encryption implements AutoCloseable {
         "-Djavax.net.ssl.trustStorePassword=" + material.password());
   }
 
-  /** What makes a connector use TLS on both sides. */
-  Map<String, String> settings() {
+  /** What makes a connector use TLS to its broker. */
+  Map<String, String> toBroker() {
     Map<String, String> settings = new HashMap<>(broker.connection(proxy.address()));
     if (broker.name().equals("sqs")) {
       settings.replaceAll((key, value) -> value.replace("http://", "https://"));
+    } else if (broker.name().equals("servicebus")) {
+      settings.replaceAll((key, value) -> value.replace("UseDevelopmentEmulator=true;", ""));
     } else {
       settings.put(broker.name() + ".ssl.enabled", "true");
     }
+    return settings;
+  }
+
+  /** What makes a connector use TLS on both sides. */
+  Map<String, String> settings() {
+    Map<String, String> settings = toBroker();
     for (String client : List.of("producer", "consumer")) {
       settings.put(client + ".override.bootstrap.servers", "127.0.0.1:" + kafkaPort);
       settings.put(client + ".override.security.protocol", "SSL");

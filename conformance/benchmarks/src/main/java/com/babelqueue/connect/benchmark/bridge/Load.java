@@ -58,7 +58,7 @@ record Load(
     }
     String tail = items + end.formatted("x".repeat(room - items.length() - end.length() + 2));
     return new Load(
-        number -> head(number) + tail,
+        number -> head(number) + withOwnItems(tail, number),
         body ->
             Integer.parseInt(new String(body, START.length(), 10, StandardCharsets.UTF_8))
                 - FIRST_ID,
@@ -73,7 +73,25 @@ record Load(
         + (FIRST_ID + number)
         + ",\"customer\":\""
         + new UUID(random.nextLong(), random.nextLong())
-        + "\",\"total\":129.95,\"placed\":\"2026-01-31T08:00:00.123Z\",\"items\":[";
+        + "\",\"total\":"
+        + random.nextInt(100, 1_000)
+        + "."
+        + random.nextInt(10, 100)
+        + ",\"placed\":\"2026-01-31T08:00:00."
+        + random.nextInt(100, 1_000)
+        + "Z\",\"items\":[";
+  }
+
+  /** Equal items in every order would compress better than real orders do. */
+  private static String withOwnItems(String items, int number) {
+    SplittableRandom random = new SplittableRandom(~number);
+    StringBuilder own = new StringBuilder(items);
+    for (int at = items.indexOf('-'); at >= 0; at = items.indexOf('-', at + 1)) {
+      for (int digit = 1; digit <= 6; digit++) {
+        own.setCharAt(at + digit, Character.forDigit(random.nextInt(10), 10));
+      }
+    }
+    return own.toString();
   }
 
   private static String item(int index) {

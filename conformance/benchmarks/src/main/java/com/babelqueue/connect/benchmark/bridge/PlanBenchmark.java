@@ -58,7 +58,7 @@ record PlanBenchmark(
     try (TimedPath path =
         stage
             .timed(Load.ORDERS)
-            .connector(direction, run, 1 + 2 * count, stage.worker(), Map.of())) {
+            .connector(direction, run, 1 + 2 * count, stage.worker(), stage.asInProduction())) {
       // The first waits for the connector's start; then sender and receiver are compiled.
       path.run(1, 1);
       path.run(rate, count);

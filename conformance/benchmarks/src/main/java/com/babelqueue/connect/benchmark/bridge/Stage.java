@@ -204,14 +204,18 @@ final class Stage implements AutoCloseable {
         change.apply(BenchedWorker.settings(kafka, broker.name(), checkout)), options, List.of());
   }
 
-  /** The settings that put Kafka {@link DistantKafka#MILLIS} away. */
-  Map<String, String> distantKafka() {
-    return distant.overrides();
+  DistantKafka distantKafka() {
+    return distant;
   }
 
   /** The settings that use TLS to the broker and to Kafka, on the worker that stays. */
   Map<String, String> encrypted() {
     return encryption.settings();
+  }
+
+  /** TLS to a broker whose real service has no other way in; nothing for the others. */
+  Map<String, String> asInProduction() {
+    return Set.of("sqs", "servicebus").contains(broker.name()) ? encryption.toBroker() : Map.of();
   }
 
   /** The settings that reach the broker through a proxy, as those for TLS do. */

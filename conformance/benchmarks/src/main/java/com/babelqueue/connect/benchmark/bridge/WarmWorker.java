@@ -15,12 +15,19 @@ final class WarmWorker {
   private final BenchmarkOptions options;
   private final String kind;
   private final Load usualLoad;
+  private final Map<String, String> usualSettings;
 
   /** By direction, for those that have warmed up. */
   private final Map<String, Pace> paces = new HashMap<>();
 
   /** The kind is part of the names of the warm-up's queues and topics. */
-  WarmWorker(Stage stage, BenchmarkOptions options, String kind, Load usualLoad) {
+  WarmWorker(
+      Stage stage,
+      BenchmarkOptions options,
+      String kind,
+      Load usualLoad,
+      Map<String, String> usualSettings) {
+    this.usualSettings = usualSettings;
     this.kind = kind;
     this.usualLoad = usualLoad;
     this.stage = stage;
@@ -55,7 +62,13 @@ final class WarmWorker {
   }
 
   Side with(String direction, Load load, Map<String, String> more) {
-    return stage.connector(direction, stage.worker(), more, load, UnaryOperator.identity());
+    return with(direction, load, more, UnaryOperator.identity());
+  }
+
+  Side with(String direction, Load load, Map<String, String> more, UnaryOperator<Crossing> watch) {
+    Map<String, String> settings = new HashMap<>(usualSettings);
+    settings.putAll(more);
+    return stage.connector(direction, stage.worker(), settings, load, watch);
   }
 
   /**
@@ -63,11 +76,10 @@ final class WarmWorker {
    * worker, so the run's clock starts afterwards.
    */
   Side withHeap(String direction, Load load, DoubleConsumer heap) {
-    return stage.connector(
+    return with(
         direction,
-        stage.worker(),
-        Map.of(),
         load,
+        Map.of(),
         crossing -> {
           boolean[] read = {false};
           return Crossing.of(
