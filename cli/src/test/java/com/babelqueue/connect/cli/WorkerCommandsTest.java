@@ -227,6 +227,21 @@ class WorkerCommandsTest {
   }
 
   @Test
+  void advisesFiveRequestsOnlyUnderExactlyOnce() throws IOException {
+    String source = "connector.class=RedisSource\nmessage.format=raw\n";
+    String once = "exactly.once.support=required\n";
+    String five = "producer.override.max.in.flight.requests.per.connection=5";
+
+    assertThat(check("a.properties", (source + five).getBytes(UTF_8)).exits(0).out())
+        .contains("KAFKA-15591", "compression.type=zstd");
+    assertThat(check("a.properties", source.getBytes(UTF_8)).exits(0).err()).doesNotContain(five);
+    assertThat(check("a.properties", (source + once).getBytes(UTF_8)).exits(0).err())
+        .contains(five, "transaction.version=2");
+    Run tuned = check("a.properties", (source + once + five).getBytes(UTF_8)).exits(0);
+    assertThat(tuned.out() + tuned.err()).doesNotContain("requests.per.connection");
+  }
+
+  @Test
   void printsTheAclsOfAFileWithoutAskingAnybody() throws IOException {
     String file =
         """

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.worker;
 
+import com.babelqueue.connect.broker.kafka.ProducerAdvice;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -62,6 +63,13 @@ public final class CheckCommand implements Callable<Integer> {
       check.run(inspection);
     }
     check.print(servers.json());
+    if (check.isValid() && !servers.json()) {
+      check.entries().stream()
+          .filter(entry -> entry.connector().isOurs())
+          .flatMap(entry -> ProducerAdvice.moreRequests(entry.settings()).stream())
+          .findFirst()
+          .ifPresent(context.terminal()::note);
+    }
     return check.isValid() ? 0 : 1;
   }
 

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.worker;
 
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
+import com.babelqueue.connect.broker.kafka.ProducerAdvice;
 import com.babelqueue.connect.broker.validation.JobIdLists;
 import com.babelqueue.connect.broker.validation.MisreadValues;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
@@ -56,6 +57,9 @@ final class FileMistakes {
       SettingsValidation.unusedTasks(connector.config())
           .ifPresent(
               warning -> problems.add(Problem.warning(connector.name(), "tasks.max", warning, "")));
+      ProducerAdvice.warning(connector.config())
+          .map(text -> Problem.warning(connector.name(), ProducerAdvice.IN_FLIGHT, text, ""))
+          .ifPresent(problems::add);
       ConverterCheck.warnings(connector.config())
           .forEach((key, text) -> problems.add(Problem.warning(connector.name(), key, text, "")));
     }

@@ -9,14 +9,16 @@ import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.harness.TopicReader;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -24,6 +26,7 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
@@ -32,6 +35,8 @@ import org.apache.kafka.server.policy.CreateTopicPolicy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Our own Kafka clients on a real Kafka that has the rules of Amazon MSK Serverless. */
 class MskServerlessTest {
@@ -101,7 +106,51 @@ class MskServerlessTest {
       assertThat(reader.read(keys.size(), LIMIT))
           .extracting(record -> new String(record.key(), UTF_8))
           .isEqualTo(keys);
-      assertThat(Refusals.REFUSED).isTrue();
+      assertThat(Refusals.REFUSED).contains(NOT_READY);
+    }
+  }
+
+  /** The reason for {@link ProducerAdvice}: only a transaction makes five requests safe. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void fiveRequestsOvertakeARefusedFirstBatchOutsideTransactions(boolean transactional) {
+    String topic = NOT_READY + "-" + transactional;
+    kafka.createTopic(topic, 1, Map.of());
+    Map<String, Object> settings = new HashMap<>();
+    settings.put("bootstrap.servers", kafka.bootstrapServers());
+    settings.put("enable.idempotence", true);
+    settings.put("max.in.flight.requests.per.connection", 5);
+    if (transactional) {
+      settings.put("transactional.id", "five");
+    }
+    KafkaProducer<String, String> producer =
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+    try (TopicReader reader = kafka.reader(topic)) {
+      if (transactional) {
+        producer.initTransactions();
+        producer.beginTransaction();
+      }
+      // The refusal waits for this lock, so that all three batches are in flight by then.
+      synchronized (Refusals.REFUSED) {
+        for (String key : List.of("first", "second", "third")) {
+          Future<?> unused = producer.send(new ProducerRecord<>(topic, key, "x".repeat(20_000)));
+        }
+        Await.until(
+            "the batches are sent",
+            LIMIT,
+            () ->
+                producer.metrics().values().stream()
+                    .anyMatch(
+                        metric ->
+                            metric.metricName().name().equals("record-send-total")
+                                && metric.metricValue().equals(3.0)));
+      }
+
+      assertThat(reader.read(2, LIMIT).subList(0, 2))
+          .extracting(record -> new String(record.key(), UTF_8))
+          .isEqualTo(transactional ? List.of("first", "second") : List.of("second", "third"));
+    } finally {
+      producer.close(Duration.ZERO);
     }
   }
 
@@ -141,7 +190,7 @@ class MskServerlessTest {
 
   /** Kafka answers a request with the error that its authorizer throws. */
   public static final class Refusals extends StandardAuthorizer {
-    static final AtomicBoolean REFUSED = new AtomicBoolean();
+    static final Set<String> REFUSED = ConcurrentHashMap.newKeySet();
 
     @Override
     public List<AuthorizationResult> authorize(
@@ -152,10 +201,12 @@ class MskServerlessTest {
             && action.resourcePattern().resourceType() == ResourceType.CLUSTER) {
           throw new InvalidRequestException("brokers have no settings");
         }
-        if (action.operation() == AclOperation.WRITE
-            && action.resourcePattern().name().equals(NOT_READY)
-            && !REFUSED.getAndSet(true)) {
-          throw new NotLeaderOrFollowerException("the partition is new");
+        if (request.requestType() == ApiKeys.PRODUCE.id
+            && action.resourcePattern().name().startsWith(NOT_READY)
+            && REFUSED.add(action.resourcePattern().name())) {
+          synchronized (REFUSED) {
+            throw new NotLeaderOrFollowerException("the partition is new");
+          }
         }
       }
       return super.authorize(request, actions);

@@ -1,8 +1,11 @@
 package com.babelqueue.connect.source.engine;
 
+import com.babelqueue.connect.broker.kafka.ProducerAdvice;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.time.Duration;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -22,10 +25,7 @@ final class ProducerWatch {
   /** So long without an acknowledgement is not slowness. */
   private static final Duration STALL = Duration.ofSeconds(10);
 
-  /**
-   * By default a round trip to Kafka carries 16 KiB for each partition. More requests in flight
-   * would help too, but can lose the order on a new topic (KAFKA-15591).
-   */
+  /** By default a round trip to Kafka carries 16 KiB for each partition. */
   private static final String BATCH_SIZE = "producer.override.batch.size";
 
   /** As in the examples: it fits a topic limited to 128 KB, and 512 fit the producer's buffer. */
@@ -48,8 +48,8 @@ final class ProducerWatch {
 
   private boolean silent;
 
-  /** Whether the batch size is set, or the log has asked for it. */
-  private boolean advised;
+  /** What would make the task faster; empty once the log has it. */
+  private final List<String> advice = new ArrayList<>();
 
   /** Ticker values. */
   private long periodStart;
@@ -72,11 +72,17 @@ final class ProducerWatch {
 
   ProducerWatch(
       String task,
-      Set<String> settings,
+      Map<String, String> settings,
       RecordHandoff handoff,
       SourceMetrics metrics,
       LongSupplier ticker) {
-    this.advised = settings.contains(BATCH_SIZE);
+    if (!settings.containsKey(BATCH_SIZE)) {
+      advice.add(
+          "Set %s=%s, if the topic's max.message.bytes is at least that."
+              .formatted(BATCH_SIZE, ADVISED_BATCH));
+    }
+    ProducerAdvice.compression(settings).ifPresent(advice::add);
+    ProducerAdvice.moreRequests(settings).ifPresent(advice::add);
     this.task = task;
     this.handoff = handoff;
     this.metrics = metrics;
@@ -177,15 +183,14 @@ final class ProducerWatch {
     if (now - periodStart < SLOW_PERIOD.toNanos()) {
       return;
     }
-    if (!advised && heldBackFor >= (now - periodStart) * 0.9) {
+    if (!advice.isEmpty() && heldBackFor >= (now - periodStart) * 0.9) {
       LOG.warn(
-          "Task {} has been limited by Connect's producer for {} minutes. For more throughput set {}"
-              + " on the connector, if the topic's max.message.bytes is at least that. Where the worker forbids overrides, set"
-              + " producer.batch.size in its configuration",
+          "Task {} has been limited by Connect's producer for {} minutes. {} Where the worker forbids"
+              + " overrides, use the prefix producer. in its configuration",
           task,
           SLOW_PERIOD.toMinutes(),
-          BATCH_SIZE + "=" + ADVISED_BATCH);
-      advised = true;
+          String.join(" ", advice));
+      advice.clear();
     }
     periodStart = now;
     heldBackFor = 0;

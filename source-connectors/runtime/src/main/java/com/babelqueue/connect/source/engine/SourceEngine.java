@@ -89,7 +89,7 @@ public final class SourceEngine {
     this.warnings = new RepeatedWarnings(LOG, ticker);
     this.connection =
         new ReceiverConnection(name, search, receiver, backoffs.get(), warnings, metrics, ticker);
-    this.watch = new ProducerWatch(name, config.originals().keySet(), handoff, metrics, ticker);
+    this.watch = new ProducerWatch(name, config.originalsStrings(), handoff, metrics, ticker);
     this.inFlight =
         new InFlightMessages(
             SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config),

@@ -171,7 +171,14 @@ class SourceEngineSignalsTest {
         .singleElement()
         .asString()
         .contains("producer.override.batch.size=65536");
-    assertThat(adviceAfterTenMinutes(40, "producer.override.batch.size", "65536")).isEmpty();
+    String batch = "producer.override.batch.size";
+    String compression = "producer.override.compression.type";
+    assertThat(adviceAfterTenMinutes(40, batch, "65536"))
+        .singleElement()
+        .asString()
+        .contains(compression + "=zstd")
+        .doesNotContain(batch, "requests.per.connection");
+    assertThat(adviceAfterTenMinutes(40, batch, "65536", compression, "none")).isEmpty();
   }
 
   @Test
