@@ -123,6 +123,21 @@ class CredentialRotationTest {
     assertThat(backoff.judge(refused)).isSameAs(refused);
   }
 
+  @Test
+  void newCredentialsAreTriedWithoutTheLongDelay() {
+    RotatableConfig task = new RotatableConfig(definition(), STARTED, false) {};
+    task.rotateCredentialsFrom(STARTED, this::read);
+    Backoff backoff = Backoff.of(task, () -> 0);
+    Duration first = backoff.next();
+    backoff.next();
+    provided.put("mq.password", "new");
+
+    backoff.judge(refused);
+    assertThat(backoff.next()).isEqualTo(first);
+    backoff.judge(refused);
+    assertThat(backoff.next()).isEqualTo(first.multipliedBy(8));
+  }
+
   private int later() {
     now += Duration.ofSeconds(1).toNanos();
     return rotation.reread();

@@ -40,6 +40,11 @@ public final class Backoff {
   /** Whether new credentials have had their attempt after the time was up. */
   private boolean extended;
 
+  /** Whether the next attempt comes early, since it has new credentials. */
+  private boolean early;
+
+  private boolean lastWasEarly;
+
   private int attempt;
 
   /** The sum of the delays since the first failure, which is about the time that has passed. */
@@ -97,6 +102,11 @@ public final class Backoff {
     if (ceiling <= 0) {
       ceiling = maxMillis;
     }
+    if (early) {
+      ceiling = initialMillis;
+    }
+    lastWasEarly = early;
+    early = false;
     attempt++;
     long half = ceiling / 2;
     long delay = ceiling - (long) (half * random.getAsDouble());
@@ -125,6 +135,8 @@ public final class Backoff {
       extended = true;
       fatal = false;
     }
+    // For the same reason, not twice in a row.
+    early = version != refusedVersion && !lastWasEarly;
     refusedVersion = version;
     return fatal ? failure : BrokerException.outage(failure.getMessage(), failure);
   }
