@@ -1,6 +1,8 @@
 package com.babelqueue.connect.broker.servicebus;
 
 import com.azure.core.credential.TokenCredential;
+import com.azure.core.http.policy.FixedDelayOptions;
+import com.azure.core.http.policy.RetryOptions;
 import com.azure.core.util.Configuration;
 import com.azure.identity.AzureAuthorityHosts;
 import com.azure.identity.ClientCertificateCredentialBuilder;
@@ -11,6 +13,7 @@ import com.babelqueue.connect.broker.HttpAddress;
 import com.babelqueue.connect.broker.RotatableConfig;
 import com.babelqueue.connect.config.Setting;
 import java.io.File;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -52,7 +55,7 @@ final class EntraLogin {
               "Managed identity",
               "The client id of a user-assigned managed identity, where the machine has more than one.");
 
-  private static final Setting<String> AUTHORITY =
+  static final Setting<String> AUTHORITY =
       Setting.text("servicebus.authority.host", null, new HttpAddress())
           .low(
               "Authority",
@@ -65,6 +68,14 @@ final class EntraLogin {
           AzureAuthorityHosts.AZURE_CHINA,
           ".usgovcloudapi.net",
           AzureAuthorityHosts.AZURE_GOVERNMENT);
+
+  /** Entra's documented error codes for a tenant or an application that it does not know. */
+  private static final Map<String, Setting<String>> CODES =
+      Map.of("AADSTS90002:", TENANT, "AADSTS900023:", TENANT, "AADSTS700016:", CLIENT);
+
+  /** The default retries outlast the operation's timeout, which would then hide the cause. */
+  private static final RetryOptions RETRIES =
+      new RetryOptions(new FixedDelayOptions(2, Duration.ofMillis(200)));
 
   private final AbstractConfig config;
 
@@ -106,6 +117,9 @@ final class EntraLogin {
     if (secret && certificate) {
       problems.accept(
           CERTIFICATE.key(), "Only one of " + SECRET + " and " + CERTIFICATE + " may be set");
+    }
+    if (text(TENANT).filter(tenant -> tenant.contains(" ")).isPresent()) {
+      problems.accept(TENANT.key(), "must be the tenant's id or domain, not its display name");
     }
     if (text(AUTHORITY).filter(url -> !url.startsWith("https://")).isPresent()) {
       problems.accept(AUTHORITY.key(), "must begin with https://");
@@ -158,6 +172,14 @@ final class EntraLogin {
         .findFirst();
   }
 
+  /** The key that a refusal's error code points at, where that is not the secret. */
+  static Optional<String> keyOfCode(String refusal) {
+    return CODES.entrySet().stream()
+        .filter(code -> refusal.contains(code.getKey()))
+        .map(code -> code.getValue().key())
+        .findFirst();
+  }
+
   /** Where tokens come from. */
   String authority() {
     String namespace = text(ServiceBusSettings.NAMESPACE).orElse("").toLowerCase(Locale.ROOT);
@@ -179,6 +201,7 @@ final class EntraLogin {
   private TokenCredential build(TokenRequests http) {
     if (text(SECRET).isPresent()) {
       return new ClientSecretCredentialBuilder()
+          .retryOptions(RETRIES)
           .httpClient(http)
           .authorityHost(authority())
           .tenantId(text(TENANT).orElse(null))
@@ -188,6 +211,7 @@ final class EntraLogin {
     }
     if (text(CERTIFICATE).isPresent()) {
       return new ClientCertificateCredentialBuilder()
+          .retryOptions(RETRIES)
           .httpClient(http)
           .authorityHost(authority())
           .tenantId(text(TENANT).orElse(null))

@@ -33,19 +33,24 @@ record HandshakeCheck(
 
   /**
    * @param limit for each response
-   * @throws BrokerException for a refusal; any other failure is left to the SDK
+   * @throws BrokerException for a refusal or an unknown host; any other failure is left to the SDK
    */
   void run(Duration limit) throws BrokerException {
     Optional<InetSocketAddress> via = proxy.address();
+    InetSocketAddress first =
+        via.orElseGet(() -> new InetSocketAddress(namespace.getHostString(), namespace.getPort()));
+    if (first.isUnresolved()) {
+      throw BrokerException.outage(
+          "the host name is unknown; check "
+              + (via.isPresent() ? HttpProxy.ADDRESS.key() : setting),
+          null);
+    }
     if (via.isEmpty() && !verifies) {
       return;
     }
     int millis = (int) limit.toMillis();
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      socket.connect(
-          via.orElseGet(
-              () -> new InetSocketAddress(namespace.getHostString(), namespace.getPort())),
-          millis);
+      socket.connect(first, millis);
       socket.setSoTimeout(millis);
       if (via.isPresent()) {
         tunnel(socket);

@@ -85,7 +85,8 @@ public final class ServiceBusFailures {
     if (find(failure, ClientAuthenticationException.class).isPresent()
         || find(failure, MsalServiceException.class).isPresent()) {
       return isRefusedLogin(failure)
-          ? BrokerException.misconfigured(settings.loginKey(), said, failure)
+          ? BrokerException.misconfigured(
+              EntraLogin.keyOfCode(said).orElseGet(settings::loginKey), said, failure)
           : BrokerException.outage(said, failure);
     }
     if (isNotAllowed(failure)) {
@@ -245,7 +246,7 @@ public final class ServiceBusFailures {
     };
   }
 
-  private static boolean isUnknownHost(@Nullable Throwable failure) {
+  static boolean isUnknownHost(@Nullable Throwable failure) {
     return find(failure, UnknownHostException.class).isPresent()
         || find(failure, UnresolvedAddressException.class).isPresent();
   }

@@ -7,6 +7,7 @@ import com.azure.core.http.HttpRequest;
 import com.azure.core.http.HttpResponse;
 import com.azure.core.util.Configuration;
 import com.azure.core.util.Context;
+import com.babelqueue.connect.broker.tls.TlsFault;
 import java.net.HttpURLConnection;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -22,6 +23,9 @@ final class TokenRequests implements HttpClient {
 
   /** Null unless the last response was such a refusal; written by the HTTP clients' threads. */
   private volatile @Nullable HttpResponse refusal;
+
+  /** Why the last request to Entra got no response, else null; written by the same threads. */
+  private volatile @Nullable Throwable unreachable;
 
   TokenRequests(HttpProxy proxy) {
     toEntra = proxy.forHttp().orElse(usual);
@@ -39,7 +43,12 @@ final class TokenRequests implements HttpClient {
     return (local ? usual : toEntra)
         .send(request, context)
         .doOnNext(response -> refusal = response.getStatusCode() == refused ? response : null)
-        .doOnError(failure -> refusal = null);
+        .doOnNext(response -> unreachable = null)
+        .doOnError(
+            failure -> {
+              refusal = null;
+              unreachable = local ? null : failure;
+            });
   }
 
   /** Entra always has TLS; of the identity endpoints only one that the environment names may. */
@@ -55,6 +64,10 @@ final class TokenRequests implements HttpClient {
   }
 
   private Throwable explain(Throwable failure) {
+    Throwable cause = unreachable;
+    if (cause != null) {
+      return new ClientAuthenticationException(whyUnreachable(cause), null, failure);
+    }
     HttpResponse last = refusal;
     if (last == null) {
       return failure;
@@ -66,5 +79,19 @@ final class TokenRequests implements HttpClient {
                 + EntraLogin.MANAGED_IDENTITY,
         last,
         failure);
+  }
+
+  private static String whyUnreachable(Throwable cause) {
+    if (TlsFault.in(cause).filter(TlsFault::isOfCertificate).isPresent()) {
+      return "the certificate of Microsoft Entra was refused; check "
+          + EntraLogin.AUTHORITY
+          + " and the worker's javax.net.ssl.trustStore";
+    }
+    return "Microsoft Entra cannot be reached (%s); check %s and the network"
+        .formatted(
+            ServiceBusFailures.isUnknownHost(cause)
+                ? "unknown host"
+                : cause.getClass().getSimpleName(),
+            EntraLogin.AUTHORITY);
   }
 }

@@ -167,6 +167,29 @@ class ServiceBusAzureIT {
   void namesRefusalOfEntra() throws Exception {
     assertRefused(application(SECRET, "dummy-wrong"), SECRET, "AADSTS7000215");
     assertRefused(application(CERTIFICATE, pem("unknown", unknown)), CERTIFICATE, "AADSTS700027");
+    Map<String, String> login = application(SECRET, tokens.secret);
+    login.put("servicebus.client.id", "stranger");
+    assertRefused(login, "servicebus.client.id", "AADSTS700016");
+    login.put("servicebus.tenant.id", "Default Directory");
+    assertRefused(login, "servicebus.tenant.id", "display name");
+  }
+
+  @Test
+  void namesEntraWhenItIsNotReached() {
+    Map<String, String> login = application(SECRET, tokens.secret);
+    login.put("servicebus.authority.host", "https://other.test");
+    assertRefused(login, NAMESPACE, "the certificate of Microsoft Entra was refused");
+    login.put("servicebus.authority.host", "https://" + AzureFront.BLOCKED_HOST);
+    assertRefused(login, NAMESPACE, "Microsoft Entra cannot be reached");
+  }
+
+  @Test
+  void namesUnknownHost() {
+    assertRefused(withKey("typo.test", front, "amqp"), CONNECTION_STRING, "host name is unknown");
+    assertRefused(
+        proxied("servicebus.proxy.url", "http://typo.test:3128"),
+        NAMESPACE,
+        "unknown; check servicebus.proxy.url");
   }
 
   /**

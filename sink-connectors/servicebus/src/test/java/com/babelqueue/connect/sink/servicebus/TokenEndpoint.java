@@ -44,6 +44,9 @@ final class TokenEndpoint {
   }
 
   Reply ofApplication(String form) throws GeneralSecurityException {
+    if (field(form, "client_id").equals("stranger")) {
+      return refusal(400, "unauthorized_client", "AADSTS700016: no such application");
+    }
     String assertion = field(form, "client_assertion");
     if (field(form, "client_secret").equals(secret)
         || assertion.equals(FEDERATED_TOKEN)
