@@ -2,11 +2,9 @@ package com.babelqueue.connect.broker;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public record ProtocolCheck(
     String setting, List<InetSocketAddress> addresses, WireProtocol expected) {
   /** How long a server has to accept a connection, and to respond. */
-  private static final int RESPONSE_MILLIS = 1_400;
+  private static final Duration RESPONSE_LIMIT = Duration.ofMillis(1_400);
 
   /** A broker that responds by then gets no request in another protocol. */
   private static final Duration HEAD_START = Duration.ofMillis(400);
@@ -134,22 +132,8 @@ public record ProtocolCheck(
   }
 
   private static Optional<WireProtocol> response(InetSocketAddress address, WireProtocol protocol) {
-    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      socket.connect(
-          new InetSocketAddress(address.getHostString(), address.getPort()), RESPONSE_MILLIS);
-      socket.setSoTimeout(RESPONSE_MILLIS);
-      socket.getOutputStream().write(protocol.request(address));
-      byte[] head = new byte[WireProtocol.HEAD_BYTES];
-      for (int read = 0; read < head.length; read++) {
-        if (socket.getInputStream().read(head, read, 1) < 0) {
-          break;
-        }
-        Optional<WireProtocol> known = WireProtocol.ofResponse(Arrays.copyOf(head, read + 1));
-        if (known.isPresent()) {
-          return known;
-        }
-      }
-      return Optional.empty();
+    try (Socket socket = ProtocolProbe.connect(address, RESPONSE_LIMIT)) {
+      return ProtocolProbe.ask(socket, address, protocol).protocol();
     } catch (IOException e) {
       return Optional.empty();
     }

@@ -23,14 +23,15 @@ public enum WireProtocol {
   AMQP_1_0("AMQP 1.0", "AMQP\3\1\0\0", "AMQP.\\x01\\x00\\x00"),
   AMQP_0_9_1("AMQP 0-9-1", "AMQP\0\0\11\1", "\\x01\\x00\\x00\\x00|AMQP\\x00\\x00\\x09\\x01"),
   REDIS("Redis", "PING\r\n", "\\+PONG|-[A-Z]{3}"),
-  /** ApiVersions, whose response repeats the correlation id. */
-  KAFKA("Kafka", "\0\0\0\12\0\22\0\0bqkc\0\0", "\\x00...bqkc"),
+  /**
+   * ApiVersions 2, the last without a body and the first that MSK Serverless lists. The response is
+   * below 1 MiB and repeats the correlation id: an empty line, so that a server that reads lines
+   * responds too.
+   */
+  KAFKA("Kafka", "\0\0\0\12\0\22\0\2\r\n\r\n\0\0", "\\x00[\\x00-\\x0f]..\r\n\r\n"),
   /** PING; a frame begins with its size and that of its command. */
   PULSAR("Pulsar", "\0\0\0\11\0\0\0\5\10\22\222\1\0", "\\x00\\x00\\x00.\\x00\\x00\\x00"),
   HTTP("HTTP", "OPTIONS / HTTP/1.0\r\n\r\n", "HTTP/");
-
-  /** How many bytes of a response tell its protocol. */
-  static final int HEAD_BYTES = 8;
 
   private final String title;
   private final String request;
@@ -42,13 +43,20 @@ public enum WireProtocol {
     this.response = Pattern.compile(response, Pattern.DOTALL);
   }
 
-  String title() {
+  /** Its name in messages. */
+  public String title() {
     return title;
   }
 
-  static Optional<WireProtocol> ofResponse(byte[] head) {
-    String text = new String(head, ISO_8859_1);
-    return Stream.of(values()).filter(one -> one.response.matcher(text).lookingAt()).findFirst();
+  static Optional<WireProtocol> ofResponse(CharSequence head) {
+    return Stream.of(values()).filter(one -> one.response.matcher(head).lookingAt()).findFirst();
+  }
+
+  /** Whether more bytes could make it the response of a known protocol. */
+  static boolean isIncomplete(CharSequence head) {
+    return Stream.of(values())
+        .map(one -> one.response.matcher(head))
+        .anyMatch(match -> !match.lookingAt() && match.hitEnd());
   }
 
   byte[] request(InetSocketAddress to) throws IOException {

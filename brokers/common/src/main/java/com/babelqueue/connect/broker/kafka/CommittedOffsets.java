@@ -5,9 +5,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -33,17 +30,12 @@ public final class CommittedOffsets {
     try {
       Map<TopicPartition, OffsetAndMetadata> offsets =
           new HashMap<>(
-              admin
-                  .listConsumerGroupOffsets(group)
-                  .partitionsToOffsetAndMetadata()
-                  .get(LIMIT.toMillis(), TimeUnit.MILLISECONDS));
+              KafkaFailures.await(
+                  attempted,
+                  admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(),
+                  LIMIT));
       offsets.values().removeIf(Objects::isNull);
       return offsets;
-    } catch (TimeoutException e) {
-      throw BrokerException.outage(
-          attempted + " failed: no response within " + LIMIT.toSeconds() + " s", e);
-    } catch (ExecutionException e) {
-      throw KafkaFailures.of(attempted, Objects.requireNonNull(e.getCause()));
     } finally {
       admin.close(Duration.ZERO);
     }

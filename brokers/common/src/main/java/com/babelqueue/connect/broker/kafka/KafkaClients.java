@@ -36,9 +36,7 @@ final class KafkaClients {
   /**
    * Kafka's clients log each failed connection and each request for a missing topic, by default
    * every second, and a rebootstrap more often still. Clients older than a setting ignore it.
-   *
-   * <p>A rebootstrap would also skip the probe, and Kafka 3.7 has none. Instead a client that gets
-   * no response is closed, and the next request makes one that starts from the bootstrap addresses.
+   * {@link ClientHolder} finds brokers that have moved.
    */
   private static final Map<String, Object> QUIET =
       Map.of(
@@ -106,11 +104,11 @@ final class KafkaClients {
   }
 
   /** A mistake in the settings is named first, whether or not Kafka is there. */
-  private static BootstrapProbe probe(
+  private static BootstrapCheck probe(
       ConfigDef definition, Map<String, Object> properties, Duration limit) throws BrokerException {
     try {
       Map<String, Object> config = definition.parse(properties);
-      BootstrapProbe probe = new BootstrapProbe(config, limit);
+      BootstrapCheck probe = new BootstrapCheck(config, limit);
       if (probe.usesSasl() && lacksJaas(config)) {
         throw new IllegalArgumentException("The JAAS configuration is missing or malformed");
       }
@@ -133,7 +131,7 @@ final class KafkaClients {
             .map(String::strip)
             .filter(address -> !address.isEmpty())
             .toList();
-    if (addresses.isEmpty() || !addresses.stream().allMatch(BootstrapProbe::isAddress)) {
+    if (addresses.isEmpty() || !addresses.stream().allMatch(BootstrapCheck::isAddress)) {
       throw BrokerException.misconfigured(
           KafkaSettings.BOOTSTRAP_SERVERS,
           "the address is malformed; write host:9092, with commas between several",

@@ -2,7 +2,13 @@ package com.babelqueue.connect.broker.kafka;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.tls.TlsFault;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.errors.ApiException;
@@ -56,6 +62,24 @@ final class KafkaFailures {
     return passes
         ? BrokerException.outage(said, failure)
         : BrokerException.misconfigured(KafkaSettings.BOOTSTRAP_SERVERS, said, failure);
+  }
+
+  /** Waits for an admin client's response, and classifies its failure. */
+  static <T> T await(String attempted, Future<T> response, Duration limit)
+      throws BrokerException, InterruptedException {
+    try {
+      return response.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      throw timedOut(attempted, limit);
+    } catch (ExecutionException e) {
+      throw of(attempted, Objects.requireNonNull(e.getCause()));
+    }
+  }
+
+  static BrokerException timedOut(String attempted, Duration limit) {
+    return BrokerException.outage(
+        attempted + " failed: no response within " + limit.toSeconds() + " s",
+        new TimeoutException());
   }
 
   private static String setting(TlsFault fault) {

@@ -4,10 +4,6 @@ import com.babelqueue.connect.broker.BrokerException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -15,9 +11,7 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads Kafka outside of Connect's consumer: metadata with an admin client, and committed records
@@ -32,25 +26,33 @@ public final class KafkaReader implements AutoCloseable {
   /** The fetch behind the end of one partition holds up the first of the next. */
   private static final int MAX_FETCH_WAIT_MS = 25;
 
-  private final KafkaSettings settings;
-  private final String clientId;
   private final Duration timeout;
+  private final ClientHolder<Connection> clients;
 
-  /**
-   * Null after a refused login or a timeout, so that the next request uses rotated credentials and
-   * finds brokers that have moved.
-   */
-  private @Nullable Clients clients;
+  private static final class Connection extends ClientHolder.Client {
+    private final Map<String, Object> properties;
+    private final Admin admin;
 
-  private record Clients(Map<String, Object> properties, Admin admin) {}
+    Connection(Map<String, Object> properties) throws BrokerException {
+      this.properties = properties;
+      admin = KafkaClients.admin(properties);
+    }
+
+    @Override
+    void close() {
+      admin.close(Duration.ZERO);
+    }
+  }
 
   /** Kafka's clients register their id over JMX, so each needs its own. */
   private int consumers;
 
   private KafkaReader(KafkaSettings settings, String clientId, Duration timeout) {
-    this.settings = settings;
-    this.clientId = clientId;
     this.timeout = timeout;
+    clients =
+        new ClientHolder<>(
+            () -> new Connection(KafkaClients.probed(settings.adminProperties(clientId), timeout)),
+            System::nanoTime);
   }
 
   /**
@@ -62,17 +64,8 @@ public final class KafkaReader implements AutoCloseable {
   public static KafkaReader open(KafkaSettings settings, String clientId, Duration timeout)
       throws BrokerException {
     KafkaReader reader = new KafkaReader(settings, clientId, timeout);
-    reader.clients();
+    reader.clients.get();
     return reader;
-  }
-
-  private Clients clients() throws BrokerException {
-    if (clients == null) {
-      Map<String, Object> properties =
-          KafkaClients.probed(settings.adminProperties(clientId), timeout);
-      clients = new Clients(properties, KafkaClients.admin(properties));
-    }
-    return clients;
   }
 
   /** How long Kafka may take to respond. */
@@ -88,13 +81,8 @@ public final class KafkaReader implements AutoCloseable {
    */
   public <T> T ask(String attempted, Function<Admin, KafkaFuture<T>> request)
       throws BrokerException, InterruptedException {
-    try {
-      return request.apply(clients().admin()).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      throw timedOut(attempted);
-    } catch (ExecutionException e) {
-      throw failed(attempted, Objects.requireNonNull(e.getCause()));
-    }
+    return clients.run(
+        client -> KafkaFailures.await(attempted, request.apply(client.admin), timeout));
   }
 
   /**
@@ -103,7 +91,7 @@ public final class KafkaReader implements AutoCloseable {
    * @throws BrokerException when the client rejects its settings
    */
   public Consumer<byte[], byte[]> consumer() throws BrokerException {
-    Map<String, Object> own = new HashMap<>(clients().properties());
+    Map<String, Object> own = new HashMap<>(clients.get().properties);
     own.remove(ConsumerConfig.GROUP_ID_CONFIG);
     own.put(
         ConsumerConfig.CLIENT_ID_CONFIG,
@@ -124,19 +112,12 @@ public final class KafkaReader implements AutoCloseable {
 
   /** Classifies what a client threw as an outage or a misconfiguration. */
   public BrokerException failed(String attempted, Throwable failure) {
-    if (failure instanceof AuthenticationException
-        || failure instanceof org.apache.kafka.common.errors.TimeoutException) {
-      close();
-    }
-    return KafkaFailures.of(attempted, failure);
+    return clients.failed(KafkaFailures.of(attempted, failure));
   }
 
   /** The outage of a request without a response. */
   public BrokerException timedOut(String attempted) {
-    close();
-    return BrokerException.outage(
-        attempted + " failed: no response within " + timeout.toSeconds() + " s",
-        new TimeoutException());
+    return clients.failed(KafkaFailures.timedOut(attempted, timeout));
   }
 
   /** Closes a consumer without waiting for its last fetch. */
@@ -147,9 +128,6 @@ public final class KafkaReader implements AutoCloseable {
 
   @Override
   public void close() {
-    if (clients != null) {
-      clients.admin().close(Duration.ZERO);
-      clients = null;
-    }
+    clients.close();
   }
 }

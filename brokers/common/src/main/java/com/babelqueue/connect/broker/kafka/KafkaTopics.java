@@ -8,14 +8,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -38,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Looks at topics, and creates missing ones for retries and redrives. For one thread; every call
  * ends within a few seconds.
  */
-public final class KafkaTopics implements AutoCloseable {
+public final class KafkaTopics extends ClientHolder.Client implements AutoCloseable {
   private static final String TIMESTAMP_TYPE = "message.timestamp.type";
   private static final String LOG_APPEND_TIME = "LogAppendTime";
   private static final Duration LIMIT = KafkaClients.LIMIT;
@@ -89,8 +85,15 @@ public final class KafkaTopics implements AutoCloseable {
   }
 
   /** Whether a new client would authenticate differently. */
-  boolean hasOldCredentials() {
+  @Override
+  boolean isStale() {
     return !credentials.equals(settings.credentialsAndStores());
+  }
+
+  /** With the backoff of {@link #openForTask}. */
+  @Override
+  boolean isQuietWhenRefused() {
+    return true;
   }
 
   /**
@@ -368,14 +371,7 @@ public final class KafkaTopics implements AutoCloseable {
 
   private static <T> T await(String attempted, KafkaFuture<T> future)
       throws BrokerException, InterruptedException {
-    try {
-      return future.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      throw BrokerException.outage(
-          attempted + " failed: no answer within " + LIMIT.toSeconds() + " s", e);
-    } catch (ExecutionException e) {
-      throw KafkaFailures.of(attempted, Objects.requireNonNull(e.getCause()));
-    }
+    return KafkaFailures.await(attempted, future, LIMIT);
   }
 
   @Override

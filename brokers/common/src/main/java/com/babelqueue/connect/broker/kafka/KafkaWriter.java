@@ -23,7 +23,6 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes records to retry, dead-letter and work topics, and says when all replicas have them.
@@ -48,23 +47,11 @@ public final class KafkaWriter implements AutoCloseable {
   /** How many producers there have been. */
   private int producers;
 
-  /** Null until a write needs one. */
-  private @Nullable Connection connection;
-
-  /** Why the last producer could not be made; null if it could. */
-  private @Nullable Failure unreachable;
-
-  /**
-   * @param until the value of {@link System#nanoTime} up to which it stands for another attempt
-   */
-  private record Failure(BrokerException cause, long until) {
-    boolean stands() {
-      return System.nanoTime() - until < 0;
-    }
-  }
+  private final ClientHolder<Connection> connections =
+      new ClientHolder<>(this::connect, System::nanoTime);
 
   /** One producer. Its state is shared between the writing thread and the producer's own. */
-  private static final class Connection {
+  private static final class Connection extends ClientHolder.Client {
     private final Producer<byte[], byte[]> producer;
     private final AtomicInteger inFlight = new AtomicInteger();
 
@@ -123,6 +110,17 @@ public final class KafkaWriter implements AutoCloseable {
           .anyMatch(metric -> metric.getValue().metricValue() instanceof Double n && n > 0);
     }
 
+    @Override
+    boolean isStale() {
+      return doubtful;
+    }
+
+    /** Its writes in flight may still end; nobody waits for them. */
+    @Override
+    void close() {
+      LogContext.thread(() -> close(CLOSE_LIMIT), "babelqueue-close-kafka").start();
+    }
+
     void close(Duration limit) {
       closing.countDown();
       try {
@@ -157,53 +155,29 @@ public final class KafkaWriter implements AutoCloseable {
    * writes; where the login was refused when it asked for one, it never gets it.
    */
   private Connection connection() throws BrokerException {
-    if (connection != null && connection.doubtful) {
-      boolean loginFailed = connection.loginFailed;
-      retire();
-      if (loginFailed) {
-        throw BrokerException.misconfigured(
-            KafkaSettings.CLIENT_PREFIX + "*",
-            "Authentication failed when the producer connected to Kafka; check its SASL credentials"
-                + " and TLS stores",
-            null);
-      }
+    Connection last = connections.current();
+    if (last != null && last.loginFailed) {
+      connections.close();
+      throw BrokerException.misconfigured(
+          KafkaSettings.CLIENT_PREFIX + "*",
+          "Authentication failed when the producer connected to Kafka; check its SASL credentials"
+              + " and TLS stores",
+          null);
     }
-    if (connection == null) {
-      if (unreachable != null && unreachable.stands()) {
-        throw unreachable.cause();
-      }
-      long start = System.nanoTime();
-      try {
-        connection = new Connection(newProducer());
-        LogContext.thread(connection::watchLogins, "babelqueue-watch-kafka").start();
-      } catch (BrokerException e) {
-        // A silent Kafka holds up one write, and not each write of a put.
-        long now = System.nanoTime();
-        unreachable = new Failure(e, now + (now - start));
-        throw e;
-      }
-    }
-    return connection;
+    return connections.get();
   }
 
-  private Producer<byte[], byte[]> newProducer() throws BrokerException {
+  private Connection connect() throws BrokerException {
     String id = producers == 0 ? clientId : clientId + "-" + producers;
     Map<String, Object> properties =
         KafkaClients.probed(settings.producerProperties(id), KafkaClients.LIMIT);
     producers++;
     try {
-      return new KafkaProducer<>(properties);
+      Connection connection = new Connection(new KafkaProducer<>(properties));
+      LogContext.thread(connection::watchLogins, "babelqueue-watch-kafka").start();
+      return connection;
     } catch (KafkaException e) {
       throw KafkaClients.rejected(e);
-    }
-  }
-
-  /** What it still has under way may end; nobody waits for it. */
-  private void retire() {
-    Connection last = connection;
-    connection = null;
-    if (last != null) {
-      LogContext.thread(() -> last.close(CLOSE_LIMIT), "babelqueue-close-kafka").start();
     }
   }
 
@@ -254,7 +228,7 @@ public final class KafkaWriter implements AutoCloseable {
     } catch (KafkaException | IllegalStateException e) {
       // What Kafka has against a record comes as a result. A producer that throws has given up for
       // good, and may have taken the record all the same.
-      retire();
+      connections.close();
       if (answered.compareAndSet(false, true)) {
         BrokerException judged = judge(taker, topic, e);
         taker.writeEnded();
@@ -288,6 +262,7 @@ public final class KafkaWriter implements AutoCloseable {
   @Override
   public void close() {
     refusals.close();
+    Connection connection = connections.current();
     if (connection != null) {
       connection.close(CLOSE_LIMIT);
     }

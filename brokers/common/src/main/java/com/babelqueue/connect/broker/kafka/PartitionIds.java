@@ -12,12 +12,13 @@ import org.apache.kafka.common.TopicPartition;
  * one thread.
  */
 public final class PartitionIds implements AutoCloseable {
-  private final TopicLookups lookups;
+  private final ClientHolder<KafkaTopics> lookups;
   private final Map<String, String> topicIds = new HashMap<>();
   private final Map<TopicPartition, Long> latest = new HashMap<>();
 
   private PartitionIds(KafkaSettings settings, String clientId) {
-    lookups = new TopicLookups(() -> KafkaTopics.openForTask(settings, clientId), System::nanoTime);
+    lookups =
+        new ClientHolder<>(() -> KafkaTopics.openForTask(settings, clientId), System::nanoTime);
   }
 
   /**

@@ -19,7 +19,7 @@ final class RefusedTopics implements AutoCloseable {
   private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final KafkaSettings settings;
-  private final TopicLookups lookups;
+  private final ClientHolder<KafkaTopics> lookups;
   private final LongSupplier ticker;
   private final Map<String, Refusal> refusals = new ConcurrentHashMap<>();
 
@@ -36,7 +36,7 @@ final class RefusedTopics implements AutoCloseable {
     this.settings = settings;
     this.ticker = ticker;
     lookups =
-        new TopicLookups(() -> KafkaTopics.openForTask(settings, clientId + "-access"), ticker);
+        new ClientHolder<>(() -> KafkaTopics.openForTask(settings, clientId + "-access"), ticker);
   }
 
   void add(String topic, BrokerException cause) {
@@ -52,7 +52,7 @@ final class RefusedTopics implements AutoCloseable {
     }
     long now = ticker.getAsLong();
     // Only a write tells for certain: not every authorizer lists what it allows.
-    refusals.values().removeIf(old -> now - old.writtenAt() >= TopicLookups.RENEWAL.toNanos());
+    refusals.values().removeIf(old -> now - old.writtenAt() >= ClientHolder.RENEWAL.toNanos());
     Refusal refusal = refusals.get(topic);
     if (refusal != null && now - refusal.confirmedAt() >= PAUSE_NANOS) {
       if (stands(topic, refusal.cause())) {

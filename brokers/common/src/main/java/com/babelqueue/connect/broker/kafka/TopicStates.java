@@ -23,7 +23,7 @@ public final class TopicStates implements AutoCloseable {
   /** Messages may name topics without end; memory has one. */
   private static final int MOST_TOPICS = 1_000;
 
-  private final TopicLookups lookups;
+  private final ClientHolder<KafkaTopics> lookups;
   private final OutageLog outage = new OutageLog(LOG, "Still cannot check topics");
   private final Runnable refused;
   private final LongSupplier ticker;
@@ -49,7 +49,7 @@ public final class TopicStates implements AutoCloseable {
    */
   public TopicStates(Source source, Runnable refused, LongSupplier ticker) {
     this.refused = refused;
-    this.lookups = new TopicLookups(source, ticker);
+    this.lookups = new ClientHolder<>(source::open, ticker);
     this.ticker = ticker;
   }
 

@@ -152,8 +152,10 @@ class KafkaWriterTest {
   @ParameterizedTest
   @CsvSource({
     "15030300020250, kafka.client.security.protocol, expects TLS",
-    "485454502f312e3120343030, kafka.bootstrap.servers, another protocol",
-    "414d515000000901, kafka.bootstrap.servers, another protocol",
+    "485454502f312e3120343030, kafka.bootstrap.servers, it speaks HTTP",
+    "414d515000000901, kafka.bootstrap.servers, it speaks AMQP 0-9-1",
+    "5353482d, kafka.bootstrap.servers, another protocol",
+    "7f0000000d0a0d0a, kafka.bootstrap.servers, another protocol",
     "0000000400000001, kafka.bootstrap.servers, another protocol"
   })
   void noClientGoesToAnotherServer(String response, String setting, String cause) throws Exception {
@@ -178,6 +180,16 @@ class KafkaWriterTest {
       String both = address + "," + kafka.bootstrapServers();
       assertThat(KafkaClients.probed(Map.of("bootstrap.servers", both), LIMIT))
           .containsEntry("bootstrap.servers", kafka.bootstrapServers());
+    }
+  }
+
+  @Test
+  void keepsAnAddressWhoseResponseMayStillBeKafkas() throws Exception {
+    try (ServerSocket slow = responding(new byte[] {0, 0, 1})) {
+      String both = "127.0.0.1:" + slow.getLocalPort() + "," + kafka.bootstrapServers();
+
+      assertThat(KafkaClients.probed(Map.of("bootstrap.servers", both), LIMIT))
+          .containsEntry("bootstrap.servers", both);
     }
   }
 

@@ -50,8 +50,8 @@ class MovedBrokersTest {
                 "Kafka responds",
                 LIMIT,
                 () -> Optional.of(KafkaReader.open(settings, "reader", KafkaClients.LIMIT)));
-        TopicLookups lookups =
-            new TopicLookups(
+        ClientHolder<KafkaTopics> lookups =
+            new ClientHolder<>(
                 () -> KafkaTopics.openForTask(settings, "lookups"), System::nanoTime)) {
       for (String topic : List.of("before", "after")) {
         if (topic.equals("after")) {

@@ -1,13 +1,15 @@
 package com.babelqueue.connect.broker.kafka;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.ProtocolProbe;
+import com.babelqueue.connect.broker.WireProtocol;
 import com.babelqueue.connect.broker.tls.TlsFault;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -28,27 +30,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out whether Kafka is at the bootstrap addresses, before one of Kafka's clients goes there.
  * Those allocate as many bytes as the first four of a response say: 352 MB for a TLS alert, and 1.2
- * GB for "HTTP". No setting limits that. For one thread, and one use.
+ * GB for "HTTP". No setting limits that.
+ *
+ * <p>Only a response that cannot be Kafka's is refused as another protocol. Silence and a closed
+ * connection are outages. For one thread, and one use.
  */
-final class BootstrapProbe {
+final class BootstrapCheck {
   private static final String PROTOCOL =
       KafkaSettings.CLIENT_PREFIX + CommonClientConfigs.SECURITY_PROTOCOL_CONFIG;
 
   private static final Pattern ADDRESS = Pattern.compile("(?:.*://)?\\[?([\\w%.:-]*)]?:(\\d{1,5})");
 
-  /** An empty line, so that a server that reads lines responds too. */
-  private static final int CORRELATION_ID = 0x0d0a0d0a;
-
-  private static final short API_VERSIONS = 18;
   private static final short METADATA = 3;
-
-  /** The last one without a body, and the first one that MSK Serverless lists. */
-  private static final short API_VERSIONS_VERSION = 2;
 
   /** The first that can ask for no topics and create none. */
   private static final short METADATA_VERSION = 4;
-
-  private static final int MAX_RESPONSE_BYTES = 1024 * 1024;
 
   /** How long the other addresses may take once one is known to be Kafka. */
   private static final Duration GRACE = Duration.ofMillis(250);
@@ -70,7 +66,7 @@ final class BootstrapProbe {
    * @param config a client's parsed settings
    * @throws org.apache.kafka.common.KafkaException when a key store cannot be loaded
    */
-  BootstrapProbe(Map<String, Object> config, Duration limit) {
+  BootstrapCheck(Map<String, Object> config, Duration limit) {
     this.config = config;
     this.limit = limit;
     protocol =
@@ -128,8 +124,7 @@ final class BootstrapProbe {
   }
 
   private Result probe(String address) {
-    try (Socket plain = connect(address)) {
-      plain.setSoTimeout(millis(limit));
+    try (Socket plain = ProtocolProbe.connect(socketAddress(address), limit)) {
       talk(address, plain);
       return new Result(address, null);
     } catch (BrokerException e) {
@@ -152,25 +147,6 @@ final class BootstrapProbe {
     }
   }
 
-  /** Kafka's clients also try each address of a host, and use no proxy. */
-  private Socket connect(String address) throws IOException {
-    InetAddress[] hosts = InetAddress.getAllByName(host(address));
-    IOException refusal = new UnknownHostException();
-    for (InetAddress host : hosts) {
-      Socket socket = new Socket(Proxy.NO_PROXY);
-      try {
-        socket.connect(
-            new InetSocketAddress(host, port(address)),
-            millis(limit.dividedBy(Math.min(hosts.length, 4))));
-        return socket;
-      } catch (IOException e) {
-        socket.close();
-        refusal = e;
-      }
-    }
-    throw refusal;
-  }
-
   private void talk(String address, Socket plain) throws BrokerException {
     String advice =
         tls == null
@@ -181,15 +157,14 @@ final class BootstrapProbe {
       if (tls != null) {
         advice = "check that it is Kafka's port, and whether it demands a client certificate";
       }
-      ByteBuffer versions =
-          exchange(address, socket, API_VERSIONS, API_VERSIONS_VERSION, new byte[0]);
+      ByteBuffer versions = versions(address, socket);
       if (!usesSasl() && takesOurMetadataRequest(versions)) {
         // A listener with SASL tells anybody its versions, and hangs up at any other request.
         advice =
             "if it demands authentication, set %s=SASL_%s, %ssasl.mechanism and %ssasl.jaas.config"
                 .formatted(
                     PROTOCOL, protocol, KafkaSettings.CLIENT_PREFIX, KafkaSettings.CLIENT_PREFIX);
-        exchange(address, socket, METADATA, METADATA_VERSION, new byte[5]);
+        requestMetadata(socket);
       }
     } catch (SocketTimeoutException e) {
       throw silent(address);
@@ -220,28 +195,39 @@ final class BootstrapProbe {
     return Integer.parseInt(ADDRESS.matcher(address).replaceFirst("$2"));
   }
 
-  /** Sends one request, and returns the body of its response. */
-  private ByteBuffer exchange(String address, Socket socket, short key, short version, byte[] body)
-      throws IOException, BrokerException {
-    ByteBuffer request = ByteBuffer.allocate(14 + body.length);
-    request.putInt(request.capacity() - 4).putShort(key).putShort(version).putInt(CORRELATION_ID);
-    socket.getOutputStream().write(request.putShort((short) 0).put(body).array());
-    DataInputStream in = new DataInputStream(socket.getInputStream());
-    int size = in.readInt();
-    // The head of a TLS record: an alert or a handshake, and major version 3.
-    if (tls == null && (size >>> 16 == 0x1503 || size >>> 16 == 0x1603)) {
+  private static InetSocketAddress socketAddress(String address) {
+    return InetSocketAddress.createUnresolved(host(address), port(address));
+  }
+
+  /** The body of the response to ApiVersions. */
+  private ByteBuffer versions(String address, Socket socket) throws IOException, BrokerException {
+    ProtocolProbe.Response response =
+        ProtocolProbe.ask(socket, socketAddress(address), WireProtocol.KAFKA);
+    WireProtocol spoken = response.protocol().orElse(null);
+    if (spoken == WireProtocol.TLS && tls == null) {
       throw BrokerException.misconfigured(
           PROTOCOL,
           address + " expects TLS; set " + PROTOCOL + " to SSL or SASL_SSL, or use another port",
           null);
     }
-    if (size < 4 || size > MAX_RESPONSE_BYTES || in.readInt() != CORRELATION_ID) {
+    if (spoken != WireProtocol.KAFKA) {
       throw BrokerException.misconfigured(
           KafkaSettings.BOOTSTRAP_SERVERS,
-          address + " responds in another protocol than Kafka's; correct the port",
+          "%s responds in another protocol than Kafka's%s; correct the port"
+              .formatted(address, spoken == null ? "" : " (it speaks " + spoken.title() + ")"),
           null);
     }
-    return ByteBuffer.wrap(in.readNBytes(size - 4));
+    int size = ByteBuffer.wrap(response.head().getBytes(ISO_8859_1)).getInt();
+    return ByteBuffer.wrap(socket.getInputStream().readNBytes(Math.max(0, size - 4)));
+  }
+
+  /** Its zeros are the correlation id, an empty client id, no topics and no topic creation. */
+  private static void requestMetadata(Socket socket) throws IOException {
+    ByteBuffer request = ByteBuffer.allocate(19);
+    request.putInt(request.capacity() - 4).putShort(METADATA).putShort(METADATA_VERSION);
+    socket.getOutputStream().write(request.array());
+    DataInputStream in = new DataInputStream(socket.getInputStream());
+    in.skipNBytes(in.readInt());
   }
 
   /** After an error code and a count, the response has the key and versions of each request. */
@@ -260,10 +246,5 @@ final class BootstrapProbe {
         "Kafka at %s did not respond within %d s; check the address, and that Kafka runs there"
             .formatted(address, limit.toSeconds()),
         new TimeoutException());
-  }
-
-  /** To a socket 0 means for ever. */
-  private static int millis(Duration time) {
-    return (int) Math.max(1, Math.min(time.toMillis(), Integer.MAX_VALUE));
   }
 }

@@ -1,0 +1,70 @@
+package com.babelqueue.connect.broker;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Finds out which protocol a port speaks, for the brokers and for Kafka. Stateless. */
+public final class ProtocolProbe {
+  private ProtocolProbe() {}
+
+  /**
+   * The beginning of a response.
+   *
+   * @param head the bytes that were read, one in each character; the socket has the rest
+   * @param protocol empty if no known protocol begins so
+   */
+  public record Response(String head, Optional<WireProtocol> protocol) {}
+
+  /**
+   * Tries each address of the host and uses no proxy, as the clients do.
+   *
+   * @param limit for connecting, and for each read
+   */
+  public static Socket connect(InetSocketAddress address, Duration limit) throws IOException {
+    InetAddress[] hosts = InetAddress.getAllByName(address.getHostString());
+    IOException refusal = new UnknownHostException();
+    for (InetAddress host : hosts) {
+      Socket socket = new Socket(Proxy.NO_PROXY);
+      try {
+        socket.connect(
+            new InetSocketAddress(host, address.getPort()),
+            millis(limit.dividedBy(Math.min(hosts.length, 4))));
+        socket.setSoTimeout(millis(limit));
+        return socket;
+      } catch (IOException e) {
+        socket.close();
+        refusal = e;
+      }
+    }
+    throw refusal;
+  }
+
+  /**
+   * Sends a protocol's request, and reads just enough of the response to identify it.
+   *
+   * @throws IOException when the server is silent or disconnects, which rules out no protocol
+   */
+  public static Response ask(Socket socket, InetSocketAddress address, WireProtocol protocol)
+      throws IOException {
+    socket.getOutputStream().write(protocol.request(address));
+    DataInputStream in = new DataInputStream(socket.getInputStream());
+    StringBuilder head = new StringBuilder();
+    Optional<WireProtocol> spoken;
+    do {
+      spoken = WireProtocol.ofResponse(head.append((char) in.readUnsignedByte()));
+    } while (spoken.isEmpty() && WireProtocol.isIncomplete(head));
+    return new Response(head.toString(), spoken);
+  }
+
+  /** To a socket 0 means for ever. */
+  private static int millis(Duration time) {
+    return (int) Math.max(1, Math.min(time.toMillis(), Integer.MAX_VALUE));
+  }
+}
