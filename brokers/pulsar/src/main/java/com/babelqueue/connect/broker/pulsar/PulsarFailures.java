@@ -67,6 +67,16 @@ public final class PulsarFailures {
       return BrokerException.outage(
           doing + ": the host name in " + PulsarSettings.SERVICE_URL + " is unknown", failure);
     }
+    // The client says no more than this about a failed handshake.
+    if (settings.proxyUrl() != null
+        && String.valueOf(failure).contains("Connection already closed")) {
+      return BrokerException.outage(
+          doing
+              + ": the connection through "
+              + PulsarSettings.PROXY_URL
+              + " was closed; check the proxy's route, and that the broker's certificate is trusted",
+          failure);
+    }
     String name = failure == null ? "" : " (" + failure.getClass().getSimpleName() + ")";
     return BrokerException.outage(doing + name, failure);
   }

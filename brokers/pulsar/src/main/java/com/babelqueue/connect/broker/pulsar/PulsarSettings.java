@@ -65,6 +65,8 @@ public final class PulsarSettings {
               "Authentication parameters",
               "The parameters of the authentication plugin, in its own format; hidden in logs.");
 
+  static final String PROXY_URL = "pulsar.client.proxyServiceUrl";
+
   /** The shared TLS keys under this broker's prefix. */
   private static final TlsSettings TLS = new TlsSettings("pulsar.");
 
@@ -153,6 +155,15 @@ public final class PulsarSettings {
     return String.valueOf(AUTH_PLUGIN.of(config)).endsWith(".AuthenticationOAuth2");
   }
 
+  /** Null without an SNI proxy. The client ignores one without TLS or proxyProtocol. */
+  @Nullable String proxyUrl() {
+    Map<String, ?> client = PassThrough.CLIENT.of(config);
+    String url = String.valueOf(client.get("proxyServiceUrl"));
+    return tls.isOn() && client.containsKey("proxyProtocol") && ServiceUrl.usesTls(url)
+        ? url
+        : null;
+  }
+
   /** The TLS of these settings. */
   TlsClient tls() {
     return tls;
@@ -164,7 +175,10 @@ public final class PulsarSettings {
    * @throws BrokerException an outage
    */
   void tryAddresses() throws BrokerException {
-    if (!PassThrough.CLIENT.of(config).containsKey("proxyServiceUrl")) {
+    String proxy = proxyUrl();
+    if (proxy != null) {
+      PortCheck.check(PROXY_URL, ServiceUrl.addresses(proxy));
+    } else if (!PassThrough.CLIENT.of(config).containsKey("proxyServiceUrl")) {
       String url = SERVICE_URL.of(config).strip();
       List<InetSocketAddress> addresses = ServiceUrl.addresses(url);
       PortCheck.check(SERVICE_URL.key(), addresses);
