@@ -12,7 +12,8 @@ public enum Question {
       Rate and CPU are for draining a backlog, in runs of at least ten seconds. CPU is the whole worker's: 10 µs a message is one core at
       100,000 a second. Latency is from a producer's send to a consumer's receipt, through the broker and Kafka, at 1,000 messages a second
       (SQS: 100). Heap is what the whole worker holds under the backlog after a full collection;
-      [reserve more](../../../docs/tuning.md#memory).
+      [reserve more](../../../docs/tuning.md#memory). SQS and Service Bus are reached over TLS, as the real services are. Rate and CPU are
+      medians of five runs.
       """,
       column("Messages a second", "value"),
       column("CPU a message, µs", Question.CPU),
@@ -37,8 +38,7 @@ public enum Question {
   TLS(
       "TLS",
       """
-      With TLS to the broker and to Kafka, against neither. A local proxy provides the broker's TLS, and takes its share of the cores. The
-      other tables are without TLS, which the real SQS and Service Bus always use.
+      With TLS to the broker and to Kafka, against neither. A local proxy provides the broker's TLS, and takes its share of the cores.
       """,
       Question.rateAndCpu()),
   PARTITIONS(
@@ -52,15 +52,15 @@ public enum Question {
       "Avro",
       """
       A source parses each body and writes [Avro](../../../docs/avro.md), and a sink turns that into JSON, against `ByteArrayConverter`.
-      The converter is Apicurio's.
+      The converter is Apicurio's, which takes [more of that CPU than we do](../README.md#avro).
       """,
       Question.rateAndCpu()),
   KAFKA_DISTANCE(
       "Kafka 20 ms away",
       """
-      Against Kafka on the same machine, with one partition. A source sends one batch for each partition and round trip, so it needs
-      [more partitions or a larger batch](../../../docs/tuning.md#a-distant-kafka). A sink needs
-      [a larger fetch](../../../docs/tuning.md#a-larger-fetch-for-sinks).
+      Against Kafka on the same machine, with one partition and the same proxy on both sides. A source sends one batch for each partition
+      and round trip, so it needs [compression or a larger batch](../../../docs/tuning.md#a-distant-kafka). A sink needs
+      [a larger fetch](../../../docs/tuning.md#a-larger-fetch-for-sinks). Where the broker is the limit, the ratio is 1 within the spread.
       """,
       column("Settings", "condition"),
       column("Rate", "ratio"),

@@ -90,29 +90,30 @@ final class ConditionsBenchmark {
   void distantKafka(String direction) throws Exception {
     int far = DistantKafka.MILLIS;
     List<Condition> conditions = new ArrayList<>();
-    conditions.add(new Condition("the example", kafkaAt(far, direction, Map.of(), 0), null));
+    conditions.add(new Condition("the example", kafkaAt(far, direction, Map.of()), null));
     if (direction.equals("sink")) {
       conditions.add(
           new Condition(
               "a fetch of 8 MiB",
-              kafkaAt(far, direction, LARGER_FETCH, 0),
+              kafkaAt(far, direction, LARGER_FETCH),
               Bound.atLeast(WANTED_AT_A_DISTANCE)));
     } else {
-      int untimed = options.messages() == 0 ? UNTIL_BATCHES_ARE_FULL : 0;
+
       conditions.add(
-          new Condition(
-              "zstd and idempotence", kafkaAt(far, direction, COMPRESSED, untimed), null));
+          new Condition("zstd and idempotence", kafkaAt(far, direction, COMPRESSED), null));
     }
     compare(
         Question.KAFKA_DISTANCE,
         direction,
         conditions,
         "Kafka near",
-        kafkaAt(0, direction, Map.of(), 0));
+        kafkaAt(0, direction, Map.of()));
   }
 
-  /** A side whose clock starts after so many further, untimed messages. */
-  private Side kafkaAt(int millis, String direction, Map<String, String> tuning, int untimed) {
+  /** Every side of a source leaves out as many first messages, since any task's start is slow. */
+  private Side kafkaAt(int millis, String direction, Map<String, String> tuning) {
+    int untimed =
+        direction.equals("source") && options.messages() == 0 ? UNTIL_BATCHES_ARE_FULL : 0;
     Map<String, String> settings = new HashMap<>(stage.distantKafka().overrides());
     settings.putAll(tuning);
     Side side =
