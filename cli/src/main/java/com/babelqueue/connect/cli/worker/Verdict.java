@@ -57,10 +57,10 @@ final class Verdict {
     boolean stalled = seen.kind() == Flow.Kind.STALLED;
     return switch (report.code()) {
       case NO_CONNECTION, DROPPING, UNREADABLE_QUEUE -> Flow.stalled(detail);
-      // A missing topic is the more exact cause.
+      // A missing topic is the more exact cause, but the task may wait for another.
       case AWAITS_KAFKA ->
           stalled
-              ? seen
+              ? Flow.stalled(seen.detail() + " Its " + detail)
               : connector.mayAwaitTransaction()
                   ? Flow.unknown(detail + " It may only be waiting for the end of a transaction.")
                   : Flow.stalled(detail);

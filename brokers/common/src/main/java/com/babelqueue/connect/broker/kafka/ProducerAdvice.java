@@ -16,7 +16,8 @@ public final class ProducerAdvice {
   /** The setting for the number of requests in flight. */
   public static final String IN_FLIGHT = "producer.override.max.in.flight.requests.per.connection";
 
-  private static final String COMPRESSION = "producer.override.compression.type";
+  /** The setting for the compression of batches. */
+  public static final String COMPRESSION = "producer.override.compression.type";
 
   private ProducerAdvice() {}
 

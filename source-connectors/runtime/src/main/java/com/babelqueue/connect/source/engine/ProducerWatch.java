@@ -34,11 +34,16 @@ final class ProducerWatch {
   private static final String BATCH_REMEDY =
       "Set "
           + BATCH_SIZE
-          + ", or the worker's producer.batch.size, to the topic's max.message.bytes or less";
+          + ", or the worker's producer.batch.size, to the topic's max.message.bytes or less,"
+          + " and with compression a tenth less";
 
   private static final EscapingLogger LOG = EscapingLogger.of(ProducerWatch.class);
 
   private final String task;
+
+  /** What else the settings can cause a stall by, for the end of its warning; may be empty. */
+  private final String risk;
+
   private final RecordHandoff handoff;
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
@@ -83,6 +88,7 @@ final class ProducerWatch {
     }
     ProducerAdvice.compression(settings).ifPresent(advice::add);
     ProducerAdvice.moreRequests(settings).ifPresent(advice::add);
+    this.risk = ProducerAdvice.warning(settings).map(text -> ". Also, " + text).orElse("");
     this.task = task;
     this.handoff = handoff;
     this.metrics = metrics;
@@ -150,7 +156,7 @@ final class ProducerWatch {
         waiting,
         TimeUnit.NANOSECONDS.toSeconds(now - since),
         topic,
-        BATCH_REMEDY);
+        BATCH_REMEDY + risk);
   }
 
   /** A producer that keeps splitting batches and gets none through is in the loop of KAFKA-8350. */

@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.mapping;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaTopics;
+import com.babelqueue.connect.broker.kafka.ProducerAdvice;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.SourceConfig;
 import java.io.IOException;
@@ -57,6 +58,7 @@ final class BatchSizeCheck {
       LOG.warn("Cannot compare {} with the topics' limits: {}", BATCH_SIZE, e.getMessage());
       return;
     }
+    warnOfCompression(config, batch, limits, worker);
     limits.values().removeIf(limit -> limit >= batch);
     if (limits.isEmpty()) {
       return;
@@ -81,6 +83,21 @@ final class BatchSizeCheck {
         BATCH_SIZE,
         fault,
         remedy);
+  }
+
+  /** Compression makes random bytes a little larger, so such a batch can exceed its own size. */
+  private static void warnOfCompression(
+      SourceConfig config, int batch, Map<String, Integer> limits, String worker) {
+    String compression = config.originalsStrings().getOrDefault(ProducerAdvice.COMPRESSION, "none");
+    int safe = limits.values().stream().mapToInt(limit -> limit / 10 * 9).min().orElse(batch);
+    if (batch > safe && !compression.strip().equals("none") && retriesForEver(worker)) {
+      LOG.warn(
+          "Connector {}: a compressed batch can exceed a topic's max.message.bytes, which stalls"
+              + " this worker. Set {} to {} or less",
+          config.connectorName(),
+          BATCH_SIZE,
+          safe);
+    }
   }
 
   /** Of the topics that get all records, and of existing ones that may get some. */

@@ -36,6 +36,8 @@ class BatchSizeCheckTest {
     "3.9.2, 128001, small, , refused: .*=128000 of topic small.*Set it to 128000 or less.*",
     "3.9.2, 128000, small, , ''",
     "4.2.0, 128001, small, , .*WARN.*=128000 of topic small.*Set it to 128000 or less.*",
+    "3.9.2, 128000, small, producer.override.compression.type=zstd, .*WARN.* to 115200 or less",
+    "3.9.2, 115200, small, producer.override.compression.type=zstd, ''",
     "3.9.2, 524288, usual, , ''",
     "3.9.2, 524288, from-${queue}, , refused: .*topic from-q.*",
     "3.9.2, 524288, usual, dead.letter.topic=small, .*WARN.*topic small.*",
