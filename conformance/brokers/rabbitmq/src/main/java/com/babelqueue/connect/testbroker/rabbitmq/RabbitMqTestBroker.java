@@ -201,10 +201,9 @@ public class RabbitMqTestBroker implements TestBroker {
    */
   public void setMemoryAlarm(boolean on) {
     String alarm = "{resource_limit, memory, node()}";
-    evaluate(
-        on
-            ? "rabbit_alarm:set_alarm({" + alarm + ", []})"
-            : "rabbit_alarm:clear_alarm(" + alarm + ")");
+    String change = on ? "set_alarm({" + alarm + ", []})" : "clear_alarm(" + alarm + ")";
+    // The change is asynchronous. The query behind it returns once every connection is notified.
+    evaluate("rabbit_alarm:" + change + ", rabbit_alarm:get_alarms(), ok");
   }
 
   /** Has the server load its management plugin; returns where that listens. */
