@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
@@ -46,6 +47,9 @@ public final class TcpProxy implements AutoCloseable {
 
   /** Written by the test thread, read by the pumps. */
   private volatile Duration delay = Duration.ZERO;
+
+  /** Likewise; 0 for no limit. */
+  private volatile long nanosPerByte;
 
   /** Likewise; empty for none. */
   private volatile String deadly = "";
@@ -201,6 +205,7 @@ public final class TcpProxy implements AutoCloseable {
   public void heal() {
     cutAfterBytes(NO_CUT);
     cutAt("");
+    nanosPerByte = 0;
     delayAnswers(Duration.ZERO);
     accept();
     unstall();
@@ -220,6 +225,11 @@ public final class TcpProxy implements AutoCloseable {
    */
   public void delayAnswers(Duration time) {
     delay = time;
+  }
+
+  /** Limits the bandwidth of each connection, in each direction. */
+  public void limitTo(int bytesPerSecond) {
+    nanosPerByte = TimeUnit.SECONDS.toNanos(1) / bytesPerSecond;
   }
 
   /** Drops and refuses everything. */
@@ -300,6 +310,7 @@ public final class TcpProxy implements AutoCloseable {
     OutputStream out = to.getOutputStream();
     for (byte[] bytes = in.next(); bytes != null; bytes = in.next()) {
       awaitSound(number);
+      TimeUnit.NANOSECONDS.sleep(bytes.length * nanosPerByte);
       posts.add(Arrays.mismatch(bytes, POST) == POST.length ? 1 : 0);
       String text = deadly;
       boolean ends =

@@ -53,8 +53,8 @@ final class EntityLinks implements PushReceiver.Session {
     this.ticker = ticker;
     this.settlementClients =
         new SettlementClients(config, config.entities(), clients, ticker.getAsLong());
-    this.calls = new ServiceBusSettlement(config, settlementClients);
     this.inbox = new Inbox(credit.budget(), config.largestMessage(), limits, ticker);
+    this.calls = new ServiceBusSettlement(config, settlementClients, inbox::arrivals);
     this.windows = new LinkWindows(config, credit, inbox);
     int prefetch = credit.isIsolated() ? 0 : ServiceBusSourceConfig.PREFETCH.of(config);
     for (EntityPath entity : config.entities()) {

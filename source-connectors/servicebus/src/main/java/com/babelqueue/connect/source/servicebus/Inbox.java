@@ -178,6 +178,11 @@ final class Inbox {
     return stream.outstanding() + stream.waiting();
   }
 
+  /** How many messages have arrived, refused ones included. */
+  long arrivals() {
+    return buffer.arrivals();
+  }
+
   boolean isEmpty() {
     return buffer.size() == 0;
   }

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -36,6 +37,9 @@ final class ServiceBusSettlement {
   /** How often a call is made that gets no answer. */
   private static final int ATTEMPTS = 2;
 
+  /** How often the wait for the last attempt begins again, since the connection is only slow. */
+  private static final int EXTENSIONS = 10;
+
   /** The standard tier grants new credits each second, and others may use them up soon after. */
   private static final Duration THROTTLED_PAUSE = Duration.ofMillis(200);
 
@@ -52,7 +56,12 @@ final class ServiceBusSettlement {
   private final int concurrency;
   private final Duration limit;
 
-  ServiceBusSettlement(ServiceBusSourceConfig config, SettlementClients settlementClients) {
+  /** How many messages the connection has brought. */
+  private final LongSupplier arrivals;
+
+  ServiceBusSettlement(
+      ServiceBusSourceConfig config, SettlementClients settlementClients, LongSupplier arrivals) {
+    this.arrivals = arrivals;
     this.settlementClients = settlementClients;
     this.failures = config.failures();
     this.concurrency = config.settledByACall();
@@ -144,12 +153,12 @@ final class ServiceBusSettlement {
   private Map<Delivery, Outcome> send(List<Delivery> deliveries, Call call, boolean again)
       throws BrokerException {
     Map<Delivery, Outcome> outcomes = new ConcurrentHashMap<>();
-    await(calls(deliveries, call, outcomes, again), limit);
+    await(calls(deliveries, call, outcomes, again), () -> 0);
     List<Delivery> silent =
         deliveries.stream().filter(delivery -> !outcomes.containsKey(delivery)).toList();
     if (!silent.isEmpty()) {
       // Calls made while the SDK loses their link are never answered; these go another way.
-      await(calls(silent, call, outcomes, true), limit);
+      await(calls(silent, call, outcomes, true), () -> arrivals.getAsLong() + outcomes.size());
     }
     return outcomes;
   }
@@ -191,14 +200,32 @@ final class ServiceBusSettlement {
     return stream.isOpen() && !again ? stream.client() : settlementClients.of(stream.entity());
   }
 
-  private static void await(CompletableFuture<Void> all, Duration longest) throws BrokerException {
+  /**
+   * A response comes behind all messages that are in transit, and large ones can take longer than
+   * the limit. Calls that end without one are told apart by their missing outcome.
+   *
+   * @param progress the wait goes on while this grows
+   */
+  private void await(CompletableFuture<Void> all, LongSupplier progress) throws BrokerException {
     try {
-      all.get(longest.toMillis(), TimeUnit.MILLISECONDS);
+      for (int i = 0; i <= EXTENSIONS; i++) {
+        long before = progress.getAsLong();
+        if (endsInTime(all) || progress.getAsLong() == before) {
+          return;
+        }
+      }
+    } finally {
+      all.cancel(true);
+    }
+  }
+
+  private boolean endsInTime(CompletableFuture<Void> all) throws BrokerException {
+    try {
+      all.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      return true;
     } catch (TimeoutException e) {
-      // Those that have not answered are told apart by what is missing.
-      all.cancel(true);
+      return false;
     } catch (InterruptedException e) {
-      all.cancel(true);
       throw BrokerException.interrupted("settlement", e);
     } catch (ExecutionException e) {
       throw new IllegalStateException("a settlement call failed unexpectedly", e.getCause());

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
 import java.time.Clock;
@@ -58,6 +59,31 @@ class OverflowTest {
             .isEqualTo(bodies(LARGE).stream().map(body -> body + "+").toList());
         assertThat(all).extracting(Delivery::deliveryCount).isSubsetOf(1, sessions ? 1 : 2);
         assertThat(broker.unsettled("orders")).isZero();
+      }
+    }
+  }
+
+  /** The messages in transit take twice as long as the default timeout. */
+  @Test
+  void aSettlementWaitsBehindMessagesOnASlowConnection() throws Exception {
+    try (ServiceBusTestBroker broker = ServiceBusTestBroker.on(ServiceBusEmulator.start());
+        TcpProxy proxy = TcpProxy.to(broker.address())) {
+      broker.createQueue("orders", LONG_LOCKS);
+      broker.send("orders", bodies(200));
+      String key = "servicebus.connection.string";
+      String[] slow = {key, broker.connection(proxy.address()).get(key), TIMEOUT, "5000"};
+      try (OpenReceiver receiver =
+          Await.value(
+              "it connects", LIMIT, () -> Optional.of(OpenReceiver.of(broker, "orders", slow)))) {
+        List<Delivery> small = receiver.receiveWithRoom(200);
+        assertThat(receiver.receive(1_000, Duration.ZERO)).isEmpty();
+        proxy.limitTo(100_000);
+        broker.send("orders", Collections.nCopies(50, " ".repeat(20_000)));
+        Await.until("all are pushed", LIMIT, () -> broker.ready("orders") == 0);
+
+        receiver.get().accept(small);
+
+        assertThat(broker.unsettled("orders")).as("only the large ones").isEqualTo(50);
       }
     }
   }
