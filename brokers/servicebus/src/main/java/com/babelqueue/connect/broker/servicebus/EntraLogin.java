@@ -1,8 +1,6 @@
 package com.babelqueue.connect.broker.servicebus;
 
 import com.azure.core.credential.TokenCredential;
-import com.azure.core.http.policy.FixedDelayOptions;
-import com.azure.core.http.policy.RetryOptions;
 import com.azure.core.util.Configuration;
 import com.azure.identity.AzureAuthorityHosts;
 import com.azure.identity.ClientCertificateCredentialBuilder;
@@ -13,7 +11,6 @@ import com.babelqueue.connect.broker.HttpAddress;
 import com.babelqueue.connect.broker.RotatableConfig;
 import com.babelqueue.connect.config.Setting;
 import java.io.File;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -72,10 +69,6 @@ final class EntraLogin {
   /** Entra's documented error codes for a tenant or an application that it does not know. */
   private static final Map<String, Setting<String>> CODES =
       Map.of("AADSTS90002:", TENANT, "AADSTS900023:", TENANT, "AADSTS700016:", CLIENT);
-
-  /** The default retries outlast the operation's timeout, which would then hide the cause. */
-  private static final RetryOptions RETRIES =
-      new RetryOptions(new FixedDelayOptions(2, Duration.ofMillis(200)));
 
   private final AbstractConfig config;
 
@@ -157,7 +150,7 @@ final class EntraLogin {
             text(CERTIFICATE).map(file -> new File(file).lastModified()).orElse(0L));
     if (known == null || !now.equals(builtFrom)) {
       builtFrom = now;
-      TokenRequests http = new TokenRequests(new HttpProxy(config));
+      TokenRequests http = new TokenRequests(new HttpProxy(config), authority());
       known = http.explaining(build(http));
       credential = known;
     }
@@ -201,7 +194,6 @@ final class EntraLogin {
   private TokenCredential build(TokenRequests http) {
     if (text(SECRET).isPresent()) {
       return new ClientSecretCredentialBuilder()
-          .retryOptions(RETRIES)
           .httpClient(http)
           .authorityHost(authority())
           .tenantId(text(TENANT).orElse(null))
@@ -211,7 +203,6 @@ final class EntraLogin {
     }
     if (text(CERTIFICATE).isPresent()) {
       return new ClientCertificateCredentialBuilder()
-          .retryOptions(RETRIES)
           .httpClient(http)
           .authorityHost(authority())
           .tenantId(text(TENANT).orElse(null))

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.broker.servicebus;
 
+import com.azure.core.credential.AccessToken;
 import com.azure.core.credential.TokenCredential;
 import com.azure.core.exception.ClientAuthenticationException;
 import com.azure.core.http.HttpClient;
@@ -9,8 +10,10 @@ import com.azure.core.util.Configuration;
 import com.azure.core.util.Context;
 import com.babelqueue.connect.broker.tls.TlsFault;
 import java.net.HttpURLConnection;
+import java.net.URI;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /**
  * The HTTP client of one credential. It reaches Microsoft Entra through the connector's proxy, and
@@ -20,6 +23,7 @@ import reactor.core.publisher.Mono;
 final class TokenRequests implements HttpClient {
   private final HttpClient usual = HttpClient.createDefault();
   private final HttpClient toEntra;
+  private final @Nullable String authorityHost;
 
   /** Null unless the last response was such a refusal; written by the HTTP clients' threads. */
   private volatile @Nullable HttpResponse refusal;
@@ -27,7 +31,14 @@ final class TokenRequests implements HttpClient {
   /** Why the last request to Entra got no response, else null; written by the same threads. */
   private volatile @Nullable Throwable unreachable;
 
-  TokenRequests(HttpProxy proxy) {
+  /** Failed requests to the authority's host, without which there is no token. */
+  private final Sinks.Many<Throwable> unanswered = Sinks.many().multicast().directBestEffort();
+
+  /** Null before the first login; written by the credential's threads. */
+  private volatile @Nullable AccessToken latest;
+
+  TokenRequests(HttpProxy proxy, String authority) {
+    authorityHost = URI.create(authority).getHost();
     toEntra = proxy.forHttp().orElse(usual);
   }
 
@@ -48,6 +59,9 @@ final class TokenRequests implements HttpClient {
             failure -> {
               refusal = null;
               unreachable = local ? null : failure;
+              if (!local && request.getUrl().getHost().equalsIgnoreCase(authorityHost)) {
+                unanswered.tryEmitNext(failure);
+              }
             });
   }
 
@@ -60,7 +74,21 @@ final class TokenRequests implements HttpClient {
 
   /** Adds the refusal to the failures of a credential that uses this client. */
   TokenCredential explaining(TokenCredential credential) {
-    return request -> credential.getToken(request).onErrorMap(this::explain);
+    return request ->
+        Mono.firstWithSignal(Mono.defer(this::earlyFailure), credential.getToken(request))
+            .doOnNext(token -> latest = token)
+            .onErrorMap(this::explain);
+  }
+
+  /**
+   * The SDK's retries outlast the operation's timeout, which would hide the cause, so a login fails
+   * with its second unanswered request. A renewal keeps all retries: its failure closes the links.
+   */
+  private Mono<AccessToken> earlyFailure() {
+    AccessToken token = latest;
+    return token != null && !token.isExpired()
+        ? Mono.never()
+        : unanswered.asFlux().elementAt(1).flatMap(Mono::error);
   }
 
   private Throwable explain(Throwable failure) {

@@ -181,6 +181,8 @@ class ServiceBusAzureIT {
     assertRefused(login, NAMESPACE, "the certificate of Microsoft Entra was refused");
     login.put("servicebus.authority.host", "https://" + AzureFront.BLOCKED_HOST);
     assertRefused(login, NAMESPACE, "Microsoft Entra cannot be reached");
+    login.keySet().removeAll(List.of("servicebus.tenant.id", "servicebus.client.id", SECRET));
+    assertRefused(login, NAMESPACE, "Microsoft Entra cannot be reached");
   }
 
   @Test
