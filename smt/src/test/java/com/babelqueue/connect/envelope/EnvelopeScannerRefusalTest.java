@@ -170,6 +170,14 @@ class EnvelopeScannerRefusalTest {
     }
   }
 
+  @Test
+  void anEarlierMetaLendsNoVersionToTheLast() {
+    String plain = new EnvelopeText().withoutMeta("schema_version").text();
+
+    assertThat(scan("{\"meta\":{\"schema_version\":1}," + plain.substring(1)).refusal())
+        .isEqualTo(Refusal.UNSUPPORTED_SCHEMA_VERSION);
+  }
+
   private static List<Object> fields(Envelope one) {
     return Arrays.asList(
         one.urn(),

@@ -20,7 +20,7 @@ class RabbitMqSinkPluginIT extends SinkPluginContract {
 
   @Test
   void messagesGetPropertiesAndTypedHeaders() throws Exception {
-    // Skips the test where there is only the stand-in.
+    // Skips the test on the stand-in: Qpid reads an expiration as a time since 1970, not a TTL.
     SharedRabbitMq.get();
 
     assertThat(runExampleWithProperties().projection().toString()).contains("600000", "answers");

@@ -42,7 +42,26 @@ class RedriveTest {
   /** What Kafka responds to a record; null is success. */
   private Function<ProducerRecord<byte[], byte[]>, BrokerException> response = record -> null;
 
+  private Recipients recipients = new Recipients(Recipients.ALL, group -> Set.of());
   private Redrive run;
+
+  @Test
+  void leavesALetterUntilItsSinkIsSeenReading() throws Exception {
+    Parcel letter = parcel(0, dead("failed", "a"));
+    recipients =
+        new Recipients(
+            "billing",
+            group -> {
+              throw BrokerException.outage("no response", null);
+            });
+    redrive(auto(DeadLetterFilter.ALL), OWN_TOPIC, letter);
+    assertThat(written).isEmpty();
+    assertThat(run.report().skipped()).containsExactly(Map.entry(Skip.NO_SINK, 1L));
+
+    recipients = new Recipients("billing", group -> Set.of("orders"));
+    redrive(auto(DeadLetterFilter.ALL), OWN_TOPIC, letter);
+    assertThat(urns()).containsExactly("a");
+  }
 
   @Test
   void filtersByReasonAndLeavesTheRestForTheNextRun() throws Exception {
@@ -291,8 +310,7 @@ class RedriveTest {
           }
           result.accept(failure);
         };
-    run =
-        new Redrive(which, where, new Recipients(Recipients.ALL, group -> Set.of()), writer, clock);
+    run = new Redrive(which, where, recipients, writer, clock);
     PartitionRedrive partition = run.open(letters[0].partition(), 100, ledger);
     for (Parcel letter : letters) {
       letter.addTo(partition);

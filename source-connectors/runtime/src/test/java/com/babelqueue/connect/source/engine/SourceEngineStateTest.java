@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.TaskReport;
+import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.TestEnvelopes;
 import com.babelqueue.connect.source.TestTicker;
@@ -192,6 +193,31 @@ class SourceEngineStateTest {
     walk.poll();
     walk.pass(Duration.ofSeconds(5), SECOND);
     assertThat(TaskStalls.report(0, walk.metrics).code()).isEqualTo(TaskReport.Code.HELD);
+  }
+
+  @Test
+  void aRefusedLookupMakesTheDepthUnknownUntilOneSucceeds() throws Exception {
+    EngineWalk walk = EngineWalk.over();
+    walk.poll();
+    AtomicLong depth = new AtomicLong(3);
+    QueueDepths.Lookup lookup =
+        () -> {
+          long now = depth.get();
+          if (now < 0) {
+            throw BrokerException.misconfigured("user", "may not see the depth", null);
+          }
+          return Map.of("q", now);
+        };
+    QueueDepths depths = new QueueDepths(Duration.ofMillis(5), lookup, walk.metrics);
+    try {
+      for (long next : new long[] {3, -1, 4}) {
+        depth.set(next);
+        Await.until(
+            "the depth is " + next, Duration.ofMinutes(1), () -> walk.metrics.depth() == next);
+      }
+    } finally {
+      depths.close();
+    }
   }
 
   @Test

@@ -3,6 +3,8 @@ package com.babelqueue.connect.source.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.MessageProperties;
+import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.envelope.PutAsideHeaders;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.DeliveryBuilder;
@@ -247,6 +249,49 @@ class RecordMapperTest {
         .isInstanceOf(RecordMappingResult.Reject.class);
     assertThat(map(delivery, small[0], small[1], SourceConfig.OVERSIZE_POLICY.key(), "fail"))
         .isInstanceOf(RecordMappingResult.Fail.class);
+  }
+
+  @Test
+  void anOrdinaryMessageHasTheTimeAndAgeThatItsBrokerGives() {
+    long sent = NOW - 1_500;
+    Instant instant = Instant.ofEpochMilli(sent);
+    for (NativeHeader time :
+        List.of(
+            new NativeHeader("sqs.sent.timestamp", sent),
+            new NativeHeader("servicebus.enqueued.time", instant.atOffset(ZoneOffset.UTC)),
+            new NativeHeader("pulsar.publish.time", sent),
+            new NativeHeader("redis.stream.id", sent + "-3"),
+            new NativeHeader("artemis.timestamp", instant),
+            new NativeHeader("rabbitmq.timestamp", instant))) {
+      Delivery delivery = delivery("plain").metadata(List.of(time)).build();
+
+      assertThat(ownTime(delivery)).as(time.name()).isEqualTo(sent);
+      assertThat(mapper().ageOf(delivery)).as(time.name()).isEqualTo(1.5);
+      assertThat(produced(map(delivery, "message.format", "raw")).timestamp()).isNull();
+    }
+    assertThat(mapper().ageOf(delivery("plain").build())).isEqualTo(-1);
+  }
+
+  @Test
+  void theProducersTimeComesFirstUnlessKafkaWouldRefuseIt() {
+    assertThat(ownTime(stampedAt(NOW - 9_000))).isEqualTo(NOW - 9_000);
+    assertThat(ownTime(stampedAt(NOW + 3_540_001))).isNull();
+    assertThat(ownTime(stampedAt(-1))).isEqualTo(NOW);
+  }
+
+  private static Delivery stampedAt(long millis) {
+    return delivery("plain")
+        .metadata(List.of(new NativeHeader("pulsar.publish.time", NOW)))
+        .properties(
+            MessageProperties.builder()
+                .set(MessageProperty.TIMESTAMP, Instant.ofEpochMilli(millis))
+                .build())
+        .build();
+  }
+
+  private static Long ownTime(Delivery delivery) {
+    return produced(map(delivery, "message.format", "raw", "kafka.timestamp", "message"))
+        .timestamp();
   }
 
   @Test
