@@ -239,6 +239,8 @@ class WorkerCommandsTest {
         .contains(five, "transaction.version=2");
     Run tuned = check("a.properties", (source + once + five).getBytes(UTF_8)).exits(0);
     assertThat(tuned.out() + tuned.err()).doesNotContain("requests.per.connection");
+    String sink = source.replace("Source", "Sink") + "topics=orders\n" + five;
+    assertThat(check("a.properties", sink.getBytes(UTF_8)).out()).doesNotContain("KAFKA-15591");
   }
 
   @Test

@@ -58,6 +58,7 @@ final class FileMistakes {
           .ifPresent(
               warning -> problems.add(Problem.warning(connector.name(), "tasks.max", warning, "")));
       ProducerAdvice.warning(connector.config())
+          .filter(text -> connector.isSource())
           .map(text -> Problem.warning(connector.name(), ProducerAdvice.IN_FLIGHT, text, ""))
           .ifPresent(problems::add);
       ConverterCheck.warnings(connector.config())

@@ -5,10 +5,13 @@ import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.kafka.ProducerAdvice;
+import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.validation.ConnectionCheck;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
 import com.babelqueue.connect.config.PluginVersion;
+import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.source.assignment.QueueSearch;
 import com.babelqueue.connect.source.assignment.QueueShares;
@@ -43,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class BridgeSourceConnector extends SourceConnector {
 
+  private static final EscapingLogger LOG = EscapingLogger.of(BridgeSourceConnector.class);
   private static final Duration DEPTH_WAIT = Duration.ofMillis(1_500);
 
   private Map<String, String> settings = Map.of();
@@ -117,6 +121,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   @Override
   public final void start(Map<String, String> props) {
     SettingsValidation.warn(props, config(), new Rules(QueuePatterns.of(props, listing())));
+    ProducerAdvice.warning(props, WorkerVersion.isBefore42(WorkerVersion.current()))
+        .ifPresent(warning -> LOG.warn("{}", warning));
     settings = Map.copyOf(props);
     config = configure(QueuePatterns.of(props, listing()).withExamples(props));
     // Configurations from before this rule were accepted without it.

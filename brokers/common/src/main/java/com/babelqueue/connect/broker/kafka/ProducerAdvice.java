@@ -23,13 +23,23 @@ public final class ProducerAdvice {
 
   /** A warning for an at-least-once source with several requests in flight. */
   public static Optional<String> warning(Map<String, String> settings) {
+    return warning(settings, false);
+  }
+
+  /**
+   * The same on a worker, which knows its version.
+   *
+   * @param oldWorker whether it is older than Kafka 4.2, where exactly-once is no protection
+   */
+  public static Optional<String> warning(Map<String, String> settings, boolean oldWorker) {
     String requests = settings.getOrDefault(IN_FLIGHT, "").strip();
-    if (isExactlyOnce(settings) || !requests.matches("[2-9]|[1-9][0-9]+")) {
+    if ((isExactlyOnce(settings) && !oldWorker) || !requests.matches("[2-9]|[1-9][0-9]+")) {
       return Optional.empty();
     }
     return Optional.of(
         IN_FLIGHT
-            + " above 1 can reorder records, and with idempotence can hold messages until the task"
+            + (isExactlyOnce(settings) ? " above 1 on a worker before Kafka 4.2" : " above 1")
+            + " can reorder records, and with idempotence can hold messages until the task"
             + " restarts (KAFKA-15591). Remove it, and for a distant Kafka set "
             + COMPRESSION
             + "=zstd or a larger producer.override.batch.size");
@@ -39,7 +49,11 @@ public final class ProducerAdvice {
   public static Optional<String> compression(Map<String, String> settings) {
     return settings.containsKey(COMPRESSION)
         ? Optional.empty()
-        : Optional.of("With " + COMPRESSION + "=zstd each batch carries more messages.");
+        : Optional.of(
+            "With "
+                + COMPRESSION
+                + "=zstd each batch carries more messages; keep batch.size a tenth below"
+                + " the topic's max.message.bytes then.");
   }
 
   /** Advice for an exactly-once source that has not chosen its number of requests. */
@@ -50,7 +64,7 @@ public final class ProducerAdvice {
             "An exactly-once source reaches a distant Kafka faster with "
                 + IN_FLIGHT
                 + "=5. That needs workers and brokers of Kafka 4.2 or later, with"
-                + " transaction.version=2.");
+                + " transaction.version=2. Set it on this connector only, never on the worker.");
   }
 
   private static boolean isExactlyOnce(Map<String, String> settings) {

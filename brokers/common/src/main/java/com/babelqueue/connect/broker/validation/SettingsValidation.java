@@ -5,7 +5,6 @@ import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
-import com.babelqueue.connect.broker.kafka.ProducerAdvice;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -110,7 +109,6 @@ public final class SettingsValidation {
     warnings.addAll(ConfigSection.ignored(def, props));
     warnings.addAll(ConverterCheck.warnings(props).values());
     unusedTasks(props).ifPresent(warnings::add);
-    ProducerAdvice.warning(props).ifPresent(warnings::add);
     return warnings;
   }
 

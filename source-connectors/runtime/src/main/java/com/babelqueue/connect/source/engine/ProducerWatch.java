@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.broker.kafka.ProducerAdvice;
+import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,8 +88,16 @@ final class ProducerWatch {
               .formatted(BATCH_SIZE, ADVISED_BATCH));
     }
     ProducerAdvice.compression(settings).ifPresent(advice::add);
-    ProducerAdvice.moreRequests(settings).ifPresent(advice::add);
-    this.risk = ProducerAdvice.warning(settings).map(text -> ". Also, " + text).orElse("");
+    if (!advice.isEmpty()) {
+      advice.add(
+          "Where the worker forbids overrides, use the prefix producer. in its configuration.");
+    }
+    boolean oldWorker = WorkerVersion.isBefore42(WorkerVersion.current());
+    if (!oldWorker) {
+      ProducerAdvice.moreRequests(settings).ifPresent(advice::add);
+    }
+    this.risk =
+        ProducerAdvice.warning(settings, oldWorker).map(text -> ". Also, " + text).orElse("");
     this.task = task;
     this.handoff = handoff;
     this.metrics = metrics;
@@ -191,8 +200,7 @@ final class ProducerWatch {
     }
     if (!advice.isEmpty() && heldBackFor >= (now - periodStart) * 0.9) {
       LOG.warn(
-          "Task {} has been limited by Connect's producer for {} minutes. {} Where the worker forbids"
-              + " overrides, use the prefix producer. in its configuration",
+          "Task {} has been limited by Connect's producer for {} minutes. {}",
           task,
           SLOW_PERIOD.toMinutes(),
           String.join(" ", advice));

@@ -3,18 +3,13 @@ package com.babelqueue.connect.source.mapping;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaTopics;
 import com.babelqueue.connect.broker.kafka.ProducerAdvice;
+import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.SourceConfig;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.apache.kafka.clients.producer.Producer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +23,6 @@ final class BatchSizeCheck {
   private static final String BATCH_SIZE = "producer.override.batch.size";
   private static final String CREATED_WITH = "topic.creation.default.max.message.bytes";
   private static final String CREATION_GROUPS = "topic.creation.groups";
-
-  private static final Pattern VERSION = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.\\d+(.*)");
 
   private BatchSizeCheck() {}
 
@@ -69,7 +62,7 @@ final class BatchSizeCheck {
     certain.retainAll(limits.keySet());
     String topic = (certain.isEmpty() ? limits.keySet() : certain).iterator().next();
     String fault = "is above max.message.bytes=%d of topic %s".formatted(limits.get(topic), topic);
-    if (!certain.isEmpty() && retriesForEver(worker)) {
+    if (!certain.isEmpty() && WorkerVersion.isBefore42(worker)) {
       throw BrokerException.misconfigured(
           BATCH_SIZE,
           "%s, and a worker of Kafka %s resends a refused batch for ever. %s"
@@ -90,7 +83,7 @@ final class BatchSizeCheck {
       SourceConfig config, int batch, Map<String, Integer> limits, String worker) {
     String compression = config.originalsStrings().getOrDefault(ProducerAdvice.COMPRESSION, "none");
     int safe = limits.values().stream().mapToInt(limit -> limit / 10 * 9).min().orElse(batch);
-    if (batch > safe && !compression.strip().equals("none") && retriesForEver(worker)) {
+    if (batch > safe && !compression.strip().equals("none") && WorkerVersion.isBefore42(worker)) {
       LOG.warn(
           "Connector {}: a compressed batch can exceed a topic's max.message.bytes, which stalls"
               + " this worker. Set {} to {} or less",
@@ -140,29 +133,5 @@ final class BatchSizeCheck {
     return text != null && text.strip().matches("[0-9]{1,9}")
         ? Integer.valueOf(text.strip())
         : null;
-  }
-
-  /** False for a version that cannot be read, which is no reason to refuse anything. */
-  static boolean retriesForEver(String version) {
-    Matcher parts = VERSION.matcher(version);
-    if (!parts.matches()) {
-      return false;
-    }
-    // Confluent Platform 8.2 is Kafka 4.2.
-    int major = Integer.parseInt(parts.group(1)) - (parts.group(3).matches("-(ccs|ce)") ? 4 : 0);
-    return major < 4 || (major == 4 && Integer.parseInt(parts.group(2)) < 2);
-  }
-
-  /** Empty where it is unknown. Kafka has no public API for it. */
-  static String workerVersion() {
-    Properties properties = new Properties();
-    try (InputStream in = Producer.class.getResourceAsStream("/kafka/kafka-version.properties")) {
-      if (in != null) {
-        properties.load(in);
-      }
-    } catch (IOException e) {
-      return "";
-    }
-    return properties.getProperty("version", "").strip();
   }
 }

@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.KafkaTopics;
 import com.babelqueue.connect.broker.kafka.TopicState;
 import com.babelqueue.connect.broker.kafka.TransformChain;
+import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.config.AllowedNames;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -103,7 +104,7 @@ public final class TopicCheck {
       Set<String> existing = topics.names();
       checkRoutes(config, existing);
       if (canAsk(config)) {
-        BatchSizeCheck.run(config, topics, existing, BatchSizeCheck.workerVersion());
+        BatchSizeCheck.run(config, topics, existing, WorkerVersion.current());
       }
     } catch (BrokerException e) {
       throw e.isRetriable()

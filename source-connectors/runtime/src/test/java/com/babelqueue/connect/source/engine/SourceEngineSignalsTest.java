@@ -176,7 +176,7 @@ class SourceEngineSignalsTest {
     assertThat(adviceAfterTenMinutes(40, batch, "65536"))
         .singleElement()
         .asString()
-        .contains(compression + "=zstd")
+        .contains(compression + "=zstd", "a tenth below")
         .doesNotContain(batch, "requests.per.connection");
     assertThat(adviceAfterTenMinutes(40, batch, "65536", compression, "none")).isEmpty();
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaTopics;
+import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.source.TestSourceConfig;
@@ -79,8 +80,8 @@ class BatchSizeCheckTest {
   @Test
   void knowsWhichWorkersResendABatchForEver() {
     assertThat(new String[] {"3.7.2", "3.9.2", "4.0.2", "4.1.2", "7.9.1-ccs", "8.1.0-ce"})
-        .allMatch(BatchSizeCheck::retriesForEver);
+        .allMatch(WorkerVersion::isBefore42);
     assertThat(new String[] {"4.2.0", "4.10.0-SNAPSHOT", "5.0.0", "8.2.0-ccs", "unknown", ""})
-        .noneMatch(BatchSizeCheck::retriesForEver);
+        .noneMatch(WorkerVersion::isBefore42);
   }
 }

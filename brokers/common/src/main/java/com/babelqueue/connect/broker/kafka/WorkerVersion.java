@@ -1,0 +1,41 @@
+package com.babelqueue.connect.broker.kafka;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.producer.Producer;
+import org.jspecify.annotations.NullMarked;
+
+/** The version of the worker's Kafka client, which decides what its producer is safe with. */
+@NullMarked
+public final class WorkerVersion {
+  private static final Pattern VERSION = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.\\d+(.*)");
+
+  private WorkerVersion() {}
+
+  /** False for a version that cannot be read, which is no reason to refuse anything. */
+  public static boolean isBefore42(String version) {
+    Matcher parts = VERSION.matcher(version);
+    if (!parts.matches()) {
+      return false;
+    }
+    // Confluent Platform 8.2 is Kafka 4.2.
+    int major = Integer.parseInt(parts.group(1)) - (parts.group(3).matches("-(ccs|ce)") ? 4 : 0);
+    return major < 4 || (major == 4 && Integer.parseInt(parts.group(2)) < 2);
+  }
+
+  /** Empty where it is unknown. Kafka has no public API for it. */
+  public static String current() {
+    Properties properties = new Properties();
+    try (InputStream in = Producer.class.getResourceAsStream("/kafka/kafka-version.properties")) {
+      if (in != null) {
+        properties.load(in);
+      }
+    } catch (IOException e) {
+      return "";
+    }
+    return properties.getProperty("version", "").strip();
+  }
+}
