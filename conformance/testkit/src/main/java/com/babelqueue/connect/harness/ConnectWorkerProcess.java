@@ -53,6 +53,9 @@ public final class ConnectWorkerProcess implements RunningWorker {
   // Owned by the test thread; null while no process runs.
   private ChildProcess process;
 
+  /** Whether its last start succeeded; owned by the test thread. */
+  private boolean answered;
+
   private ConnectWorkerProcess(
       WorkerSettings settings,
       String maxHeap,
@@ -93,10 +96,6 @@ public final class ConnectWorkerProcess implements RunningWorker {
       Map<String, String> environment, WorkerSettings settings, String maxHeap, String... added) {
     List<String> options = new ArrayList<>(FRUGAL);
     options.addAll(List.of(added));
-    String more = System.getProperty("test.jvm.option", "");
-    if (!more.isEmpty()) {
-      options.add(more);
-    }
     options.addAll(UNVERIFIED);
 
     return started(new ConnectWorkerProcess(settings, maxHeap, options, environment));
@@ -193,6 +192,7 @@ public final class ConnectWorkerProcess implements RunningWorker {
     ChildProcess starting =
         ChildProcess.start("Connect worker", builder, directory.path().resolve("output"));
     process = starting;
+    answered = false;
     try {
       Await.until(
           "Connect worker process " + rest.address() + " answers or ends",
@@ -204,6 +204,7 @@ public final class ConnectWorkerProcess implements RunningWorker {
     if (!starting.isAlive()) {
       throw new HarnessException("the Connect worker ended:\n" + starting.outputTail());
     }
+    answered = true;
   }
 
   private boolean answers() {
@@ -238,7 +239,10 @@ public final class ConnectWorkerProcess implements RunningWorker {
   public void close() {
     try {
       stop();
-      classes.keep();
+      // A worker that failed to start has loaded too few classes for an archive.
+      if (answered) {
+        classes.keep();
+      }
     } finally {
       plugins.close();
       directory.close();
