@@ -18,6 +18,13 @@
 
   <!-- .ci/measure puts these classes into Maven's JVM and into those of the tests. -->
   <dependencies>
+    <!-- For SharedLinter; first, so that its versions of shared libraries win. -->
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_core</artifactId>
+      <version>${errorprone.version}</version>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>org.apache.maven</groupId>
       <artifactId>maven-core</artifactId>
