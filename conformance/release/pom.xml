@@ -18,8 +18,8 @@
     <stock.newest>4.4.0</stock.newest>
     <!-- The newest without KAFKA-20734. -->
     <stock.tutorial>4.2.2</stock.tutorial>
-    <!-- These tests run last and mostly wait, so they need not take turns. -->
-    <forkCount>3</forkCount>
+    <!-- These tests mostly wait. More at a time would only keep more idle servers running. -->
+    <forkCount>2</forkCount>
     <stock.folder>${project.build.directory}/stock-kafka</stock.folder>
   </properties>
 

@@ -322,6 +322,7 @@ class BrokerStatusIT {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-jar",
                 System.getProperty("babelqueue.root") + "/cli/target/babelqueue-connect.jar",
                 "status",

@@ -31,7 +31,21 @@ final class StockKafka implements AutoCloseable {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
 
   private static final List<String> FRUGAL =
-      List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=256m");
+      List.of(
+          "-Xmx512m",
+          "-XX:+UseSerialGC",
+          "-XX:TieredStopAtLevel=1",
+          "-XX:CompileThresholdScaling=0.4",
+          "-XX:C1MaxInlineSize=10",
+          "-XX:MetaspaceSize=256m");
+
+  /** For Kafka's own brokers and tools. A worker verifies the bytecode of our plugins. */
+  private static final List<String> UNVERIFIED =
+      List.of(
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:-PrintWarnings",
+          "-XX:-BytecodeVerificationRemote");
+
   private static final Map<String, String> TOOLS =
       Map.of(
           "kafka-transactions.sh", "org.apache.kafka.tools.TransactionsCommand",
@@ -218,7 +232,7 @@ final class StockKafka implements AutoCloseable {
               "#!/bin/sh\nexec '%s' %s $KAFKA_OPTS -cp '%s' %s \"$@\"\n"
                   .formatted(
                       java.resolve("bin").resolve("java"),
-                      String.join(" ", FRUGAL),
+                      String.join(" ", jvmOptions(tool.getValue())),
                       jars.resolve("*"),
                       tool.getValue()));
       Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
@@ -246,7 +260,7 @@ final class StockKafka implements AutoCloseable {
       throws IOException {
     List<String> command = new ArrayList<>();
     command.add(java.resolve("bin").resolve("java").toString());
-    command.addAll(FRUGAL);
+    command.addAll(jvmOptions(main));
     command.add("-Dlog4j.configuration=" + logging().toUri());
     command.addAll(List.of(options));
     command.addAll(List.of("-cp", jars.resolve("*").toString(), main));
@@ -255,6 +269,15 @@ final class StockKafka implements AutoCloseable {
         ChildProcess.start(name, new ProcessBuilder(command), folder.resolve(name + ".log"));
     processes.add(process);
     return process;
+  }
+
+  private static List<String> jvmOptions(String main) {
+    List<String> options = new ArrayList<>(FRUGAL);
+    options.addAll(ChildProcess.jvmOptionsOfMachine());
+    if (!main.endsWith(".ConnectDistributed")) {
+      options.addAll(UNVERIFIED);
+    }
+    return options;
   }
 
   private interface Probe {
