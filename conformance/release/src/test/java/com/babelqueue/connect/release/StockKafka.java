@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ChildProcess;
 import com.babelqueue.connect.harness.ConnectRest;
+import com.babelqueue.connect.harness.ConnectWorkerProcess;
 import com.babelqueue.connect.harness.FreePorts;
 import com.babelqueue.connect.harness.HarnessException;
 import java.io.IOException;
@@ -29,22 +30,6 @@ import org.apache.kafka.common.Uuid;
 final class StockKafka implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofMinutes(3);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
-
-  private static final List<String> FRUGAL =
-      List.of(
-          "-Xmx512m",
-          "-XX:+UseSerialGC",
-          "-XX:TieredStopAtLevel=1",
-          "-XX:CompileThresholdScaling=0.4",
-          "-XX:C1MaxInlineSize=10",
-          "-XX:MetaspaceSize=256m");
-
-  /** For Kafka's own brokers and tools. A worker verifies the bytecode of our plugins. */
-  private static final List<String> UNVERIFIED =
-      List.of(
-          "-XX:+UnlockDiagnosticVMOptions",
-          "-XX:-PrintWarnings",
-          "-XX:-BytecodeVerificationRemote");
 
   private static final Map<String, String> TOOLS =
       Map.of(
@@ -272,10 +257,13 @@ final class StockKafka implements AutoCloseable {
   }
 
   private static List<String> jvmOptions(String main) {
-    List<String> options = new ArrayList<>(FRUGAL);
+    List<String> options = new ArrayList<>(ConnectWorkerProcess.FRUGAL);
+    options.add("-Xmx512m");
     options.addAll(ChildProcess.jvmOptionsOfMachine());
+    // A worker verifies the bytecode of our plugins.
     if (!main.endsWith(".ConnectDistributed")) {
-      options.addAll(UNVERIFIED);
+      options.add("-XX:-PrintWarnings");
+      options.addAll(ConnectWorkerProcess.UNVERIFIED);
     }
     return options;
   }

@@ -24,7 +24,7 @@ public final class ConnectWorkerProcess implements RunningWorker {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
 
   /** As {@code test.jvm} in the root POM, which says why. */
-  private static final List<String> FRUGAL =
+  public static final List<String> FRUGAL =
       List.of(
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
@@ -33,7 +33,7 @@ public final class ConnectWorkerProcess implements RunningWorker {
           "-XX:MetaspaceSize=256m");
 
   /** For a quicker start. BrokerStatusIT has the bytecode of the plugin jars verified. */
-  private static final List<String> UNVERIFIED =
+  public static final List<String> UNVERIFIED =
       List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
 
   /** Connect and what it is made of. */
