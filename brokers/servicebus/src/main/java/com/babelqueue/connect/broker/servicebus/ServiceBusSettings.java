@@ -62,7 +62,7 @@ public final class ServiceBusSettings {
       Setting.integer("servicebus.operation.timeout.ms", 5_000, Range.between(1_000, 120_000))
           .low(
               "Operation timeout",
-              "Timeout in ms for connecting, settling a message and renewing a lock. Sends have send.timeout.ms instead, and a wait for a session ends when Service Bus ends it.");
+              "Timeout in ms for connecting, settling a message and renewing a lock. While messages keep arriving ahead of the response, the last two wait longer: up to 36 s by default. Sends have send.timeout.ms instead, and a wait for a session ends when Service Bus ends it.");
 
   private final AbstractConfig config;
   private final @Nullable ConnectionString connectionString;
