@@ -294,7 +294,10 @@ class RabbitMqRetryIT {
 
   @Test
   void aFullQueuePausesOnlyItsOwnTopic() throws Exception {
-    prepare("jammed", "-not");
+    stage.createTopic("jammed");
+    stage.createTopic("jammed-not");
+    broker.createQueue("jammed", Map.of());
+    broker.limitLength("jammed", 1);
     fill("jammed");
     broker.createQueue("jammed-not");
     feed("jammed", 3_000, number -> "" + number);
@@ -320,8 +323,13 @@ class RabbitMqRetryIT {
                 && counter("jammed", "Intake").equals("bound reached"));
     feed("jammed-not", 100, number -> "" + number);
     assertThat(broker.receive("jammed-not", 100, LIMIT)).hasSize(100);
-    broker.createQueue("jammed", Map.of());
+    // Not a new queue: RabbitMQ confirms and drops what reaches a queue that is being deleted.
+    broker.limitLength("jammed", 10_000);
     stage.awaitCommitted("jammed", "jammed", 3_000);
+    assertThat(broker.ready("jammed")).isEqualTo(3_001);
+    assertThat(broker.take("jammed", 1, LIMIT))
+        .map(NativeMessage::text)
+        .containsExactly(IN_THE_WAY);
     assertThat(broker.take("jammed", 3_000, LIMIT))
         .map(NativeMessage::text)
         .isEqualTo(IntStream.range(0, 3_000).mapToObj(Integer::toString).toList());

@@ -206,6 +206,19 @@ public class RabbitMqTestBroker implements TestBroker {
     evaluate("rabbit_alarm:" + change + ", rabbit_alarm:get_alarms(), ok");
   }
 
+  /** Makes a queue reject publishes beyond this length, by a policy, which can be changed later. */
+  public void limitLength(String queue, int messages) {
+    // The query returns once the queue has handled the asynchronous change.
+    evaluate(
+        """
+        ok = rabbit_policy:set(<<"/">>, <<"%1$s">>, <<"^%1$s$">>,
+          [{<<"max-length">>, %2$d}, {<<"overflow">>, <<"reject-publish">>}],
+          0, <<"queues">>, <<"test">>),
+        {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"%1$s">>)),
+        rabbit_amqqueue:stat(Q), ok"""
+            .formatted(queue, messages));
+  }
+
   /** Has the server load its management plugin; returns where that listens. */
   public String startManagement() {
     int port = FreePorts.next();
