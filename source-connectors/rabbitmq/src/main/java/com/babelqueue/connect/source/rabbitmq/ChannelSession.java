@@ -10,6 +10,7 @@ import com.babelqueue.connect.source.flow.CreditAllocator;
 import com.babelqueue.connect.source.flow.PrefetchBuffer;
 import com.babelqueue.connect.source.flow.WakeupSignal;
 import com.babelqueue.connect.source.rabbitmq.DeliveryTags.Frame;
+import com.rabbitmq.client.AMQP.Queue.DeclareOk;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
@@ -217,8 +218,13 @@ final class ChannelSession implements PushReceiver.Session {
 
   /** The response comes behind the deliveries. Of many queues each would take a round trip. */
   private boolean hasSentAll() throws BrokerException {
+    if (queues.size() != 1) {
+      return false;
+    }
     try {
-      return queues.size() == 1 && channels.all().get(0).messageCount(queues.get(0)) == 0;
+      DeclareOk queue = channels.all().get(0).queueDeclarePassive(queues.get(0));
+      // For a quorum queue that takes over 250 ms to respond, RabbitMQ reports 0 as both counts.
+      return queue.getMessageCount() == 0 && queue.getConsumerCount() > 0;
     } catch (IOException | ShutdownSignalException e) {
       throw failures.receiving("cannot count the messages of queue " + queues.get(0), e);
     }

@@ -124,6 +124,27 @@ class RabbitMqFlowTest extends ReceiverFixture {
     assertThat(bodies).containsExactlyElementsOf(numbers(1, 3_000));
   }
 
+  /** RabbitMQ reports such a queue as empty, though it has credit and messages to send. */
+  @Test
+  void aPauseWhileAQuorumQueueIsSlowRequeuesNothing() throws Exception {
+    declare("quorum");
+    publishNumbers(1_000);
+    open(Map.of("max.in.flight.messages", "100"));
+    List<Delivery> all = new ArrayList<>(receive(100));
+
+    broker.freezeQueue(queue, Duration.ofMillis(1_500));
+    receiver.accept(all);
+    receiver.suspend();
+    while (all.size() < 1_000) {
+      List<Delivery> received = receive(50);
+      receiver.accept(received);
+      all.addAll(received);
+    }
+
+    assertThat(bodies(all)).containsExactlyElementsOf(numbers(1, 1_000));
+    assertThat(all).noneMatch(Delivery::isRedelivered);
+  }
+
   /** When little was free, only the first queues got a consumer, and an idle one never ends. */
   @Test
   void noQueueGoesWithoutAConsumerWhereOthersAreIdle() throws Exception {

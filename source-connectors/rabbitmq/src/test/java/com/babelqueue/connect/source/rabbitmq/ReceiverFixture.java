@@ -115,7 +115,7 @@ abstract class ReceiverFixture {
   }
 
   long ready() throws IOException {
-    return channel.messageCount(queue);
+    return broker.ready(queue);
   }
 
   /** What is in the queue once the receiver is gone, oldest first. */

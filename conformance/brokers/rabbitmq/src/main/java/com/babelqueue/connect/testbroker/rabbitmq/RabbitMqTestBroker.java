@@ -46,6 +46,8 @@ public class RabbitMqTestBroker implements TestBroker {
   private static final String PRODUCT = "RabbitMQ";
   private static final long CONFIRM_MS = Duration.ofMinutes(3).toMillis();
   private static final long PAUSE_MS = 10;
+  private static final Duration COUNT_TIMEOUT = Duration.ofMillis(250);
+  private static final int COUNT_ATTEMPTS = 20;
 
   final RabbitMqServer server;
   Connection connection;
@@ -361,7 +363,25 @@ public class RabbitMqTestBroker implements TestBroker {
 
   @Override
   public long ready(String queue) throws IOException {
-    return channel().messageCount(queue);
+    // RabbitMQ reports 0 for a quorum queue that does not respond in time.
+    for (int left = COUNT_ATTEMPTS; ; left--) {
+      long begin = System.nanoTime();
+      long count = channel().messageCount(queue);
+      if (count > 0 || System.nanoTime() - begin < COUNT_TIMEOUT.toNanos() || left == 1) {
+        return count;
+      }
+    }
+  }
+
+  /** Stops a quorum queue's process for a while, and returns at once. */
+  public void freezeQueue(String queue, Duration time) {
+    evaluate(
+        """
+        {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"%s">>)),
+        {Name, _} = amqqueue:get_pid(Q),
+        ok = sys:suspend(Name),
+        {ok, _} = timer:apply_after(%d, sys, resume, [Name]), ok"""
+            .formatted(queue, time.toMillis()));
   }
 
   /** AMQP's own count includes a cancelled consumer that still holds messages; this does not. */
