@@ -12,6 +12,7 @@ import com.babelqueue.connect.contract.LeastRights;
 import com.babelqueue.connect.contract.Stage;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.TopicReader;
@@ -111,9 +112,9 @@ class RabbitMqRetryIT {
 
     fill("loop");
     stage.feed("loop", null, Envelopes.of(1), Map.of("bq-attempts", "0"));
-    read("loop.retry.1", 1);
     read("loop.retry.2", 1);
     assertTaken(IN_THE_WAY, 0);
+    read("loop.retry.1", 1);
 
     assertTaken(Envelopes.of(1).replace("\"attempts\":0", "\"attempts\":2"), 2);
 
@@ -279,7 +280,10 @@ class RabbitMqRetryIT {
       read(name + ".return-to.full", 3);
     } else {
       stage.rest().delete(name);
-      stage.rest().put(name + "-redrive", redrive);
+      try (LogCapture log = LogCapture.of("No running sink with consumer group connect-" + name)) {
+        stage.rest().put(name + "-redrive", redrive);
+        Await.until("the redrive misses the sink", LIMIT, () -> !log.lines().isEmpty());
+      }
       stage.awaitCommitted(name + "-redrive", name + ".dlq", 0);
       stage.awaitCommitted(name + "-healthy", name, 3);
       assertThat(broker.ready(name + "-healthy")).isOne();
