@@ -118,6 +118,20 @@ class CommandLineIT {
     cli.run("status --json").isAsReleased("status");
 
     worker.rest().delete("orders-to-redis");
+    try (Admin admin = kafka.admin()) {
+      String group = "connect-orders-to-redis";
+      Await.until(
+          "the sink has left its group",
+          LIMIT,
+          () ->
+              admin
+                  .describeConsumerGroups(List.of(group))
+                  .all()
+                  .get()
+                  .get(group)
+                  .members()
+                  .isEmpty());
+    }
     assertThat(cli.run("dlq redrive orders.dlq").exits(0).out())
         .contains("would redrive 1", "1 for a sink that is stopped, renamed or deleted");
     assertThat(cli.run("dlq redrive orders.dlq --sink=*").exits(0).out())

@@ -29,7 +29,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -497,13 +496,12 @@ class StatusIT {
   }
 
   private static void allow(String topic) throws Exception {
-    admin
-        .deleteAcls(
-            Stream.of(AclOperation.READ, AclOperation.WRITE)
-                .map(operation -> binding(topic, operation, AclPermissionType.DENY).toFilter())
-                .toList())
-        .all()
-        .get();
+    for (AclOperation operation : List.of(AclOperation.READ, AclOperation.WRITE)) {
+      var denial = binding(topic, operation, AclPermissionType.DENY).toFilter();
+      admin.deleteAcls(List.of(denial)).all().get();
+      Await.until(
+          "the denial is gone", LIMIT, () -> admin.describeAcls(denial).values().get().isEmpty());
+    }
   }
 
   private static AclBinding binding(String topic, AclOperation operation, AclPermissionType type) {
@@ -534,6 +532,7 @@ class StatusIT {
         settings.put("kafka.topic", "${queue}");
       }
       if (!FULL) {
+        settings.put("fatal.after.ms", "3600000");
         settings.put("reconnect.backoff.max.ms", "1000");
         settings.put("validate.connection.timeout.ms", "60000");
       }

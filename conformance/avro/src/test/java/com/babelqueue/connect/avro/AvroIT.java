@@ -451,9 +451,11 @@ class AvroIT {
       broker.send(queue, List.of("{\"id\":1,\"total\":1," + PLACED + "}", "not json"));
     }
     startSource("strict");
+    worker.rest().mayFail("strict");
     startSource("release", "errors.tolerance=all", "dropped.records=release");
     startSource("settle", "errors.tolerance=all", "dropped.records=settle");
     startSink("waiting");
+    worker.rest().mayFail("waiting");
     startSink("tolerant", "errors.tolerance=all", "errors.deadletterqueue.topic.name=tolerant.dlq");
 
     for (String failed : List.of("strict", "waiting")) {

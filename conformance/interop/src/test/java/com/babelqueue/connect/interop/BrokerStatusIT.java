@@ -399,6 +399,8 @@ class BrokerStatusIT {
         settings.put("servicebus.management.url", emulator.managementUrl());
       }
       settings.put("validate.connection", "false");
+      // On a slow machine, the faults last longer than the default.
+      settings.put("fatal.after.ms", "3600000");
       return settings;
     }
 

@@ -196,6 +196,8 @@ class MonitoringIT {
     return Files.writeString(
         folder.resolve("alerts.yml"),
         rules
+            // Scrapes of a busy worker time out, which must not look like its end.
+            .replaceFirst("(?s)(alert: BabelQueueWorkerGone.*?for:) 2m", "$1 30s")
             .replaceAll("for: \\dm", "for: 15s")
             .replace("for: 10m", "for: 40s")
             .replace("offset 5m", "offset 5s")

@@ -48,7 +48,8 @@ public final class ConnectFixture<B extends TestBroker> implements AutoCloseable
   /** The same with a node of the caller's, which it closes too. */
   static <B extends TestBroker> ConnectFixture<B> start(
       B broker, KafkaServer kafka, UnaryOperator<WorkerSettings> more) {
-    WorkerSettings settings = WorkerSettings.of(kafka).withPlugin(PluginJar.underTest());
+    WorkerSettings settings =
+        WorkerSettings.of(kafka).withLongSession().withPlugin(PluginJar.underTest());
     return new ConnectFixture<>(broker, kafka, ConnectWorker.start(more.apply(settings)));
   }
 

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.contract;
 
+import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.KafkaServer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -53,6 +55,11 @@ public final class KafkaRights {
     }
     try (Admin admin = kafka.admin()) {
       admin.createAcls(bindings).all().get(Stage.LIMIT.toSeconds(), TimeUnit.SECONDS);
+      // The controller responds before the broker has applied them.
+      Await.until(
+          "the ACLs apply",
+          Stage.LIMIT,
+          () -> admin.describeAcls(AclBindingFilter.ANY).values().get().containsAll(bindings));
     }
     Map<String, String> settings = new HashMap<>();
     for (String prefix : prefixes) {

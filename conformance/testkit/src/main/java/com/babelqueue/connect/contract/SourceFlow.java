@@ -120,6 +120,7 @@ final class SourceFlow {
               IntStream.range(0, queue.getValue()).boxed().toList());
     }
     TaskCounters counters = TaskCounters.of(example.name());
+    Await.until("all are counted", LIMIT, () -> (Long) counters.get("Acknowledged") >= 150);
     assertThat(counters.get("Acknowledged")).as("records of one task").isEqualTo(150L);
     assertThat(counters.get("ConnectionsLost")).isEqualTo(0L);
     contract.rest().delete(example.name());
@@ -228,8 +229,13 @@ final class SourceFlow {
     }
     assertThat(free).as("another consumer gets what the paused connector leaves").isTrue();
     broker.send("paused", Envelopes.range(1, 21));
-    List<NativeMessage> taken = broker.take("paused", 20, LIMIT);
-    assertThat(taken).hasSize(20);
+    // Probes that came too late may be among them.
+    List<String> missing = new ArrayList<>(Envelopes.range(1, 21));
+    while (!missing.isEmpty()) {
+      List<NativeMessage> taken = broker.take("paused", missing.size(), LIMIT);
+      assertThat(taken).hasSameSizeAs(missing);
+      taken.forEach(message -> missing.remove(message.text()));
+    }
 
     contract.rest().resume("paused");
     broker.send("paused", Envelopes.range(21, 31));

@@ -71,6 +71,7 @@ public final class Stage implements AutoCloseable {
     return start(
         worker ->
             worker
+                .withLongSession()
                 .withProperty("config.providers", "dir,file")
                 .withProperty("config.providers.file.class", FileConfigProvider.class.getName()),
         ConnectWorker::start,

@@ -4,6 +4,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -17,6 +18,7 @@ import kafka.server.KafkaRaftServer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -241,7 +243,7 @@ public final class KafkaServer implements AutoCloseable {
   }
 
   /**
-   * Creates a topic with one replica, and returns when clients find it.
+   * Creates a topic with one replica, and returns when clients can write to it.
    *
    * @param config topic settings such as {@code retention.ms}; empty for the broker's defaults
    */
@@ -253,6 +255,12 @@ public final class KafkaServer implements AutoCloseable {
         "topic " + name + " is known",
         Duration.ofSeconds(ADMIN_SECONDS),
         () -> topics().contains(name));
+    // The broker lists a topic before it leads its partitions, and refuses writes until then.
+    Map<TopicPartition, OffsetSpec> all = new HashMap<>();
+    for (int i = 0; i < partitions; i++) {
+      all.put(new TopicPartition(name, i), OffsetSpec.latest());
+    }
+    join("topic " + name + " has leaders", admin.listOffsets(all).all());
   }
 
   /** Returns the names of the topics that exist, Kafka's internal ones left out. */

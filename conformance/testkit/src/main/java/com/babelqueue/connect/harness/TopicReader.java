@@ -135,7 +135,7 @@ public final class TopicReader implements AutoCloseable {
 
   private void assign() {
     partitions =
-        consumer.partitionsFor(topic, Duration.ofSeconds(10)).stream()
+        consumer.partitionsFor(topic, Duration.ofMinutes(1)).stream()
             .map(info -> new TopicPartition(info.topic(), info.partition()))
             .toList();
     if (assigned()) {

@@ -61,6 +61,11 @@ public final class WorkerSettings {
     return new WorkerSettings(kafka.bootstrapServers(), List.of(), p);
   }
 
+  /** For a worker that is never killed, so that a busy machine does not cost it its tasks. */
+  public WorkerSettings withLongSession() {
+    return withProperty("session.timeout.ms", "60000");
+  }
+
   /** Adds the converters that leave everything as it is, where a connector names no others. */
   static void addConverters(Map<String, String> connector) {
     for (String converted : List.of("key", "value", "header")) {
