@@ -10,7 +10,6 @@ import com.babelqueue.connect.source.flow.CreditAllocator;
 import com.babelqueue.connect.source.flow.PrefetchBuffer;
 import com.babelqueue.connect.source.flow.WakeupSignal;
 import com.babelqueue.connect.source.rabbitmq.DeliveryTags.Frame;
-import com.rabbitmq.client.AMQP.Queue.DeclareOk;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
@@ -20,6 +19,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -222,12 +222,16 @@ final class ChannelSession implements PushReceiver.Session {
       return false;
     }
     try {
-      DeclareOk queue = channels.all().get(0).queueDeclarePassive(queues.get(0));
-      // For a quorum queue that takes over 250 ms to respond, RabbitMQ reports 0 as both counts.
-      return queue.getMessageCount() == 0 && queue.getConsumerCount() > 0;
+      return counts(queues.get(0))
+          .map(counts -> counts.messages() == 0 && counts.consumers() > 0)
+          .orElse(false);
     } catch (IOException | ShutdownSignalException e) {
       throw failures.receiving("cannot count the messages of queue " + queues.get(0), e);
     }
+  }
+
+  private Optional<QueueCounts> counts(String queue) throws IOException {
+    return QueueCounts.of(channels.of(queue), queue, System::nanoTime);
   }
 
   private void cancel() throws BrokerException, InterruptedException {
@@ -247,7 +251,7 @@ final class ChannelSession implements PushReceiver.Session {
       try {
         while (System.nanoTime() - end < 0
             && queues.contains(queue)
-            && channels.of(queue).consumerCount(queue) > 0) {
+            && counts(queue).map(counts -> counts.consumers() > 0).orElse(true)) {
           buffer.await(REQUEUE_CHECK);
         }
       } catch (IOException | ShutdownSignalException e) {

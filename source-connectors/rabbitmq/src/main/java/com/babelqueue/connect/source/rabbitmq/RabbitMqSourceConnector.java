@@ -91,7 +91,8 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
               (connection, failures) -> {
                 try (Channel channel = connection.createChannel()) {
                   for (String queue : config.queues()) {
-                    depths.put(queue, channel.messageCount(queue));
+                    QueueCounts.of(channel, queue, System::nanoTime)
+                        .ifPresent(counts -> depths.put(queue, (long) counts.messages()));
                   }
                 } catch (IOException | TimeoutException | ShutdownSignalException e) {
                   throw failures.inUse("cannot count messages", e);

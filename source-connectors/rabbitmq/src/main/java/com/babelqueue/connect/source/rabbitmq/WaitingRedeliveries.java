@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -56,7 +57,11 @@ final class WaitingRedeliveries {
       Channel channel = channels.of(queue);
       boolean more = true;
       while (more && System.nanoTime() - end < 0) {
-        int count = (int) Math.min(Math.min(STEP, capacity), channel.messageCount(queue));
+        Optional<QueueCounts> counts = QueueCounts.of(channel, queue, System::nanoTime);
+        if (counts.isEmpty()) {
+          continue;
+        }
+        int count = Math.min(Math.min(STEP, capacity), counts.get().messages());
         if (count == 0) {
           break;
         }

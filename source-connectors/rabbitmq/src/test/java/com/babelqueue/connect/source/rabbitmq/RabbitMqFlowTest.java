@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -143,6 +144,42 @@ class RabbitMqFlowTest extends ReceiverFixture {
 
     assertThat(bodies(all)).containsExactlyElementsOf(numbers(1, 1_000));
     assertThat(all).noneMatch(Delivery::isRedelivered);
+  }
+
+  @Test
+  void aStopAmidRedeliveriesKeepsTheOrderOfASlowQuorumQueue() throws Exception {
+    declare("quorum");
+    publishNumbers(120);
+    open(Map.of("max.in.flight.messages", "100"));
+    receive(100);
+    receiver.close();
+    Await.until("they are requeued", LIMIT, () -> ready() == 120);
+    open(Map.of("max.in.flight.messages", "20"));
+    List<Delivery> held = receive(20);
+
+    broker.freezeQueue(queue, Duration.ofMillis(1_500));
+    receiver.drain(LIMIT);
+    receiver.release(held);
+    receiver.close();
+
+    assertThat(remaining(120)).isEqualTo(numbers(1, 120));
+  }
+
+  @Test
+  void aSlowQuorumQueueNeverHasADepthOfZero() throws Exception {
+    declare("quorum");
+    publishNumbers(5);
+
+    broker.freezeQueue(queue, Duration.ofMillis(1_500));
+    long firstKnown =
+        Await.value(
+            "the depth is known",
+            LIMIT,
+            () ->
+                Optional.ofNullable(
+                    new RabbitMqSourceConnector().depths(config(Map.of())).get(queue)));
+
+    assertThat(firstKnown).isEqualTo(5);
   }
 
   /** When little was free, only the first queues got a consumer, and an idle one never ends. */

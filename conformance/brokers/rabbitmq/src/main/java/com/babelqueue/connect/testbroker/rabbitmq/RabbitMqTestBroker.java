@@ -47,7 +47,7 @@ public class RabbitMqTestBroker implements TestBroker {
   private static final long CONFIRM_MS = Duration.ofMinutes(3).toMillis();
   private static final long PAUSE_MS = 10;
   private static final Duration COUNT_TIMEOUT = Duration.ofMillis(250);
-  private static final int COUNT_ATTEMPTS = 20;
+  private static final int COUNT_ATTEMPTS = 240;
 
   final RabbitMqServer server;
   Connection connection;
@@ -364,13 +364,14 @@ public class RabbitMqTestBroker implements TestBroker {
   @Override
   public long ready(String queue) throws IOException {
     // RabbitMQ reports 0 for a quorum queue that does not respond in time.
-    for (int left = COUNT_ATTEMPTS; ; left--) {
+    for (int left = COUNT_ATTEMPTS; left > 0; left--) {
       long begin = System.nanoTime();
       long count = channel().messageCount(queue);
-      if (count > 0 || System.nanoTime() - begin < COUNT_TIMEOUT.toNanos() || left == 1) {
+      if (count > 0 || System.nanoTime() - begin < COUNT_TIMEOUT.toNanos()) {
         return count;
       }
     }
+    throw new IOException("queue " + queue + " does not report its number of messages");
   }
 
   /** Stops a quorum queue's process for a while, and returns at once. */

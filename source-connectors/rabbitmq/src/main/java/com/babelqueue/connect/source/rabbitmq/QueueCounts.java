@@ -1,0 +1,25 @@
+package com.babelqueue.connect.source.rabbitmq;
+
+import com.rabbitmq.client.AMQP.Queue.DeclareOk;
+import com.rabbitmq.client.Channel;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/** The ready messages and the consumers of a queue. */
+record QueueCounts(int messages, int consumers) {
+  /** RabbitMQ waits this long for a quorum queue, and then reports 0 as both counts. */
+  private static final Duration BROKER_TIMEOUT = Duration.ofMillis(250);
+
+  /** Asks the broker. The result is empty if the response may be such a timeout. */
+  static Optional<QueueCounts> of(Channel channel, String queue, LongSupplier nanoClock)
+      throws IOException {
+    long begin = nanoClock.getAsLong();
+    DeclareOk response = channel.queueDeclarePassive(queue);
+    boolean late = nanoClock.getAsLong() - begin >= BROKER_TIMEOUT.toNanos();
+    return late && response.getMessageCount() == 0 && response.getConsumerCount() == 0
+        ? Optional.empty()
+        : Optional.of(new QueueCounts(response.getMessageCount(), response.getConsumerCount()));
+  }
+}
