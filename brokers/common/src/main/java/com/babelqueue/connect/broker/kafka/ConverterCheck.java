@@ -223,6 +223,14 @@ public final class ConverterCheck {
     if (!sink) {
       registries(props, warnings::put);
     }
+    if (!sink && uses(props, VALUE, STRING) && new TransformChain(props).mayHideValue()) {
+      warnings.put(
+          VALUE,
+          "If another project's transform builds its own record with a map or Struct, StringConverter"
+              + " writes Java's text for it, such as {a=1}, and the source cannot notice. Use"
+              + " JsonConverter for such values. For text, end the transforms with Cast$Value and"
+              + " spec=string, which fails on them");
+    }
     operands(props, sink, warnings::put);
     for (String prefix : new TransformChain(props).endangerDeadLetters(sink)) {
       warnings.put(

@@ -106,6 +106,12 @@ public final class TransformChain {
                     && step.is("predicate", "", ""));
   }
 
+  /** Whether a transform of unknown behaviour is followed by no cast to a string. */
+  boolean mayHideValue() {
+    return !endsInText()
+        && steps.stream().anyMatch(step -> step.name().contains(".") && !step.isDebeziumsRouter());
+  }
+
   /** The names that each RegexRouter without a predicate gives a topic, in their order. */
   public List<String> renamesOf(String topic) {
     List<String> names = new ArrayList<>(List.of(topic));

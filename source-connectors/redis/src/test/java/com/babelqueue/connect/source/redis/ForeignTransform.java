@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaBuilder;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.transforms.Transformation;
@@ -33,20 +35,28 @@ public final class ForeignTransform implements Transformation<SourceRecord> {
           record.value() instanceof byte[]
               ? record.newRecord(record.topic(), null, null, null, Schema.STRING_SCHEMA, text, null)
               : record;
-      case "rebuild" ->
-          new SourceRecord(
-              record.sourcePartition(),
-              record.sourceOffset(),
-              record.topic(),
-              null,
-              null,
-              null,
-              record.valueSchema(),
-              record.value(),
-              null,
-              record.headers());
+      case "rebuild" -> own(record, record.valueSchema(), record.value());
+      case "map" -> own(record, null, Map.of("body", text));
+      case "struct" -> {
+        Schema schema = SchemaBuilder.struct().field("body", Schema.STRING_SCHEMA).build();
+        yield own(record, schema, new Struct(schema).put("body", text));
+      }
       default -> record;
     };
+  }
+
+  private static SourceRecord own(SourceRecord record, Schema schema, Object value) {
+    return new SourceRecord(
+        record.sourcePartition(),
+        record.sourceOffset(),
+        record.topic(),
+        null,
+        null,
+        null,
+        schema,
+        value,
+        null,
+        record.headers());
   }
 
   @Override

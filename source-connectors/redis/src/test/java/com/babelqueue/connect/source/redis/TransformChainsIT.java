@@ -106,6 +106,8 @@ class TransformChainsIT {
     "nothing cast, String, '', TTTTTT",
     "rebuild, String, '', QQQQQQ",
     "rebuild, String, once, QQQQQQ",
+    "map cast, String, '', QQQQQQ",
+    "struct cast, String, '', QQQQQQ",
     "fail rebuild, ByteArray, all, [TQ]{2}Q[TQ]{3}",
     "route extract, String, '', QQQQQQ",
     "route rebuild, String, '', Q[DQ]QQQQ",
