@@ -9,10 +9,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.types.Password;
@@ -36,9 +32,6 @@ public final class SettingsReference {
   private static final String NO_GROUP = "Settings";
   private static final String HEAD =
       "| Setting | Type and default | Description |\n| --- | --- | --- |\n";
-  private static final Pattern MAIN = Pattern.compile("^\\| \\*\\*(`[^`]+`)", Pattern.MULTILINE);
-  private static final Pattern ANY = Pattern.compile("^\\| (`[^`]+`)", Pattern.MULTILINE);
-  private static final int SHOWN_OF_OTHERS = 3;
 
   private SettingsReference() {}
 
@@ -56,30 +49,15 @@ public final class SettingsReference {
   }
 
   /**
-   * A page that begins with a summary of its sections.
+   * A page of sections.
    *
    * @param sections Markdown by heading
    */
   public static String page(String title, String overview, Map<String, String> sections) {
     StringBuilder text = new StringBuilder("# " + title + "\n" + GENERATED + "\n\n" + overview);
-    text.append("\n\n| Section | Main entries |\n| --- | --- |\n");
-    sections.forEach(
-        (heading, body) -> {
-          String anchor =
-              heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w\\- ]", "").replace(' ', '-');
-          text.append("| [" + heading + "](#" + anchor + ") | " + mainEntries(body) + " |\n");
-        });
+    text.append('\n');
     sections.forEach((heading, body) -> text.append("\n## " + heading + "\n\n" + body));
     return text.toString();
-  }
-
-  /** Those in bold, or else the first few. */
-  private static String mainEntries(String body) {
-    Stream<MatchResult> entries =
-        MAIN.matcher(body).find()
-            ? MAIN.matcher(body).results()
-            : ANY.matcher(body).results().limit(SHOWN_OF_OTHERS);
-    return entries.map(entry -> entry.group(1)).collect(Collectors.joining(", "));
   }
 
   /** One table row for each setting, by group; those of high importance are bold. */
