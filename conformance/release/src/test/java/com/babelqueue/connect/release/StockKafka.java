@@ -76,6 +76,11 @@ final class StockKafka implements AutoCloseable {
     return versions;
   }
 
+  /** The folder with the version that the docs advise. */
+  static Path advised() {
+    return Path.of(System.getProperty("babelqueue.tutorial.kafka"));
+  }
+
   /** The folder with the newest version. */
   static Path newest() {
     List<Path> versions = versions();

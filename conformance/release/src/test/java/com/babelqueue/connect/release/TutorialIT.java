@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * longer, and a folder made of Kafka's published jars takes the place of the download.
  */
 class TutorialIT {
-  private static final Path KAFKA = Path.of(System.getProperty("babelqueue.tutorial.kafka"));
+  private static final Path KAFKA = StockKafka.advised();
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
 
