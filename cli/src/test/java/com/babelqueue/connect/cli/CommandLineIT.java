@@ -285,6 +285,31 @@ class CommandLineIT {
   }
 
   @Test
+  void checkNamesWhomARetryWouldDisturbUnlessItHasAReturnTopic() throws Exception {
+    kafka.createTopic("prices", 1, Map.of("cleanup.policy", "compact"));
+    for (String ending : List.of(".retry.1", ".dlq", ".return-to.shop")) {
+      kafka.createTopic("prices" + ending, 1, Map.of());
+    }
+    try (Admin admin = kafka.admin()) {
+      admin
+          .alterConsumerGroupOffsets(
+              "analytics", Map.of(new TopicPartition("prices", 0), new OffsetAndMetadata(0)))
+          .all()
+          .get();
+    }
+    String init =
+        "init sink redis --topic prices --set validate.connection=false --set retry.tiers=5s --set kafka.bootstrap.servers="
+            + kafka.bootstrapServers();
+    cli.run(init + " -o shared.json").exits(0);
+    cli.run(init + " --set topics=prices,prices.return-to.shop -o own.json").exits(0);
+
+    assertThat(cli.run("check shared.json").exits(0).out())
+        .contains("analytics", "is compacted", "prices.return-to.");
+    assertThat(cli.run("check own.json").exits(0).out())
+        .doesNotContain("analytics", "is compacted");
+  }
+
+  @Test
   void loadsPluginsOfKafkasClientFromTheClassPath(@TempDir Path other) throws Exception {
     Path file =
         Files.writeString(

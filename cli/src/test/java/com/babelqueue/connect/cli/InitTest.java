@@ -182,6 +182,16 @@ class InitTest {
     }
   }
 
+  @Test
+  void writesNothingForABrokenFile() throws IOException {
+    Path theirs = Files.writeString(folder.resolve("theirs.json"), "{\"config\":{\"sqs.url\":");
+    Path ours = folder.resolve("ours.json");
+
+    assertThat(InProcess.piped("init", "--from", theirs, "-o", ours).failure(1))
+        .contains("theirs.json", "not valid JSON");
+    assertThat(ours).doesNotExist();
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.metrics.TaskReport;
+import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.FreePorts;
 import com.babelqueue.connect.harness.TempDirectory;
 import com.babelqueue.connect.harness.TlsListener;
@@ -22,6 +24,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -213,6 +216,8 @@ class WorkerCommandsTest {
         "a.properties|transforms.y.field=f|0|Add y to transforms",
         "a.json|{\"connector.class\":\"RedisSink\",\"redis.laravel\":true,\"redis.queue\":\"orders\"}|0|queues:orders",
         "a.json|{\"connector.class\":\"RedisSource\",\"redis.laravel\":true,\"redis.queues\":\"orders\"}|0|queues:orders",
+        "a.properties|redis.queues=orders|0|Set raw for ordinary messages",
+        "a.json|{\"connector.class\":\"RedisSource\",\"tasks.max\":2,\"redis.queues\":\"orders\"}|0|consumers.per.queue",
         "a.properties|transforms.x.type=T|0|Add x to transforms",
         "a.properties|redis.queues=orders,rq:queue:default|0|a queue of RQ",
         "a.json|{\"config\":{\"connector.class\":\"C\"}}|1|no name beside it"
@@ -234,13 +239,16 @@ class WorkerCommandsTest {
 
     assertThat(check("a.properties", (source + five).getBytes(UTF_8)).exits(0).out())
         .contains("KAFKA-15591", "compression.type=zstd");
-    assertThat(check("a.properties", source.getBytes(UTF_8)).exits(0).err()).doesNotContain(five);
+    assertThat(check("a.properties", source.getBytes(UTF_8)).exits(0).err())
+        .contains("compression.type=zstd")
+        .doesNotContain(five);
     assertThat(check("a.properties", (source + once).getBytes(UTF_8)).exits(0).err())
         .contains(five, "transaction.version=2");
     Run tuned = check("a.properties", (source + once + five).getBytes(UTF_8)).exits(0);
     assertThat(tuned.out() + tuned.err()).doesNotContain("requests.per.connection");
     String sink = source.replace("Source", "Sink") + "topics=orders\n" + five;
-    assertThat(check("a.properties", sink.getBytes(UTF_8)).out()).doesNotContain("KAFKA-15591");
+    assertThat(check("a.properties", sink.getBytes(UTF_8)).toString())
+        .doesNotContain("KAFKA-15591", "zstd");
   }
 
   @Test
@@ -380,6 +388,67 @@ class WorkerCommandsTest {
                       "status", "--worker", "127.0.0.1:" + silent.getLocalPort(), "--timeout", "1s")
                   .failure(1))
           .contains("did not respond within 1 s");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RedisSource, redis.queues, shop-us, warning: shop-eu will no longer be read",
+    "RedisSource, redis.queues, shop-*, redis.queues: shop-eu -> shop-*",
+    "SqsSink, sqs.queue, shop-us, warning: shop-eu will no longer be written",
+    "PulsarSource, pulsar.topics.pattern, shop-us, selected may no longer be read",
+    "RabbitMqSink, rabbitmq.routing.key, shop-us, selected may no longer be written"
+  })
+  void applyNamesWhatChangesButNoSecret(String type, String key, String value, String words)
+      throws IOException {
+    String settings =
+        "{\"name\":\"n\",\"connector.class\":\"%s\",\"%s\":\"%s\",\"x.password\":\"%s\"}";
+    response = settings.formatted(type, key, "shop-eu", "hunter1");
+    validation = "{\"configs\":[]}";
+    Path file =
+        Files.writeString(
+            folder.resolve("n.json"), settings.formatted(type, key, value, "hunter2"));
+
+    String printed =
+        InProcess.piped("apply", file, "--worker", url, "--timeout", "2m", "--wait", "1s")
+            .toString();
+
+    assertThat(printed).contains(words, "x.password changes").doesNotContain("hunter");
+    assertThat(printed.contains("no longer")).isEqualTo(words.contains("no longer"));
+  }
+
+  @Test
+  void anUnassignedTaskIsAStall() {
+    listSources(1, "redis.uri", "redis://one");
+    response = response.replace("0, \"state\": \"RUNNING\"", "0, \"state\": \"UNASSIGNED\"");
+    validation = "{\"configs\":[]}";
+
+    assertThat(InProcess.piped("status", "--worker", url, "--timeout", "30s").exits(1).out())
+        .contains("stalled: a task is assigned to no worker");
+  }
+
+  /** A dead machine refuses no connection. The call is repeated while this machine is busy. */
+  @Test
+  void aSilentWorkerWithFiftyTasksIsNamedWithinTenSeconds() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String dead = "127.0.0.1:" + silent.getLocalPort();
+      listSources(50, "redis.uri", "redis://one");
+      response = response.replace("\"id\": 0,", "\"id\": 0, \"worker_id\": \"" + dead + "\",");
+      validation =
+          "{\"configs\":[{\"value\":{\"name\":\"%s\",\"errors\":[]}}]}".formatted(TaskReport.KEY);
+
+      Await.until(
+          "status names the worker in time",
+          Duration.ofMinutes(3),
+          () -> {
+            long begin = System.nanoTime();
+            Run run = InProcess.piped("status", "--json", "--worker", url);
+            return Duration.ofNanos(System.nanoTime() - begin).toSeconds() < 10
+                && run.json().findValuesAsText("flow_detail").stream()
+                        .filter(detail -> detail.contains(dead))
+                        .count()
+                    == 50;
+          });
     }
   }
 

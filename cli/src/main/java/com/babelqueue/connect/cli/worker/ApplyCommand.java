@@ -30,6 +30,9 @@ import picocli.CommandLine.Parameters;
       "  babelqueue-connect apply orders.json"
     })
 public final class ApplyCommand implements Callable<Integer> {
+  /** Only the broker knows which queues these settings select. */
+  private static final Set<String> ROUTES = Set.of("pulsar.topics.pattern", "rabbitmq.routing.key");
+
   private final Context context;
 
   @Parameters(
@@ -125,6 +128,10 @@ public final class ApplyCommand implements Callable<Integer> {
                     terminal.note(
                         "warning: %s will no longer be %s. To keep it, give the new connector another name."
                             .formatted(queue, before.isSource() ? "read" : "written")));
+      } else if (ROUTES.contains(key) && !before.setting(key).isEmpty()) {
+        terminal.note(
+            "warning: What %s selected may no longer be %s. To keep it, give the new connector another name."
+                .formatted(key, before.isSource() ? "read" : "written"));
       }
     }
   }

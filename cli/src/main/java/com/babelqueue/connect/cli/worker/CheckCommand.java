@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -65,10 +66,16 @@ public final class CheckCommand implements Callable<Integer> {
     check.print(servers.json());
     if (check.isValid() && !servers.json()) {
       check.entries().stream()
-          .filter(entry -> entry.connector().isOurs())
-          .flatMap(entry -> ProducerAdvice.moreRequests(entry.settings()).stream())
-          .findFirst()
-          .ifPresent(context.terminal()::note);
+          .filter(entry -> entry.connector().isOurs() && entry.connector().isSource())
+          .flatMap(
+              entry ->
+                  Stream.concat(
+                      ProducerAdvice.compression(entry.settings())
+                          .map("If Kafka is far away: "::concat)
+                          .stream(),
+                      ProducerAdvice.moreRequests(entry.settings()).stream()))
+          .distinct()
+          .forEach(context.terminal()::note);
     }
     return check.isValid() ? 0 : 1;
   }
