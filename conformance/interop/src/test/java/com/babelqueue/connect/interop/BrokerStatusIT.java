@@ -66,6 +66,7 @@ class BrokerStatusIT {
   private final List<TestBroker> brokers = new ArrayList<>();
   private final Map<TestBroker, TlsEndpoint> listeners = new HashMap<>();
   private final List<Bridge> bridges = new ArrayList<>();
+  private final Map<String, Long> lags = new HashMap<>();
   private final SoftAssertions softly = new SoftAssertions();
   private Path folder;
   private KafkaServer kafka;
@@ -179,6 +180,10 @@ class BrokerStatusIT {
             !orphans.contains(one)
                 ? "idle|flowing"
                 : (one.isSource() ? "stalled" : "unknown") + ".*" + dead + ".*");
+    // A dead task's open poll may hide some, and its last message may be unsettled.
+    orphans.stream()
+        .filter(Bridge::isSource)
+        .forEach(one -> softly.assertThat(lags.get(one.name)).as(one.name).isBetween(1L, 31L));
     softly.assertAll();
   }
 
@@ -302,6 +307,7 @@ class BrokerStatusIT {
     do {
       Thread.sleep(PAUSE.toMillis());
       for (JsonNode connector : throughOtherWorkers()) {
+        lags.put(connector.path("name").asText(), connector.path("lag").asLong());
         said.put(
             connector.path("name").asText(),
             connector.path("flow").asText()
@@ -347,7 +353,7 @@ class BrokerStatusIT {
     return ConnectWorkerProcess.start(
         settings
             .withPlugin(jars.toArray(Path[]::new))
-            .withProperty("session.timeout.ms", "60000")
+            .withLongSession()
             .withProperty("heartbeat.interval.ms", "15000")
             .withProperty("offset.flush.interval.ms", "60000"),
         "1g",

@@ -91,7 +91,7 @@ class WrongPortsIT {
         ConnectWorkerProcess.start(
             WorkerSettings.of(kafka)
                 .withProperty("offset.flush.interval.ms", "60000")
-                .withProperty("session.timeout.ms", "60000")
+                .withLongSession()
                 .withPlugin(jars.toArray(Path[]::new)),
             "256m",
             List.of(

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,6 +76,22 @@ class UnknownSettingsTest {
       })
   void anotherKeyIsOnlyWarnedOf(String key) {
     assertThat(unknown(key)).singleElement().matches(found -> !found.isMistake());
+  }
+
+  @Test
+  void anotherVendorsKeyNamesOursAndTheMessageFormat() {
+    ConfigDef sqs =
+        Setting.define(
+            new ConfigDef(DEFINITION),
+            Setting.text("sqs.queues").low(""),
+            Setting.text("sqs.endpoint").low(""));
+
+    assertThat(UnknownSettings.in(Map.of("sqs.url", "x"), sqs, List.of()))
+        .map(Unknown::message)
+        .singleElement()
+        .asString()
+        .contains("sqs.queues", "message.format=raw")
+        .doesNotContain("sqs.endpoint");
   }
 
   @ParameterizedTest

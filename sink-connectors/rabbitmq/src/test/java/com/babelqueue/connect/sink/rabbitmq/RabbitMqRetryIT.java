@@ -341,6 +341,38 @@ class RabbitMqRetryIT {
   }
 
   @Test
+  void transformsMustNotSeeAReturnTopic() {
+    Map<String, String> sink =
+        with(
+            sink("routed"),
+            "name",
+            "routed",
+            "validate.connection",
+            "false",
+            "topics",
+            "routed,routed.return-to.a",
+            "transforms",
+            "back",
+            "transforms.back.type",
+            "org.apache.kafka.connect.transforms.RegexRouter",
+            "transforms.back.regex",
+            "(.+)",
+            "transforms.back.replacement",
+            "$1");
+    String type = sink.get("connector.class");
+
+    assertThat(stage.rest().validate(type, sink))
+        .singleElement()
+        .asString()
+        .contains("would see the return topic");
+    assertThat(
+            stage
+                .rest()
+                .validate(type, with(sink, "transforms.back.regex", "(.+)[.]return-to[.].+")))
+        .isEmpty();
+  }
+
+  @Test
   void eventsWithoutASubscriberAreCountedAndHoldUpNoOther() throws Exception {
     stage.createTopic("events");
     broker.createQueue("subscriber");

@@ -224,7 +224,7 @@ class ServiceBusAzureIT {
             ConnectWorkerProcess.startIn(
                 environment,
                 WorkerSettings.of(kafka)
-                    .withProperty("session.timeout.ms", "60000")
+                    .withLongSession()
                     .withPlugin(
                         PluginJar.underTest(), PluginJar.of("source-connectors/servicebus")),
                 "320m",

@@ -13,6 +13,7 @@ import com.babelqueue.connect.source.TestEnvelopes;
 import com.babelqueue.connect.source.TestSourceConfig;
 import com.babelqueue.connect.source.engine.EngineWalk;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -87,8 +88,32 @@ class TopicChoiceTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"Shop:Placed, false, 1", "Shop:Placed, true, 0", "'Shop:Placed,orders', false, 0"})
+  void validationRefusesQueuesOfWhichNoneGivesALegalTopic(
+      String queues, String sanitize, int errors) {
+    List<String> problems = new ArrayList<>();
+    TopicCheck.queueNames(
+        new TestSourceConfig(
+            TestSourceConfig.settings(
+                "kafka.topic",
+                "${queue}",
+                "kafka.topic.sanitize",
+                sanitize,
+                "scripted.queues",
+                queues)),
+        (key, text) -> problems.add(text));
+
+    assertThat(problems)
+        .hasSize(errors)
+        .allMatch(text -> text.endsWith("[Shop:Placed]; set kafka.topic.sanitize=true"));
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "events/subscriptions/s-a,events_subscriptions_s-a,1500",
+    "Shop:Placed,Shop_Placed,1500",
+    "Order Placed,Order_Placed,1500",
+    "dev/AA:BB:CC/temp,dev_AA_BB_CC_temp,1500",
     "::consumer_offsets,__consumer_offsets.dlq,"
   })
   void ordinaryNamesBecomeTopicsButNoInternalOne(String queue, String topic, Long time) {
