@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * What a task knows of its queues. Each is inspected once, and not after every reconnect, since
@@ -14,6 +15,7 @@ import java.util.Map;
  */
 final class InspectedQueues {
   private final Map<String, DeliveryLimit> limits = new HashMap<>();
+  private final Set<String> quorumQueues = new HashSet<>();
 
   /** Whether none has passed its inspection yet. */
   boolean isEmpty() {
@@ -28,11 +30,18 @@ final class InspectedQueues {
   void update(RabbitMqSourceConfig config, RabbitMqFailures failures, Connection connection)
       throws BrokerException {
     limits.keySet().retainAll(new HashSet<>(config.queues()));
+    quorumQueues.retainAll(limits.keySet());
     List<String> added =
         config.queues().stream().filter(queue -> !limits.containsKey(queue)).toList();
     if (!added.isEmpty()) {
-      limits.putAll(new QueueInspection(config, failures, connection).run(added));
+      QueueInspection inspection = new QueueInspection(config, failures, connection);
+      limits.putAll(inspection.run(added));
+      quorumQueues.addAll(inspection.quorumQueues());
     }
+  }
+
+  List<String> quorumQueues() {
+    return List.copyOf(quorumQueues);
   }
 
   DeliveryLimit deliveryLimit(String queue) {

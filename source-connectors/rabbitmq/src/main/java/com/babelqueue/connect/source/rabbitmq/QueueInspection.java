@@ -54,6 +54,9 @@ final class QueueInspection {
   /** Queues of which the broker does not say how they were declared; any of the threads adds. */
   private final Queue<String> untold = new ConcurrentLinkedQueue<>();
 
+  /** Any of the threads adds. */
+  private final Queue<String> quorumQueues = new ConcurrentLinkedQueue<>();
+
   /**
    * @param connection open; each look takes a channel of its own, since a refusal closes it
    */
@@ -112,6 +115,36 @@ final class QueueInspection {
         named < dropping.size() ? " and " + (dropping.size() - named) + " more" : "",
         DEAD_LETTER_EXCHANGE,
         RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY);
+  }
+
+  /** The quorum queues that {@link #run} has found. */
+  List<String> quorumQueues() {
+    return List.copyOf(quorumQueues);
+  }
+
+  /**
+   * Waits until quorum queues respond, or the time is up. A slow one serves a new consumer before
+   * it requeues what the last one left, so later messages would overtake those.
+   */
+  void awaitResponses(List<String> queues, Duration limit) throws BrokerException {
+    long end = System.nanoTime() + limit.toNanos();
+    if (!queues.isEmpty()) {
+      ask(queues, queue -> respondsBy(queue, end));
+    }
+  }
+
+  private boolean respondsBy(String queue, long end) {
+    try (Channel channel = connection.createChannel()) {
+      while (channel != null && System.nanoTime() - end < 0) {
+        if (QueueCounts.of(channel, queue, System::nanoTime).isPresent()) {
+          return true;
+        }
+      }
+    } catch (IOException | TimeoutException | ShutdownSignalException e) {
+      // Consuming needs no count, and reports a lost queue or connection itself.
+      LOG.debug("Cannot count the messages of queue {}", queue, e);
+    }
+    return false;
   }
 
   /** Whether any queue has messages ready. */
@@ -201,6 +234,9 @@ final class QueueInspection {
             ? QueueProperties.ofQuorum(queue, connection, failures)
             : QueueProperties.of(queue, connection, failures);
     requireKeeping(queue, properties);
+    if (kind == Kind.QUORUM) {
+      quorumQueues.add(queue);
+    }
     return kind == Kind.QUORUM
         ? limit(
             properties.map(QueueProperties::deliveryLimit).orElse(null),

@@ -73,6 +73,8 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
       opened.lookForQueues(config);
     }
     inspected.update(config, connections.failures(), opened.connection());
+    new QueueInspection(config, connections.failures(), opened.connection())
+        .awaitResponses(inspected.quorumQueues(), REQUEUE_WAIT);
   }
 
   @Override

@@ -166,6 +166,22 @@ class RabbitMqFlowTest extends ReceiverFixture {
   }
 
   @Test
+  void aRestartKeepsTheOrderOfASlowQuorumQueue() throws Exception {
+    declare("quorum");
+    publishNumbers(200);
+    open(Map.of("max.in.flight.messages", "100"));
+    List<Delivery> held = receive(100);
+
+    broker.freezeQueue(queue, Duration.ofMillis(1_500));
+    receiver.drain(LIMIT);
+    receiver.release(held);
+    receiver.close();
+    open(Map.of());
+
+    assertThat(bodies(receiveAsTheEngineDoes(200))).isEqualTo(numbers(1, 200));
+  }
+
+  @Test
   void aSlowQuorumQueueNeverHasADepthOfZero() throws Exception {
     declare("quorum");
     publishNumbers(5);
