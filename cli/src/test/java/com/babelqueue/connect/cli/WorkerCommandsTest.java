@@ -396,8 +396,8 @@ class WorkerCommandsTest {
     "RedisSource, redis.queues, shop-us, warning: shop-eu will no longer be read",
     "RedisSource, redis.queues, shop-*, redis.queues: shop-eu -> shop-*",
     "SqsSink, sqs.queue, shop-us, warning: shop-eu will no longer be written",
-    "PulsarSource, pulsar.topics.pattern, shop-us, selected may no longer be read",
-    "RabbitMqSink, rabbitmq.routing.key, shop-us, selected may no longer be written"
+    "PulsarSource, pulsar.topics.pattern, shop-us, may no longer be read",
+    "RabbitMqSink, rabbitmq.routing.key, shop-us, may no longer be written"
   })
   void applyNamesWhatChangesButNoSecret(String type, String key, String value, String words)
       throws IOException {

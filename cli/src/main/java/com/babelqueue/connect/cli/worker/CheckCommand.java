@@ -71,7 +71,7 @@ public final class CheckCommand implements Callable<Integer> {
               entry ->
                   Stream.concat(
                       ProducerAdvice.compression(entry.settings())
-                          .map("If Kafka is far away: "::concat)
+                          .map("Tip for a distant Kafka: "::concat)
                           .stream(),
                       ProducerAdvice.moreRequests(entry.settings()).stream()))
           .distinct()

@@ -229,7 +229,7 @@ public final class ConverterCheck {
           "If another project's transform builds its own record with a map or Struct, StringConverter"
               + " writes Java's text for it, such as {a=1}, and the source cannot notice. Use"
               + " JsonConverter for such values. For text, end the transforms with Cast$Value and"
-              + " spec=string, which fails on them");
+              + " spec=string, so that a map or Struct fails instead");
     }
     operands(props, sink, warnings::put);
     for (String prefix : new TransformChain(props).endangerDeadLetters(sink)) {
