@@ -7,6 +7,8 @@ import com.rabbitmq.client.DefaultConsumer;
 import com.rabbitmq.client.Envelope;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -53,13 +55,17 @@ final class WaitingRedeliveries {
     }
     long end = System.nanoTime() + limit.toNanos();
     Map<Channel, Taker> latest = new HashMap<>();
-    for (String queue : queues) {
+    Deque<String> waiting = new ArrayDeque<>(queues);
+    while (!waiting.isEmpty()) {
+      String queue = waiting.remove();
       Channel channel = channels.of(queue);
       boolean more = true;
       while (more && System.nanoTime() - end < 0) {
         Optional<QueueCounts> counts = QueueCounts.of(channel, queue, System::nanoTime);
         if (counts.isEmpty()) {
-          continue;
+          // The others go first, so that a silent queue does not use up their time.
+          waiting.add(queue);
+          break;
         }
         int count = Math.min(Math.min(STEP, capacity), counts.get().messages());
         if (count == 0) {

@@ -166,6 +166,32 @@ class RabbitMqFlowTest extends ReceiverFixture {
   }
 
   @Test
+  void aSilentQuorumQueueDoesNotCostAnotherItsOrderAtAStop() throws Exception {
+    List<String> both = List.of(queue, queue + "-other");
+    for (String each : both) {
+      broker.createQueue(each, Map.of("x-queue-type", "quorum"));
+      broker.send(each, numbers(1, 100));
+      open(Map.of("rabbitmq.queues", each));
+      receive(100);
+      receiver.close();
+      Await.until("they are requeued", LIMIT, () -> broker.ready(each) == 100);
+    }
+    open(Map.of("rabbitmq.queues", String.join(",", both), "max.in.flight.messages", "40"));
+    String silent = receive(1).get(0).queue();
+    String healthy = both.get(1 - both.indexOf(silent));
+    Await.until("the other delivers", LIMIT, () -> receive(1).get(0).queue().equals(healthy));
+
+    broker.freezeQueue(silent, Duration.ofSeconds(6));
+    receiver.drain(Duration.ofSeconds(5));
+    receiver.close();
+
+    Await.until("they are requeued", LIMIT, () -> broker.ready(healthy) == 100);
+    assertThat(broker.take(healthy, 100, LIMIT))
+        .map(message -> message.text())
+        .isEqualTo(numbers(1, 100));
+  }
+
+  @Test
   void aRestartKeepsTheOrderOfASlowQuorumQueue() throws Exception {
     declare("quorum");
     publishNumbers(200);
