@@ -126,11 +126,11 @@ public final class ApplyCommand implements Callable<Integer> {
             .forEach(
                 queue ->
                     terminal.note(
-                        "warning: %s will no longer be %s. To keep it too, apply the old settings under another name."
+                        "warning: %s will no longer be %s. If you meant to add a connector, restore this one and give the new one another name."
                             .formatted(queue, before.isSource() ? "read" : "written")));
       } else if (ROUTES.contains(key) && !before.setting(key).isEmpty()) {
         terminal.note(
-            "warning: The queues of the old %s may no longer be %s. To keep them too, apply the old settings under another name."
+            "warning: The queues of the old %s may no longer be %s. If you meant to add a connector, restore this one and give the new one another name."
                 .formatted(key, before.isSource() ? "read" : "written"));
       }
     }
