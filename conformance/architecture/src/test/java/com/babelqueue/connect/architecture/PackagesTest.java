@@ -60,6 +60,11 @@ class PackagesTest {
     usesOnly("source.", concern, SOURCE, "");
   }
 
+  @Test
+  void whatFollowsConnectsCallOrderKnowsNeitherTheEngineNorTheMapper() {
+    usesOnly("source.", "watch", SOURCE, "offsets");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "tls,''",
@@ -138,6 +143,7 @@ class PackagesTest {
         .resideInAnyPackage(
             ROOT + "source.engine",
             ROOT + "source.mapping",
+            ROOT + "source.watch",
             ROOT + "source.offsets",
             ROOT + "source.assignment")
         .check(Modules.all().shippedClasses());

@@ -6,7 +6,8 @@
  *
  * <p>Of the packages below, a broker uses only {@code flow}. {@code engine} moves messages and has
  * the path of one; {@code mapping} makes records, {@code offsets} their offsets; {@code flow}
- * limits what a broker delivers ahead; {@code assignment} gives queues to tasks.
+ * limits what a broker delivers ahead; {@code assignment} gives queues to tasks; {@code watch}
+ * follows a record through Connect.
  */
 @NullMarked
 package com.babelqueue.connect.source;

@@ -9,6 +9,7 @@ import com.babelqueue.connect.source.mapping.Poison;
 import com.babelqueue.connect.source.mapping.RecordMapper;
 import com.babelqueue.connect.source.mapping.RecordMappingResult;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
+import com.babelqueue.connect.source.watch.WatchedMessage.Drop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -176,7 +177,7 @@ final class DeliveryProcessor {
     metrics.dropped.increment();
     Outcome outcome = drops.of(message);
     if (outcome == Outcome.SETTLE) {
-      if (message.drop == InFlightMessage.Drop.UNKNOWN) {
+      if (message.drop == Drop.UNKNOWN) {
         warnings.warn(
             "unknown drop",
             "Task {} acknowledges {}, whose record a transform filtered or failed on. Give the worker its JMX reporter, so that a failed one is kept",

@@ -3,7 +3,7 @@ package com.babelqueue.connect.source.engine;
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.SourceConfig.DroppedRecords;
-import com.babelqueue.connect.source.engine.InFlightMessage.Drop;
+import com.babelqueue.connect.source.watch.WatchedMessage.Drop;
 
 /**
  * Decides about a message whose record Connect dropped (SOURCE-17). A refusal may be an outage, so

@@ -2,7 +2,7 @@ package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.envelope.PutAsideHeaders;
 import com.babelqueue.connect.source.Delivery;
-import com.babelqueue.connect.source.offsets.TrackedDelivery;
+import com.babelqueue.connect.source.watch.WatchedMessage;
 import java.util.List;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * One message from its receipt to its settlement, with all that changes meanwhile. Owned by the
  * engine's thread, except where a field says otherwise.
  */
-final class InFlightMessage extends TrackedDelivery {
+final class InFlightMessage extends WatchedMessage {
   /**
    * In the order in which a message passes them. It may skip any, and return to {@link #HELD} after
    * Connect dropped its record or the broker refused its rejection.
@@ -34,16 +34,6 @@ final class InFlightMessage extends TrackedDelivery {
     CLOSED
   }
 
-  /** Why Connect drops a record. */
-  enum Drop {
-    FILTERED,
-    /** Filtered, or failed in a transform; a worker without JMX does not say. */
-    UNKNOWN,
-    REFUSED,
-    /** Kafka refuses a batch as a whole, perhaps for another record. */
-    BATCH_REFUSED
-  }
-
   private final int number;
   private final long receivedAt;
   private State state = State.RECEIVED;
@@ -60,12 +50,6 @@ final class InFlightMessage extends TrackedDelivery {
    * How many records Connect had taken with its last one; 0 before. Written by the task's thread.
    */
   private volatile long takenAs;
-
-  /** Why Connect dropped its record, if it did. Connect's threads write it before they report. */
-  volatile Drop drop = Drop.FILTERED;
-
-  /** Whether a dead letter took the place of its refused record. Written by the task's thread. */
-  volatile boolean replaced;
 
   /** Whether the mapper made a dead letter of it. */
   boolean deadLetter;

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
+import com.babelqueue.connect.source.watch.BridgeSourceRecord;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -173,11 +174,11 @@ public final class RecordHandoff {
     lock.lock();
     try {
       for (BridgeSourceRecord record : records) {
-        if (!record.message().isOpen() && unreported.remove(record.message())) {
-          removed.add(record.message());
+        if (!messageOf(record).isOpen() && unreported.remove(messageOf(record))) {
+          removed.add(messageOf(record));
         }
       }
-      records.removeIf(record -> !record.message().isOpen());
+      records.removeIf(record -> !messageOf(record).isOpen());
       return removed;
     } finally {
       lock.unlock();
@@ -297,8 +298,8 @@ public final class RecordHandoff {
         BridgeSourceRecord record = records.removeFirst();
         batch.add(record);
         if (record.isLast()) {
-          record.message().taken(before + batch.size());
-          lastWasAlone = record.message().alone;
+          messageOf(record).taken(before + batch.size());
+          lastWasAlone = messageOf(record).alone;
           if (batch.size() >= max || needsOwnBatch()) {
             break;
           }
@@ -313,7 +314,7 @@ public final class RecordHandoff {
   }
 
   private boolean needsOwnBatch() {
-    return lastWasAlone || (!records.isEmpty() && records.getFirst().message().alone);
+    return lastWasAlone || (!records.isEmpty() && messageOf(records.getFirst()).alone);
   }
 
   private boolean mayTake() {
@@ -330,7 +331,7 @@ public final class RecordHandoff {
     if (!(record instanceof BridgeSourceRecord own) || own.isReplaced()) {
       return false;
     }
-    (inKafka ? acknowledged : droppedSincePoll).add(own.message());
+    (inKafka ? acknowledged : droppedSincePoll).add(messageOf(own));
     if (answered.incrementAndGet() >= taken && awaitsAnswers) {
       lock.lock();
       try {
@@ -415,5 +416,9 @@ public final class RecordHandoff {
   /** The topic of the oldest of them. Engine's thread. */
   String oldestTopic() {
     return unreported.isEmpty() ? "" : unreported.iterator().next().topic();
+  }
+
+  private static InFlightMessage messageOf(BridgeSourceRecord record) {
+    return (InFlightMessage) record.message();
   }
 }

@@ -1,6 +1,8 @@
 package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
+import com.babelqueue.connect.source.watch.AbortedBatch;
+import com.babelqueue.connect.source.watch.BridgeSourceRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

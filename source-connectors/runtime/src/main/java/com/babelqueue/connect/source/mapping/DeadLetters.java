@@ -6,6 +6,7 @@ import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.envelope.PoisonRecord;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
+import com.babelqueue.connect.source.watch.PartRecord;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.util.ArrayList;

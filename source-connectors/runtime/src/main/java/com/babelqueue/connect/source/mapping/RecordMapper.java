@@ -8,6 +8,7 @@ import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
+import com.babelqueue.connect.envelope.PutAsideHeaders;
 import com.babelqueue.connect.envelope.Refusal;
 import com.babelqueue.connect.envelope.VersionGate;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -17,10 +18,13 @@ import com.babelqueue.connect.source.SourceConfig.AttemptsWrite;
 import com.babelqueue.connect.source.SourceConfig.OversizePolicy;
 import com.babelqueue.connect.source.SourceConfig.PoisonPolicy;
 import com.babelqueue.connect.source.SourceConfig.TimestampSource;
+import com.babelqueue.connect.source.watch.MessageRecord;
+import com.babelqueue.connect.source.watch.RecordOrigin;
 import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  * Decides what a delivery becomes: gate first, then decode, then accept, then check what Kafka
  * would refuse (GATE-1, CON-4, POI-1), so that a record handed to Connect can be written.
  *
- * <p>Used by the engine's thread, unless a method says otherwise.
+ * <p>Used by the engine's thread, and as a {@link RecordOrigin} by the task's.
  */
-public final class RecordMapper {
+public final class RecordMapper implements RecordOrigin {
   private static final EscapingLogger LOG = EscapingLogger.of(RecordMapper.class);
 
   private static final RecordMappingResult OUT_OF_MEMORY =
@@ -45,9 +49,9 @@ public final class RecordMapper {
   private final Clock clock;
   private final MessageFormat format;
   private final EnvelopeScanner scanner;
-  final RecordValues values;
-  final DeadLetters deadLetters;
-  final boolean hasTransforms;
+  private final RecordValues values;
+  private final DeadLetters deadLetters;
+  private final boolean hasTransforms;
   private final TransformChain chain;
   private final boolean needsTimestamps;
   private final RecordHeaders headers;
@@ -212,18 +216,38 @@ public final class RecordMapper {
     return refuse(delivery, Poison.OF_REFUSED);
   }
 
-  /** Its dead letter; null where {@code poison.policy} wants none. Any thread. */
-  @Nullable MessageRecord letterOfRefused(Delivery delivery) {
+  @Override
+  public @Nullable MessageRecord letterOfRefused(Delivery delivery) {
     return poisonPolicy == PoisonPolicy.REJECT || poisonPolicy == PoisonPolicy.FAIL
         ? null
         : new MessageRecord(
             deadLetters.whole(ordinary(delivery), Poison.OF_REFUSED), delivery, this);
   }
 
-  /**
-   * Whether the routers give this name to the ordinary records of the message's queue. Any thread.
-   */
-  boolean routesRecordsTo(String topic, Delivery delivery) {
+  @Override
+  public boolean hasTransforms() {
+    return hasTransforms;
+  }
+
+  @Override
+  public SourceRecord transformed(Delivery delivery, SourceRecord before, SourceRecord copy) {
+    return PutAsideHeaders.areOf(copy)
+        ? deadLetters.routed(delivery, before.topic(), copy)
+        : values.withoutBase64(before.value(), copy);
+  }
+
+  @Override
+  public @Nullable Object forConverter(@Nullable Object value, Delivery delivery) {
+    return values.forConverter(value, delivery);
+  }
+
+  @Override
+  public @Nullable Schema wrapperOf(@Nullable Schema letter) {
+    return values.wraps(letter) ? RecordValues.WRAPPED_LETTER : null;
+  }
+
+  @Override
+  public boolean routesRecordsTo(String topic, Delivery delivery) {
     return chain.renamesOf(topics.ofQueue(delivery)).contains(topic);
   }
 

@@ -6,6 +6,8 @@ import com.babelqueue.connect.envelope.Refusal;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
+import com.babelqueue.connect.source.watch.RecordProgress;
+import com.babelqueue.connect.source.watch.StandIns;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Collection;

@@ -8,6 +8,7 @@ import com.babelqueue.connect.source.TestSourceConfig;
 import com.babelqueue.connect.source.TestTicker;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import com.babelqueue.connect.source.offsets.TransactionsOfConnect;
+import com.babelqueue.connect.source.watch.BridgeSourceRecord;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;

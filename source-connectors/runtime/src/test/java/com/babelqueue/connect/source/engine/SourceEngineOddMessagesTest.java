@@ -10,6 +10,7 @@ import com.babelqueue.connect.source.DeliveryBuilder;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.TestEnvelopes;
 import com.babelqueue.connect.source.mapping.RecordSize;
+import com.babelqueue.connect.source.watch.BridgeSourceRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

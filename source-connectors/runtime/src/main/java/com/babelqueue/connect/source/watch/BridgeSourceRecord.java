@@ -1,7 +1,5 @@
-package com.babelqueue.connect.source.engine;
+package com.babelqueue.connect.source.watch;
 
-import com.babelqueue.connect.source.mapping.MessageRecord;
-import com.babelqueue.connect.source.mapping.RecordProgress;
 import java.util.Map;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.header.Header;
@@ -15,16 +13,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Equality is identity: two messages with the same content must stay two (CONNECT-4).
  */
-final class BridgeSourceRecord extends SourceRecord {
-  private final InFlightMessage message;
+public final class BridgeSourceRecord extends SourceRecord {
+  private final WatchedMessage message;
   private final SourceRecord content;
   private final boolean last;
 
   /** Whether a dead letter has taken its place; owned by the task's thread. */
   private boolean replaced;
 
-  BridgeSourceRecord(
-      InFlightMessage message,
+  public BridgeSourceRecord(
+      WatchedMessage message,
       SourceRecord content,
       Map.Entry<? extends Map<String, ?>, ? extends Map<String, ?>> offset,
       boolean last) {
@@ -44,12 +42,12 @@ final class BridgeSourceRecord extends SourceRecord {
     this.last = last;
   }
 
-  InFlightMessage message() {
+  public WatchedMessage message() {
     return message;
   }
 
   /** Whether no other record of its message follows. */
-  boolean isLast() {
+  public boolean isLast() {
     return last;
   }
 
@@ -69,12 +67,12 @@ final class BridgeSourceRecord extends SourceRecord {
         message, letter, Map.entry(sourcePartition(), sourceOffset()), last);
   }
 
-  boolean isReplaced() {
+  public boolean isReplaced() {
     return replaced;
   }
 
   /** See {@link MessageRecord#follow}. */
-  SourceRecord follow(SourceRecord copy) {
+  public SourceRecord follow(SourceRecord copy) {
     return content instanceof MessageRecord own ? own.follow(copy) : copy;
   }
 

@@ -1,4 +1,4 @@
-package com.babelqueue.connect.source.mapping;
+package com.babelqueue.connect.source.watch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -24,7 +24,7 @@ public final class RecordProgress {
   /** Of Java's text for a byte array, such as {@code [B@7b4ceb}; one in 30,000 is shorter. */
   private static final int SHORTEST_ADDRESS = 8;
 
-  static final int LONGEST_ADDRESS = 11;
+  public static final int LONGEST_ADDRESS = 11;
 
   Step step = Step.UNWATCHED;
 

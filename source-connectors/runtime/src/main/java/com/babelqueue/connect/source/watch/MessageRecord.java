@@ -1,9 +1,9 @@
-package com.babelqueue.connect.source.mapping;
+package com.babelqueue.connect.source.watch;
 
 import com.babelqueue.connect.envelope.PutAsideHeaders;
 import com.babelqueue.connect.source.Callers;
 import com.babelqueue.connect.source.Delivery;
-import com.babelqueue.connect.source.mapping.RecordProgress.Step;
+import com.babelqueue.connect.source.watch.RecordProgress.Step;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.data.Struct;
@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
 public final class MessageRecord extends SourceRecord {
   private final SourceRecord content;
   private final Delivery delivery;
-  private final RecordMapper mapper;
+  private final RecordOrigin mapper;
   private final RecordProgress progress;
   private final boolean deadLetter;
 
-  MessageRecord(SourceRecord content, Delivery delivery, RecordMapper mapper) {
+  public MessageRecord(SourceRecord content, Delivery delivery, RecordOrigin mapper) {
     this(content, delivery, mapper, new RecordProgress());
   }
 
   private MessageRecord(
-      SourceRecord content, Delivery delivery, RecordMapper mapper, RecordProgress progress) {
+      SourceRecord content, Delivery delivery, RecordOrigin mapper, RecordProgress progress) {
     super(
         content.sourcePartition(),
         content.sourceOffset(),
@@ -73,7 +73,7 @@ public final class MessageRecord extends SourceRecord {
   @Override
   public Headers headers() {
     if (progress.step == Step.TRANSFORMS
-        && (!mapper.hasTransforms || Callers.transform().isEmpty())) {
+        && (!mapper.hasTransforms() || Callers.transform().isEmpty())) {
       progress.step = Step.CONVERTERS;
     }
     return content.headers();
@@ -91,10 +91,11 @@ public final class MessageRecord extends SourceRecord {
   @Override
   public @Nullable Object value() {
     if (progress.step == Step.CONVERTERS) {
+      Schema wrapper = wrapper();
       Object value =
-          isWrapped()
-              ? new Struct(RecordValues.WRAPPED_LETTER).put("body", content.value())
-              : mapper.values.forConverter(content.value(), delivery);
+          wrapper != null
+              ? new Struct(wrapper).put("body", content.value())
+              : mapper.forConverter(content.value(), delivery);
       progress.saw(value);
       progress.converted = true;
       return value;
@@ -105,8 +106,9 @@ public final class MessageRecord extends SourceRecord {
 
   @Override
   public @Nullable Schema valueSchema() {
-    if (isWrapped()) {
-      return RecordValues.WRAPPED_LETTER;
+    Schema wrapper = wrapper();
+    if (wrapper != null) {
+      return wrapper;
     }
     return standIn() == null && !isHidden() ? content.valueSchema() : null;
   }
@@ -121,10 +123,10 @@ public final class MessageRecord extends SourceRecord {
     return standIn() == null ? content.keySchema() : null;
   }
 
-  private boolean isWrapped() {
-    return deadLetter
-        && progress.step == Step.CONVERTERS
-        && mapper.values.wraps(content.valueSchema());
+  private @Nullable Schema wrapper() {
+    return deadLetter && progress.step == Step.CONVERTERS
+        ? mapper.wrapperOf(content.valueSchema())
+        : null;
   }
 
   private boolean isHidden() {
@@ -132,19 +134,12 @@ public final class MessageRecord extends SourceRecord {
   }
 
   private @Nullable SchemaAndValue standIn() {
-    return deadLetter && mapper.hasTransforms ? StandIns.of(content) : null;
+    return deadLetter && mapper.hasTransforms() ? StandIns.of(content) : null;
   }
 
   /** What goes on in place of a transform's copy of this record. */
   public SourceRecord follow(SourceRecord copy) {
-    SourceRecord next;
-    if (deadLetter) {
-      next = intact(copy);
-    } else if (PutAsideHeaders.areOf(copy)) {
-      next = mapper.deadLetters.routed(delivery, topic(), copy);
-    } else {
-      next = mapper.values.withoutBase64(content.value(), copy);
-    }
+    SourceRecord next = deadLetter ? intact(copy) : mapper.transformed(delivery, content, copy);
     return new MessageRecord(next, delivery, mapper, progress);
   }
 

@@ -1,4 +1,4 @@
-package com.babelqueue.connect.source.engine;
+package com.babelqueue.connect.source.watch;
 
 import java.time.Duration;
 import java.util.AbstractList;
@@ -12,7 +12,7 @@ import org.apache.kafka.connect.source.SourceRecord;
  * them, and logs an error for each that its producer had not sent yet (CONNECT-23). So their end
  * comes a moment late. Task's thread.
  */
-final class AbortedBatch extends AbstractList<SourceRecord> {
+public final class AbortedBatch extends AbstractList<SourceRecord> {
   private static final Duration SENDING = Duration.ofMillis(50);
 
   private final List<SourceRecord> records;
@@ -21,7 +21,7 @@ final class AbortedBatch extends AbstractList<SourceRecord> {
   /**
    * @param settings the task's; a producer that lingers for a second or more is not waited for
    */
-  AbortedBatch(List<SourceRecord> records, Map<String, String> settings) {
+  public AbortedBatch(List<SourceRecord> records, Map<String, String> settings) {
     String linger = String.valueOf(settings.get("producer.override.linger.ms"));
     this.records = records;
     this.wait = SENDING.plusMillis(linger.matches("\\d{1,3}") ? Long.parseLong(linger) : 0);

@@ -1,4 +1,4 @@
-package com.babelqueue.connect.source.mapping;
+package com.babelqueue.connect.source.watch;
 
 import com.babelqueue.connect.source.Callers;
 import java.util.Map;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Lets a dead letter pass Kafka's transforms of fields, which fail on bytes and text. They are
  * shown something that they accept, and their copy is discarded. Stateless.
  */
-final class StandIns {
+public final class StandIns {
   private static final String STOCK = "org.apache.kafka.connect.transforms.";
 
   /** The others let null pass, which SetSchemaMetadata needs. */
@@ -35,7 +35,7 @@ final class StandIns {
   }
 
   /** The simple name of the calling transform if it is Kafka's, otherwise empty. */
-  static String stockCaller() {
+  public static String stockCaller() {
     String name = Callers.transform();
     return name.startsWith(STOCK) ? name.substring(STOCK.length()) : "";
   }

@@ -1,4 +1,4 @@
-package com.babelqueue.connect.source.mapping;
+package com.babelqueue.connect.source.watch;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -6,13 +6,13 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /** One part of a dead letter. Its value is copied only when Connect sends it, to spare the heap. */
-final class PartRecord extends SourceRecord {
+public final class PartRecord extends SourceRecord {
   private final byte[] content;
   private final int from;
   private final int to;
 
   /** A record like the given one, whose value is a range of the content. */
-  PartRecord(SourceRecord like, byte[] content, int from, int to) {
+  public PartRecord(SourceRecord like, byte[] content, int from, int to) {
     super(
         null,
         null,

@@ -1,4 +1,4 @@
-package com.babelqueue.connect.source.engine;
+package com.babelqueue.connect.source.watch;
 
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.kafka.TransformChain;
@@ -6,9 +6,9 @@ import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.SourceConfig.DroppedRecords;
-import com.babelqueue.connect.source.engine.InFlightMessage.Drop;
-import com.babelqueue.connect.source.mapping.RecordProgress.Step;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
+import com.babelqueue.connect.source.watch.RecordProgress.Step;
+import com.babelqueue.connect.source.watch.WatchedMessage.Drop;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Iterator;
