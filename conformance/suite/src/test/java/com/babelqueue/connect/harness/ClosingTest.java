@@ -2,6 +2,7 @@ package com.babelqueue.connect.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What the harness starts must be gone after close: threads that keep a JVM alive, and files. */
+@SystemTest
 class ClosingTest {
 
   @Test

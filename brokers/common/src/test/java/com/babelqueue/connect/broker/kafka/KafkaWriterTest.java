@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.FreePorts;
 import com.babelqueue.connect.harness.KafkaServer;
@@ -53,6 +54,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Against a real Kafka with users, and against servers that are not Kafka. */
+@SystemTest
 class KafkaWriterTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.harness.TopicReader;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Our own Kafka clients on a real Kafka that has the rules of Amazon MSK Serverless. */
+@SystemTest
 class MskServerlessTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final String NOT_READY = "not-ready";

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Protocol.Command;
 
+@SystemTest
 class RedisExpiringKeysTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Duration LIMIT = Duration.ofSeconds(60);

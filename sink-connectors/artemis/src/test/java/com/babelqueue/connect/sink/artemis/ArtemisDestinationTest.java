@@ -9,6 +9,7 @@ import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
 import com.babelqueue.connect.contract.SendProbe.Outcome;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.sink.Send;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -19,6 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Queues, topics and full addresses of a real broker. */
+@SystemTest
 class ArtemisDestinationTest extends SenderFixture {
   @Test
   void aQueueMayBeNamedInFull() throws Exception {

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.TcpProxy;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A connection that is lost, against a real broker. */
+@SystemTest
 class ArtemisSenderOutageTest extends SenderFixture {
   private static final String SINGLE = "amqp://127.0.0.1:%d";
   private static final String FAILOVER = "failover:(amqp://127.0.0.1:%d)";

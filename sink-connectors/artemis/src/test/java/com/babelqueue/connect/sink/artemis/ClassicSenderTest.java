@@ -15,6 +15,7 @@ import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
 import com.babelqueue.connect.contract.SendProbe.Outcome;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.testbroker.artemis.ClassicTestBroker;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Where ActiveMQ Classic takes the same for something else, or has nothing like it. */
+@SystemTest
 class ClassicSenderTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.pulsar.EncodedSchema;
 import com.babelqueue.connect.broker.pulsar.SchemaHeader;
 import com.babelqueue.connect.contract.SendProbe;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.sink.OutboundMessage;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Under which schema a real broker stores each message, and which ones are dead letters. */
+@SystemTest
 class PulsarSchemaSendTest extends SenderFixture {
   private static final String WITH_QTY = avro("{\"name\":\"qty\",\"type\":\"int\",\"default\":0},");
   private static final String WITHOUT_QTY = avro("");

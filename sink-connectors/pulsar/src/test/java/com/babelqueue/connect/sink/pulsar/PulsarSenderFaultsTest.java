@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
@@ -25,6 +26,7 @@ import org.apache.pulsar.client.api.Message;
 import org.junit.jupiter.api.Test;
 
 /** The sender where the broker is away, or a topic is not what it should be. */
+@SystemTest
 class PulsarSenderFaultsTest extends SenderFixture {
   @Test
   void droppedConnectionsLeaveOrderAndCompleteness() throws Exception {

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.sink.OutboundMessage;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /** The sender on a real broker: what its messages look like, and in which order they are stored. */
+@SystemTest
 class PulsarSenderTest extends SenderFixture {
   private static final String FULL =
       "{\"job\":\"urn:babel:orders:created\",\"trace_id\":\"trace\",\"data\":{\"price\":99.90},"

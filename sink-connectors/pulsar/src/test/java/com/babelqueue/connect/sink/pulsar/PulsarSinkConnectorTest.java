@@ -2,6 +2,7 @@ package com.babelqueue.connect.sink.pulsar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What validation says, with a real broker to ask. */
+@SystemTest
 class PulsarSinkConnectorTest {
   private static PulsarTestBroker broker;
 

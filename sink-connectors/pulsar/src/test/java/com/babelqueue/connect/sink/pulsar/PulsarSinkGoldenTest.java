@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink.pulsar;
 
 import com.babelqueue.connect.contract.GoldenFile;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.KafkaServer;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,7 @@ import org.apache.pulsar.client.api.Message;
 import org.junit.jupiter.api.Test;
 
 /** What Pulsar deduplicates the messages of release 1.0.0 by. */
+@SystemTest
 class PulsarSinkGoldenTest extends SenderFixture {
   @Test
   void producerNameAndSequenceIdAreUnchanged() throws Exception {

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
+import com.babelqueue.connect.contract.SystemTest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** What records choose and the user may not write, among messages for what the user may. */
+@SystemTest
 class ForbiddenRoutesTest extends SenderFixture {
   @Test
   void onlyTheFirstRefusalCostsTheOthersTheirChannel() throws Exception {

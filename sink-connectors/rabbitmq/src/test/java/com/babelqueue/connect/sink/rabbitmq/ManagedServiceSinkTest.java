@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.testbroker.rabbitmq.AmazonMqProfile;
 import com.babelqueue.connect.testbroker.rabbitmq.CloudAmqpProfile;
@@ -15,6 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The sink under the rules of managed services. */
+@SystemTest
 class ManagedServiceSinkTest extends SenderFixture {
   @Test
   void onAmazonMqAMessageAboveTheLimitIsRejectedAfterOneReconnect() throws Exception {

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
+import com.babelqueue.connect.contract.SystemTest;
 import com.rabbitmq.client.GetResponse;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Delays are kept or refused, never dropped. The plugin behind {@code rabbitmq.delay=exchange} is
  * not part of every installation, so only what is published to its exchange is seen here.
  */
+@SystemTest
 class RabbitMqDelayTest extends SenderFixture {
   @Test
   void withoutASettingADelayIsRejectedAndNoDelayIsNone() throws Exception {

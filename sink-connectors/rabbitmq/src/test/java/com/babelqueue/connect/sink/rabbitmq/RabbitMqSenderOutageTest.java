@@ -10,6 +10,7 @@ import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
 import com.babelqueue.connect.contract.SendProbe.Outcome;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.sink.OutboundMessage;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What the sender makes of a broker that refuses, goes away, or stops reading. */
+@SystemTest
 class RabbitMqSenderOutageTest extends SenderFixture {
   private static final int MIB = 1024 * 1024;
 

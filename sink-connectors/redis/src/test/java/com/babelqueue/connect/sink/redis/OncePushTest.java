@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Protocol.Command;
 
 /** A list and the offsets beside it, on a real server; the topics' ids come from a real Kafka. */
+@SystemTest
 class OncePushTest {
   private static RedisTestBroker broker;
   private static KafkaServer kafka;

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.TlsEndpoint;
 import com.babelqueue.connect.harness.TlsListener;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Protocol.Command;
 
 /** Clusters, sentinels, ACL users and TLS, on servers of this machine that are set up so. */
+@SystemTest
 class RedisModesTest {
   /** A slot of the first node's half and one of the second's. */
   private static final String LOW = RedisTestCluster.key(true);

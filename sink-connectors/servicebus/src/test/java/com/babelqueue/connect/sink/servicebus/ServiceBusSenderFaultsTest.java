@@ -10,6 +10,7 @@ import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.SendRefusal;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a sender makes of the answers of Service Bus, and of its silence. */
+@SystemTest
 class ServiceBusSenderFaultsTest extends SenderFixture {
   @ParameterizedTest
   @CsvSource({

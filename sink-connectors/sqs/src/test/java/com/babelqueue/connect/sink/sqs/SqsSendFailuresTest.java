@@ -12,6 +12,7 @@ import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
 import com.babelqueue.connect.contract.SendProbe.Outcome;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.testbroker.sqs.SqsGateway;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.sqs.model.Message;
 
 /** Entries that fail, calls that fail for one of their entries, and calls that fail for none. */
+@SystemTest
 class SqsSendFailuresTest {
   private static SqsTestBroker broker;
 

@@ -1,11 +1,13 @@
 package com.babelqueue.connect.source.artemis;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.receivers.ReceiverContract;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
 import java.util.Map;
 
+@SystemTest
 class ArtemisReceiverContractTest extends ReceiverContract {
   @Override
   protected TestBroker startBroker() {

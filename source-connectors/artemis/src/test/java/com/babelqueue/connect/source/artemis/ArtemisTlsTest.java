@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.artemis;
 
 import com.babelqueue.connect.contract.ConnectorExample;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.contract.TlsContract;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.harness.TlsEndpoint;
@@ -12,6 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
+@SystemTest
 class ArtemisTlsTest extends TlsContract {
   private ArtemisTestBroker broker;
 

@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.artemis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.LeastRights;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.source.Delivery;
@@ -16,6 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Topics and selectors, against a real broker. */
+@SystemTest
 class AttachmentTest extends ReceiverFixture {
   @Test
   void aTopicIsReadWithWhatCameWhileNobodyDid() throws Exception {

@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.artemis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectFixture;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.testbroker.artemis.ClassicTestBroker;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What ActiveMQ Classic cannot do is refused before a task finds out. */
+@SystemTest
 class ClassicValidationTest {
   private static ClassicTestBroker broker;
 

@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.artemis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.source.Delivery;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the receiver's own choices cost a message, on both brokers with their default limits. */
+@SystemTest
 class DeliveryCountTest {
 
   /** More than Artemis' ten attempts, and than the seven of Classic's own clients. */

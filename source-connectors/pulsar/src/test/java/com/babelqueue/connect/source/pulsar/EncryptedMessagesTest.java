@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.pulsar;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.TempDirectory;
 import com.babelqueue.connect.harness.TlsListener;
 import com.babelqueue.connect.harness.TlsMaterial;
@@ -28,6 +29,7 @@ import org.apache.pulsar.client.impl.DefaultCryptoKeyReader;
 import org.junit.jupiter.api.Test;
 
 /** A plain client encrypts; what the connector has no key for must be of use to whoever has one. */
+@SystemTest
 class EncryptedMessagesTest extends ReceiverFixture {
   private static final String ENCODING = "pulsar.content.encoding";
   private static final int TAG_BITS = 128;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.source.Delivery;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a message becomes, and how it is settled, handed back and rejected. */
+@SystemTest
 class PulsarReceiverTest extends ReceiverFixture {
   @Test
   void aMessageArrivesWithAllThatPulsarSaysOfIt() throws Exception {

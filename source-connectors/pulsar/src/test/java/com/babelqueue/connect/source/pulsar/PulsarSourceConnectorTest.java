@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.pulsar;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectFixture;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Validation, which names the key at fault, with a real broker to ask. */
+@SystemTest
 class PulsarSourceConnectorTest {
   private static PulsarTestBroker broker;
 

@@ -3,12 +3,14 @@ package com.babelqueue.connect.source.pulsar;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.GoldenFile;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.source.Delivery;
 import java.util.Map;
 import org.apache.pulsar.client.api.MessageIdAdv;
 import org.junit.jupiter.api.Test;
 
 /** What the exactly-once offsets of release 1.0.0 name a message of Pulsar by. */
+@SystemTest
 class PulsarSourceGoldenTest extends ReceiverFixture {
   @Test
   void identityIsUnchanged() throws Exception {

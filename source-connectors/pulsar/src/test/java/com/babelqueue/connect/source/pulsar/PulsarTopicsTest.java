@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.contract.ConnectorExample;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.source.Delivery;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Topics that are many, missing, or full of large messages. */
+@SystemTest
 class PulsarTopicsTest extends ReceiverFixture {
   @Test
   void theClientGetsNoMoreLargeMessagesThanFit() throws Exception {

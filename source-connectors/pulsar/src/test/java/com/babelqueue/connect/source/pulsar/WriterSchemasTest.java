@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.pulsar.SchemaHeader;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.source.Delivery;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import org.apache.pulsar.client.api.Schema;
 import org.junit.jupiter.api.Test;
 
 /** The schemas of a real broker's messages, in deliveries and in rejected copies. */
+@SystemTest
 class WriterSchemasTest extends ReceiverFixture {
   private static final String INT32 = "{\"type\":\"INT32\"}";
 

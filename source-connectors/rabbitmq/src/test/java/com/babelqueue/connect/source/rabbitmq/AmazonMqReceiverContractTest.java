@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.rabbitmq;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.receivers.ReceiverContract;
 import com.babelqueue.connect.source.Receiver;
@@ -7,6 +8,7 @@ import com.babelqueue.connect.testbroker.rabbitmq.AmazonMqProfile;
 import java.util.Map;
 
 /** The promises of every receiver, under the rules of Amazon MQ for RabbitMQ. */
+@SystemTest
 class AmazonMqReceiverContractTest extends ReceiverContract {
   @Override
   protected TestBroker startBroker() {

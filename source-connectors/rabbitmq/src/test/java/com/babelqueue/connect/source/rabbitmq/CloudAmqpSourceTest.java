@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.LogWarnings;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.testbroker.rabbitmq.CloudAmqpProfile;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The source on CloudAMQP's shared plans, which allow less than it prefetches by default. */
+@SystemTest
 class CloudAmqpSourceTest extends ReceiverFixture {
   private static final int BACKLOG = 8_000;
 

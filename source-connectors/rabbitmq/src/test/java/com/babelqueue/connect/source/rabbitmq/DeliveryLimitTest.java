@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.rabbitmq;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqConnections;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.harness.LogWarnings;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the source finds out about the delivery limit of a real broker's queue, and says. */
+@SystemTest
 class DeliveryLimitTest extends ReceiverFixture {
   @BeforeEach
   void needsTheDefaultLimit() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.OddMessage;
 import com.babelqueue.connect.source.Delivery;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages and queues that are not as a source would like them, on a real broker. */
+@SystemTest
 class OddQueuesTest extends ReceiverFixture {
   private static final int MIB = 1024 * 1024;
 

@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.rabbitmq;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.source.Delivery;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How much a real broker may have on its way, and in which order it comes. */
+@SystemTest
 class RabbitMqFlowTest extends ReceiverFixture {
   private static final int MIB = 1 << 20;
 

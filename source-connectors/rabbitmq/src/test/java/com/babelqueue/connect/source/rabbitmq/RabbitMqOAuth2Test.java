@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.rabbitmq;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectFixture;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Validation with a login by token: what is at fault is named, for AMQP and for the plugin. */
+@SystemTest
 class RabbitMqOAuth2Test {
   @AutoClose private static RabbitMqTestBroker broker;
   @AutoClose private static TokenIssuer tokens;

@@ -1,11 +1,13 @@
 package com.babelqueue.connect.source.rabbitmq;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.receivers.ReceiverContract;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import java.util.Map;
 
+@SystemTest
 class RabbitMqReceiverContractTest extends ReceiverContract {
   @Override
   protected TestBroker startBroker() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqConnections;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.flow.ByteBudget;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the receiver makes of a broker that refuses, goes away, or takes its queue back. */
+@SystemTest
 class RabbitMqReceiverOutageTest extends ReceiverFixture {
   @Test
   void aDroppedConnectionIsAnOutageAndANewEpoch() throws Exception {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.babelqueue.connect.contract.ConnectorExample;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.contract.TlsContract;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.harness.InstalledServers;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
+@SystemTest
 class RabbitMqTlsTest extends TlsContract {
   @AutoClose private RabbitMqTestBroker broker;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.source.Delivery;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Where a stream of a real broker is read, and where it goes on. */
+@SystemTest
 class StreamReceiverTest extends ReceiverFixture {
   private static final int MIB = 1024 * 1024;
 

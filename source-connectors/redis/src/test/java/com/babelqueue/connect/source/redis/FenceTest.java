@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.LeastRights;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.SettableClock;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.source.Delivery;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Protocol.Command;
 
 /** Two tasks with one processing list or consumer name, on every server of this machine. */
+@SystemTest
 class FenceTest {
   private final SettableClock clock = new SettableClock();
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.source.Delivery;
@@ -26,6 +27,7 @@ import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.args.ListDirection;
 
 /** Connections that break, and what is found in the processing list afterwards. */
+@SystemTest
 class ListReceiverOutageTest {
   private static RedisTestBroker broker;
 

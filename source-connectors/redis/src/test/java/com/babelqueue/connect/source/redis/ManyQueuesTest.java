@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.redis;
 import static com.babelqueue.connect.source.redis.OpenReceiver.bodies;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.testbroker.redis.RedisStreamBroker;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Protocol.Command;
 
 /** What a task costs that reads a thousand queues, on a real server. */
+@SystemTest
 class ManyQueuesTest {
   private static final int QUEUES = 1_000;
 

@@ -5,6 +5,7 @@ import static com.babelqueue.connect.source.redis.OpenReceiver.processing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.source.Delivery;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Protocol.Command;
 
 /** A server, or a task, with less memory or time than the queue would like, on a real server. */
+@SystemTest
 class OddServersTest {
   private static final int MIB = 1024 * 1024;
 

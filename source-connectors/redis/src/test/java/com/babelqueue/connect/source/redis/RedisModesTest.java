@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.LeastRights;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.TlsEndpoint;
 import com.babelqueue.connect.harness.TlsListener;
 import com.babelqueue.connect.source.Delivery;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Protocol.Command;
 
 /** Clusters, sentinels, ACL users and TLS, on servers of this machine that are set up so. */
+@SystemTest
 class RedisModesTest {
 
   @BeforeAll

@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectFixture;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import com.babelqueue.connect.testbroker.redis.RedisTestCluster;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Protocol.Command;
 
 /** Which lists of a real server are queues. */
+@SystemTest
 class RedisQueueListingTest {
   private static final List<String> ONE = List.of("a");
 

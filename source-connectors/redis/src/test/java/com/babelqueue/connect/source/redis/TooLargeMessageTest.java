@@ -4,6 +4,7 @@ import static com.babelqueue.connect.source.redis.OpenReceiver.bodies;
 import static com.babelqueue.connect.source.redis.OpenReceiver.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.testbroker.redis.RedisStreamBroker;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Messages above {@code max.receive.bytes}, on every server of this machine. */
+@SystemTest
 class TooLargeMessageTest {
   private static final String LARGE = "x".repeat(200_000);
 

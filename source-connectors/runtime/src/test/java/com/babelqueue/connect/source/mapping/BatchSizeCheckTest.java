@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaTopics;
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.source.TestSourceConfig;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which batch sizes validation refuses, and which it only warns of. */
+@SystemTest
 class BatchSizeCheckTest {
   private static KafkaServer kafka;
 

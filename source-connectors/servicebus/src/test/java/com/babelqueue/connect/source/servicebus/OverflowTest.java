@@ -5,6 +5,7 @@ import static com.babelqueue.connect.source.servicebus.OpenReceiver.bodies;
 import static com.babelqueue.connect.source.servicebus.OpenReceiver.body;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.harness.Await;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a link was asked for while messages were small does not fill the heap (SOURCE-3). */
+@SystemTest
 class OverflowTest {
   private static final long FREE_BYTES = 1 << 20;
   private static final int LARGE = 100;

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.servicebus;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.receivers.ReceiverContract;
 import com.babelqueue.connect.source.Receiver;
@@ -7,6 +8,7 @@ import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
 import java.time.Clock;
 import java.util.Map;
 
+@SystemTest
 class ServiceBusReceiverContractTest extends ReceiverContract {
   @Override
   protected TestBroker startBroker() {

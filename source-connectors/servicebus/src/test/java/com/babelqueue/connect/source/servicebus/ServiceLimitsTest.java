@@ -5,6 +5,7 @@ import static com.babelqueue.connect.source.servicebus.OpenReceiver.bodies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.azure.messaging.servicebus.ServiceBusMessage;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.emulator.servicebus.Tier;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The receiver under what Azure does to connections, links and busy namespaces. */
+@SystemTest
 class ServiceLimitsTest {
   private static final EntityOptions PLAIN =
       EntityOptions.standard().withLockDuration(Duration.ofMinutes(5));

@@ -5,6 +5,7 @@ import static com.babelqueue.connect.source.servicebus.OpenReceiver.body;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.azure.messaging.servicebus.ServiceBusMessage;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.harness.Await;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Entities with sessions, as the engine drives the receiver. */
+@SystemTest
 class SessionReceiverTest {
   private static final Duration LOCK = Duration.ofSeconds(3);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.testbroker.sqs.Moto;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * One message that moto's SNS delivers to two queues, with and without raw delivery. It has no
  * Binary attribute, which moto stores as text in a raw delivery; SqsReceiverTest has one.
  */
+@SystemTest
 class SnsFanOutTest {
   @Test
   void bothSubscriptionsGiveTheMessageAsItWasPublished() throws Exception {

@@ -1,11 +1,13 @@
 package com.babelqueue.connect.source.sqs;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.receivers.ReceiverContract;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import java.util.Map;
 
+@SystemTest
 class SqsReceiverContractTest extends ReceiverContract {
   @Override
   protected TestBroker startBroker() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.contract.BrokerKinds;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.BrokerChoice;
 import com.babelqueue.connect.harness.HarnessException;
 import com.babelqueue.connect.harness.NativeMessage;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@SystemTest
 class ArtemisTestBrokerTest extends BrokerKinds {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.babelqueue.connect.contract.BrokerKinds;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.BrokerChoice;
 import com.babelqueue.connect.harness.InstalledServers;
 import com.babelqueue.connect.harness.NativeMessage;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@SystemTest
 class RedisTestBrokerTest extends BrokerKinds {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 

@@ -9,11 +9,13 @@ import com.azure.messaging.servicebus.ServiceBusException;
 import com.azure.messaging.servicebus.ServiceBusFailureReason;
 import com.azure.messaging.servicebus.ServiceBusMessage;
 import com.azure.messaging.servicebus.ServiceBusSenderClient;
+import com.babelqueue.connect.contract.SystemTest;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** What the emulator takes from the official SDK, and what not. */
+@SystemTest
 class AdmissionTest {
   private final ServiceBusEmulator emulator = ServiceBusEmulator.start();
 

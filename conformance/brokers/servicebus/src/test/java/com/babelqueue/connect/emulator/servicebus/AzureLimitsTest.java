@@ -13,6 +13,7 @@ import com.azure.messaging.servicebus.ServiceBusReceivedMessage;
 import com.azure.messaging.servicebus.ServiceBusReceiverClient;
 import com.azure.messaging.servicebus.ServiceBusSenderClient;
 import com.azure.messaging.servicebus.ServiceBusSessionReceiverAsyncClient;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.SettableClock;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
@@ -29,6 +30,7 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
 /** The emulator refuses the official SDK what Azure refuses it. */
+@SystemTest
 class AzureLimitsTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final EntityOptions PLAIN = EntityOptions.standard();

@@ -3,6 +3,7 @@ package com.babelqueue.connect.emulator.servicebus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** The code for somebody's account, with the emulator in the account's place. */
+@SystemTest
 class ServiceBusAccountTest {
   @AutoClose private final ServiceBusEmulator emulator = ServiceBusEmulator.start(Tier.STANDARD);
 

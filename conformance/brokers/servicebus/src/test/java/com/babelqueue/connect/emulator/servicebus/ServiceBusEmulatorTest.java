@@ -13,6 +13,7 @@ import com.azure.messaging.servicebus.ServiceBusSenderClient;
 import com.azure.messaging.servicebus.ServiceBusSessionReceiverClient;
 import com.azure.messaging.servicebus.models.DeadLetterOptions;
 import com.azure.messaging.servicebus.models.SubQueue;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.SettableClock;
 import com.babelqueue.connect.harness.TcpProxy;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The emulator as the official SDK sees it. */
+@SystemTest
 class ServiceBusEmulatorTest {
   private static final Duration WAIT = Duration.ofMinutes(1);
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.azure.messaging.servicebus.ServiceBusMessage;
 import com.babelqueue.connect.contract.BrokerKinds;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.MicrosoftContainers;
 import com.babelqueue.connect.harness.NativeMessage;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@SystemTest
 class ServiceBusTestBrokerTest extends BrokerKinds {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 

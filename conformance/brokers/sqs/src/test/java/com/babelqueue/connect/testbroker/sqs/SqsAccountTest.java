@@ -3,6 +3,7 @@ package com.babelqueue.connect.testbroker.sqs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.NativeMessage;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** The tests of {@code conformance/cloud/run} leave an account as they found it. */
+@SystemTest
 class SqsAccountTest {
   @Test
   void usesOnlyItsOwnQueuesUnderAPrefixAndDeletesThem() {

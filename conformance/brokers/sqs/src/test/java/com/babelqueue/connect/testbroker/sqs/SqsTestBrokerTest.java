@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.contract.BrokerKinds;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.BrokerChoice;
 import com.babelqueue.connect.harness.NativeMessage;
 import java.net.ConnectException;
@@ -16,6 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@SystemTest
 class SqsTestBrokerTest extends BrokerKinds {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
