@@ -13,6 +13,7 @@ import com.babelqueue.connect.sink.mapping.MessageMapper;
 import com.babelqueue.connect.sink.mapping.MessageMappingResult;
 import com.babelqueue.connect.sink.mapping.RecordError;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
@@ -513,6 +514,30 @@ class RawMessageMapperTest {
     assertThat(message.isRaw()).isTrue();
     assertThat(message.body()).isEmpty();
     assertThat(headers(message)).containsExactly("mq_body_kind=null", "mq_key=7");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "30000,PT30S",
+    "${header.wait},PT0.25S",
+    "${body.order.id}000,PT7S",
+    "${header.absent},PT9S",
+    "0,",
+    "'',"
+  })
+  void theDelaySettingOverridesTheHeaderUnlessAVariableHasNoValue(String setting, Duration delay) {
+    SinkRecord record = record(ORDER, "wait", "250", "bq-delay", "9000");
+
+    assertThat(raw(record, "message.delay.ms", setting).delay()).isEqualTo(delay);
+  }
+
+  @Test
+  void aDelayThatIsNoNumberIsADeadLetterThatNamesTheSetting() {
+    RecordError error =
+        error(map(record(Records.body("a"), "wait", "soon"), "message.delay.ms", "${header.wait}"));
+
+    assertThat(error.reason()).isEqualTo("delay");
+    assertThat(error.detail()).contains("message.delay.ms").doesNotContain("soon");
   }
 
   private static SinkRecord record(Object value, Object... headers) {

@@ -15,6 +15,7 @@ import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.mapping.HeaderTypes;
+import com.babelqueue.connect.sink.settings.MessageDelay;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
@@ -222,6 +223,20 @@ public final class RabbitMqSinkConfig extends SinkConfig {
   }
 
   private void checkDelay(ConfigErrors problems) {
+    long fixed = MessageDelay.fixed(this);
+    if (delayMode == DelayMode.NONE && MessageDelay.isRequested(this)) {
+      problems.add(
+          DELAY.key(),
+          MessageDelay.SETTING
+              + " needs a way to delay messages; set "
+              + DELAY
+              + (toExchange() ? "=exchange" : "=queue"));
+    } else if ((delayMode == DelayMode.QUEUE ? DelayQueues.expiresAfter(fixed) : fixed)
+        > Routing.MAX_DELAY_MS) {
+      problems.add(
+          MessageDelay.SETTING.key(),
+          "is longer than RabbitMQ can delay a message; set at most 49 days");
+    }
     if (delayMode == DelayMode.QUEUE && broker.isOn(ManagedService.CLOUDAMQP)) {
       LOG.warn(
           "Delayed messages can be lost: CloudAMQP's shared plans delete a queue that had no consumer"

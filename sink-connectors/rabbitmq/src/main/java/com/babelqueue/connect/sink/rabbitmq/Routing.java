@@ -24,7 +24,7 @@ final class Routing {
   private static final String DEFAULT_EXCHANGE = "";
 
   /** RabbitMQ's timers, in the broker and in the plugin, hold so many ms: about 49 days. */
-  private static final long MAX_DELAY_MS = 0xFFFF_FFFFL;
+  static final long MAX_DELAY_MS = 0xFFFF_FFFFL;
 
   private final RabbitMqSinkConfig config;
   private final Topology topology;

@@ -9,6 +9,7 @@ import com.babelqueue.connect.broker.redis.RedisSettings;
 import com.babelqueue.connect.sink.BridgeSinkConnector;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.SinkConfig.Delivery;
+import com.babelqueue.connect.sink.settings.MessageDelay;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
@@ -71,6 +72,11 @@ public final class RedisSinkConnector extends BridgeSinkConnector {
     }
     if (config.isLaravel() && ListEnd.PUSH.of(config) == ListEnd.LEFT) {
       problems.add(ListEnd.PUSH.key(), "must be right for Laravel, whose workers take with LPOP");
+    }
+    if (MessageDelay.isRequested(config) && !config.isLaravel()) {
+      problems.add(
+          MessageDelay.SETTING.key(),
+          "Redis can delay messages only on Laravel's queues; remove this setting");
     }
     LaravelPush.warnOfKey(config);
     config.redis().check(problems::add);

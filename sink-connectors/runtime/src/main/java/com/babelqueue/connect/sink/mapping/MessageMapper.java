@@ -25,6 +25,7 @@ import com.babelqueue.connect.sink.SinkConfig.PoisonPolicy;
 import com.babelqueue.connect.sink.SinkMetrics;
 import com.babelqueue.connect.sink.errors.OwnTopics;
 import com.babelqueue.connect.sink.settings.JsonStyle;
+import com.babelqueue.connect.sink.settings.MessageDelay;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -43,17 +44,13 @@ public final class MessageMapper {
   /** A name that outgrows a frame ends the connection, and with it the sends of others. */
   private static final int LONGEST_NAME = 1_024;
 
-  /** The longest delay text that surely fits a long. */
-  private static final int MAX_DELAY_DIGITS = 18;
-
-  private static final long UNREADABLE = -1;
-
   private final MessageFormat format;
   private final JsonStyle style;
   private final EnvelopeScanner scanner;
   private final HeadMapper head;
   private final NameTemplate destination;
   private final @Nullable NameTemplate route;
+  private final @Nullable NameTemplate delayTemplate;
   private final String destinationSetting;
   private final AllowedNames allowed;
 
@@ -73,6 +70,7 @@ public final class MessageMapper {
     this.head = new HeadMapper(config);
     this.destination = config.destination();
     this.route = config.route();
+    this.delayTemplate = MessageDelay.template(config);
     this.destinationSetting = config.destinationSetting();
     this.allowed = config.allowedDestinations();
     this.goesByTopic = takesTopic(destination) || (route != null && takesTopic(route));
@@ -237,11 +235,14 @@ public final class MessageMapper {
                   + ", or is never allowed");
       return new MessageMappingResult.Errant(error, envelope, attempts);
     }
-    long delay = delayMillis(HeaderText.last(record.headers(), ContractHeaders.DELAY));
-    if (delay == UNREADABLE) {
+    String set = delayTemplate == null ? null : delayTemplate.render(variables);
+    long delay =
+        MessageDelay.millis(
+            set == null ? HeaderText.last(record.headers(), ContractHeaders.DELAY) : set);
+    if (delay == MessageDelay.UNREADABLE) {
+      String given = set == null ? ContractHeaders.DELAY : MessageDelay.SETTING.key();
       RecordError error =
-          new RecordError(
-              RecordError.DELAY, ContractHeaders.DELAY + " is no number of milliseconds");
+          new RecordError(RecordError.DELAY, given + " is no number of milliseconds");
       return new MessageMappingResult.Errant(error, envelope, attempts);
     }
     OutboundMessage.Builder message =
@@ -268,25 +269,5 @@ public final class MessageMapper {
       values.add(found.next().value());
     }
     return values;
-  }
-
-  /** The delay asked for; 0 for none (DLY-1), {@link #UNREADABLE} for what is no delay (DLY-2). */
-  private static long delayMillis(@Nullable Object value) {
-    String header = value == null ? "" : HeaderText.of(value);
-    if (header == null) {
-      return UNREADABLE;
-    }
-    String text = AsciiWhitespace.trim(header);
-    if (text.length() > MAX_DELAY_DIGITS) {
-      return UNREADABLE;
-    }
-    if (text.isEmpty()) {
-      return 0;
-    }
-    String digits = text.startsWith("-") ? text.substring(1) : text;
-    if (digits.isEmpty() || !digits.chars().allMatch(c -> c >= '0' && c <= '9')) {
-      return UNREADABLE;
-    }
-    return Math.max(0, Long.parseLong(text));
   }
 }

@@ -49,6 +49,7 @@ public final class PropertyTemplates {
                       + property.header()
                       + " unless a variable has no value; empty leaves that out."));
     }
+    section.add(MessageDelay.SETTING);
   }
 
   private static String describe(MessageProperty property) {

@@ -27,7 +27,7 @@ import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
  */
 final class EntryFactory {
   /** SQS's longest delay. */
-  private static final long MAX_DELAY_SECONDS = 900;
+  static final long MAX_DELAY_SECONDS = 900;
 
   private static final String DELAY = "delay";
 

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.sqs.SqsQueue;
 import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.sink.BridgeSinkConnector;
 import com.babelqueue.connect.sink.SinkConfig;
+import com.babelqueue.connect.sink.settings.MessageDelay;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +41,7 @@ public final class SqsSinkConnector extends BridgeSinkConnector {
     SqsSinkConfig config = (SqsSinkConfig) parsed;
     config.settings().check(config.places(), SqsSinkConfig.QUEUE.key(), problems::add);
     checkTopics(config, problems);
+    checkDelay(config, problems);
     checkDeduplicationId(config, problems);
     if (config.delivery() == SinkConfig.Delivery.EFFECTIVELY_ONCE
         && !SqsSinkConfig.QUEUE.of(config).endsWith(".fifo")) {
@@ -67,6 +69,18 @@ public final class SqsSinkConnector extends BridgeSinkConnector {
       problems.add(
           SqsSinkConfig.CONTENT_DEDUPLICATION.key(),
           "has no effect on a standard queue; remove it");
+    }
+  }
+
+  private static void checkDelay(SqsSinkConfig config, ConfigErrors problems) {
+    String key = MessageDelay.SETTING.key();
+    long longest = EntryFactory.MAX_DELAY_SECONDS * 1000;
+    if (MessageDelay.isRequested(config) && SqsSinkConfig.QUEUE.of(config).endsWith(".fifo")) {
+      problems.add(
+          key,
+          "A FIFO queue cannot delay individual messages; remove this setting, and set the queue's DelaySeconds");
+    } else if (MessageDelay.fixed(config) > longest) {
+      problems.add(key, "is longer than SQS can delay a message; set at most " + longest);
     }
   }
 

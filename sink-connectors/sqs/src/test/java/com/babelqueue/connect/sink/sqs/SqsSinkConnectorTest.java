@@ -134,6 +134,15 @@ class SqsSinkConnectorTest {
   }
 
   @Test
+  void refusesADelayThatWouldDeadLetterEveryRecord() {
+    String key = "message.delay.ms";
+    assertThat(errors(key, "900000")).isEmpty();
+    assertThat(errors(key, "900001")).containsOnlyKeys(key);
+    assertThat(errors("sqs.queue", "orders.fifo", key, "1")).containsOnlyKeys(key);
+    assertThat(errors("sqs.queue", "orders.fifo", key, "0")).isEmpty();
+  }
+
+  @Test
   void effectivelyOnceDoesNotGoByTheBody() {
     assertThat(
             errors(

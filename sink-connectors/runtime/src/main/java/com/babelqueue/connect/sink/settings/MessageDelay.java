@@ -1,0 +1,80 @@
+package com.babelqueue.connect.sink.settings;
+
+import com.babelqueue.connect.config.NameTemplate;
+import com.babelqueue.connect.config.Setting;
+import com.babelqueue.connect.envelope.AsciiWhitespace;
+import com.babelqueue.connect.envelope.HeaderText;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
+import org.jspecify.annotations.Nullable;
+
+/** The setting {@code message.delay.ms}, and how it and the header bq-delay are read. Stateless. */
+public final class MessageDelay {
+  /** What {@link #millis} returns for a value that is no delay (DLY-2). */
+  public static final long UNREADABLE = -1;
+
+  private static final String FORM = "a number of milliseconds, 0 or more, or a template";
+
+  public static final Setting<String> SETTING =
+      Setting.text(
+              "message.delay.ms",
+              null,
+              ConfigDef.LambdaValidator.with(MessageDelay::check, () -> FORM))
+          .low(
+              "Message delay",
+              "How long in ms the broker holds each message back, counted from the send, such as 30000 or ${header.wait}."
+                  + " Overrides the record's bq-delay unless a variable has no value; 0 or empty sends at once. See docs/messages.md.");
+
+  /** The longest text that surely fits a long. */
+  private static final int MAX_DIGITS = 18;
+
+  private MessageDelay() {}
+
+  /** Null if the setting is not set. */
+  public static @Nullable NameTemplate template(AbstractConfig config) {
+    String text = config.getString(SETTING.key());
+    return text == null ? null : NameTemplate.parse(SETTING.key(), text, TemplateVariables.ALL);
+  }
+
+  /** The delay in ms that the setting gives every message; 0 for none, and for a template. */
+  public static long fixed(AbstractConfig config) {
+    return Math.max(0, millis(config.getString(SETTING.key())));
+  }
+
+  /** Whether the setting may delay a message, so that the destination must be able to. */
+  public static boolean isRequested(AbstractConfig config) {
+    NameTemplate template = template(config);
+    return template != null && (!template.isFixed() || fixed(config) > 0);
+  }
+
+  /** The delay that a header or a rendered template asks for; 0 for none (DLY-1). */
+  public static long millis(@Nullable Object value) {
+    String given = value == null ? "" : HeaderText.of(value);
+    if (given == null) {
+      return UNREADABLE;
+    }
+    String text = AsciiWhitespace.trim(given);
+    if (text.length() > MAX_DIGITS) {
+      return UNREADABLE;
+    }
+    if (text.isEmpty()) {
+      return 0;
+    }
+    String digits = text.startsWith("-") ? text.substring(1) : text;
+    if (digits.isEmpty() || !digits.chars().allMatch(c -> c >= '0' && c <= '9')) {
+      return UNREADABLE;
+    }
+    return Math.max(0, Long.parseLong(text));
+  }
+
+  private static void check(String key, @Nullable Object value) {
+    // With a digit for each variable, a unit as in ${header.wait}s shows too.
+    if (value instanceof String text
+        && (text.startsWith("-")
+            || millis(NameTemplate.parse(key, text, TemplateVariables.ALL).render("1"))
+                == UNREADABLE)) {
+      throw new ConfigException(key, text, "must be " + FORM);
+    }
+  }
+}
