@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.retry.RepeatedWarnings;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.engine.DropPolicy.Outcome;
+import com.babelqueue.connect.source.engine.Hold.Reason;
 import com.babelqueue.connect.source.engine.InFlightMessage.State;
 import com.babelqueue.connect.source.mapping.Poison;
 import com.babelqueue.connect.source.mapping.RecordMapper;
@@ -13,6 +14,7 @@ import com.babelqueue.connect.source.watch.WatchedMessage.Drop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -117,7 +119,7 @@ final class DeliveryProcessor {
       if (handoff.hasFailed()) {
         continue;
       }
-      redeliveries.offer(message, offer, late -> mapAgain(late, mapper::map));
+      redeliveries.offer(message, offer);
       // The idempotency store is asked once for all.
       if (mapped.size() >= RECORDS_AT_ONCE && !deduplication.isOn()) {
         write(mapped);
@@ -132,7 +134,7 @@ final class DeliveryProcessor {
 
   /** Goes on with the messages whose hold is over, and with those that waited behind them. */
   void resume() {
-    held.decideDue();
+    held.due().forEach(this::endHold);
     List<InFlightMessage> mapped = new ArrayList<>();
     failOnError(
         () -> {
@@ -141,7 +143,8 @@ final class DeliveryProcessor {
                 if (!handoff.hasFailed()) {
                   map(message, mapped);
                 }
-              });
+              },
+              this::endHold);
           if (!mapped.isEmpty()) {
             write(mapped);
           }
@@ -195,13 +198,13 @@ final class DeliveryProcessor {
       settlements.reject(message, "dropped");
     } else if (outcome == Outcome.ISOLATE) {
       message.alone = true;
-      mapAfter(Duration.ZERO, message, mapper::map);
+      held.hold(message, Reason.BATCH_REFUSED, Duration.ZERO, Duration.ZERO);
     } else if (outcome == Outcome.POISON) {
-      mapAfter(Duration.ZERO, message, mapper::refused);
+      held.hold(message, Reason.BLAMED, Duration.ZERO, Duration.ZERO);
     } else if (outcome == Outcome.RETRY) {
       Duration delay =
           HeldMessages.FIRST_DELAY.multipliedBy(1L << Math.min(message.retries++, RETRY_DOUBLINGS));
-      mapAfter(delay, message, same -> mapper.mapAgain(same, message.retries));
+      held.hold(message, Reason.REFUSED, delay, delay);
       metrics.droppedForNow(delay);
       warn(
           message,
@@ -211,8 +214,7 @@ final class DeliveryProcessor {
               + " s; max.deliveries can end that");
     } else if (message.delivery().isNearDeliveryLimit(message.retries)) {
       // A transform may drop the dead letter too, so each attempt waits longer.
-      metrics.droppedForNow(
-          held.holdBeforeRequeue(message, over -> mapAgain(over, mapper::atDeliveryLimit)));
+      metrics.droppedForNow(held.backOff(message, Reason.DELIVERY_LIMIT));
     } else {
       Duration delay = retryLater(message);
       metrics.droppedForNow(delay);
@@ -224,9 +226,22 @@ final class DeliveryProcessor {
     }
   }
 
-  private void mapAfter(
-      Duration delay, InFlightMessage message, Function<Delivery, RecordMappingResult> decision) {
-    held.hold(message, delay, delay, over -> mapAgain(over, decision));
+  private void endHold(InFlightMessage message) {
+    Hold hold = held.remove(message);
+    if (hold == null || message.state() != State.HELD) {
+      return;
+    }
+    switch (hold.reason()) {
+      case TOO_LARGE ->
+          mapAgain(message, same -> mapper.afterHold(same, Objects.requireNonNull(message.poison)));
+      case MAYBE_REDELIVERED -> redeliveries.decide(message, fresh -> mapAgain(fresh, mapper::map));
+      case BEFORE_REQUEUE, NOT_REJECTED -> settlements.requeue(message);
+      case FIRST_OF_GROUP -> retry(message);
+      case NO_REQUEUE, BATCH_REFUSED -> mapAgain(message, mapper::map);
+      case DELIVERY_LIMIT -> mapAgain(message, mapper::atDeliveryLimit);
+      case BLAMED -> mapAgain(message, mapper::refused);
+      case REFUSED -> mapAgain(message, same -> mapper.mapAgain(same, message.retries));
+    }
   }
 
   /** Kafka has all records of the message. */
@@ -240,7 +255,8 @@ final class DeliveryProcessor {
 
   /** Returns the delay. */
   private Duration retryLater(InFlightMessage message) {
-    return held.holdBeforeRequeue(message, isOrdered(message) ? this::retry : settlements::requeue);
+    return held.backOff(
+        message, isOrdered(message) ? Reason.FIRST_OF_GROUP : Reason.BEFORE_REQUEUE);
   }
 
   /** What happens to the message, for the log. */
@@ -324,15 +340,13 @@ final class DeliveryProcessor {
             + " for "
             + HOLD.toMinutes()
             + " minutes");
-    held.hold(
-        message,
-        HOLD,
-        Duration.ZERO,
-        over -> mapAgain(over, same -> mapper.afterHold(same, tooLarge)));
+    message.poison = tooLarge;
+    held.hold(message, Reason.TOO_LARGE, HOLD, Duration.ZERO);
   }
 
   private void requeue(InFlightMessage message, Poison poison, List<InFlightMessage> mapped) {
     Delivery delivery = message.delivery();
+    message.poison = poison;
     if (delivery.position() != null) {
       fail(message, poison, mapped);
     } else if (hasHeldUpItsGroupEnough(message)) {
@@ -340,7 +354,7 @@ final class DeliveryProcessor {
     } else if (isOrdered(message) || mayRequeue(delivery)) {
       warn(message, poison, describeRetry(message, retryLater(message)));
     } else {
-      held.holdBeforeRequeue(message, over -> mapAgain(over, mapper::map));
+      held.backOff(message, Reason.NO_REQUEUE);
       warn(
           message,
           poison,
@@ -374,7 +388,7 @@ final class DeliveryProcessor {
   }
 
   private void mapAgain(InFlightMessage message, Function<Delivery, RecordMappingResult> decision) {
-    message.moveTo(State.RECEIVED);
+    message.resumed();
     List<InFlightMessage> mapped = new ArrayList<>();
     try {
       process(message, decision.apply(message.delivery()), mapped);

@@ -100,7 +100,7 @@ final class GroupOrder {
   }
 
   /** Has the followers mapped whose turn has come, and frees capacity for other groups. */
-  void advance(Consumer<InFlightMessage> map) {
+  void advance(Consumer<InFlightMessage> map, Consumer<InFlightMessage> endHold) {
     if (blocked.isEmpty()) {
       return;
     }
@@ -114,7 +114,7 @@ final class GroupOrder {
     }
     if (ticker.getAsLong() - checkedAt >= CHECK.toNanos()) {
       checkedAt = ticker.getAsLong();
-      freeCapacity();
+      freeCapacity(endHold);
     }
   }
 
@@ -128,14 +128,14 @@ final class GroupOrder {
       group.next();
       // Any other was requeued by a stop or a reconnect, or lost with its connection.
       if (group.first.state() == State.HELD) {
-        group.first.moveTo(State.RECEIVED);
+        group.first.resumed();
         map.accept(group.first);
       }
     }
     pauseIfHeld(group);
   }
 
-  private void freeCapacity() {
+  private void freeCapacity(Consumer<InFlightMessage> endHold) {
     List<Group> paused = blocked.values().stream().filter(group -> group.paused).toList();
     int messages = paused.stream().mapToInt(group -> group.followers.size()).sum();
     long bytes = paused.stream().mapToLong(group -> group.bytes).sum();
@@ -150,7 +150,7 @@ final class GroupOrder {
       if (!group.first.delivery().isGroupLocked()) {
         // Requeued followers would come back at once. The first gets a last chance to stay ahead.
         group.first.overtaken = true;
-        held.decideNow(group.first);
+        endHold.accept(group.first);
       } else if (isAtRest(group) && !release(group) && mayRequeue(group.followers())) {
         group.followers().forEach(settlements::requeue);
         group.followers.clear();
@@ -213,7 +213,7 @@ final class GroupOrder {
 
   private void giveUp(Group group) {
     group.all().forEach(inFlight::close);
-    held.dropClosed();
+    held.remove(group.first);
     remove(group);
   }
 
@@ -259,7 +259,7 @@ final class GroupOrder {
 
     /** A redelivery takes the place of the delivery whose lock has expired. */
     void add(InFlightMessage follower) {
-      follower.moveTo(State.HELD);
+      follower.held();
       bytes += follower.delivery().size();
       InFlightMessage expired = followers.put(identity(follower), follower);
       if (expired != null) {

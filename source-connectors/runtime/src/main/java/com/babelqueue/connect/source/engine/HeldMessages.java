@@ -1,15 +1,15 @@
 package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.engine.Hold.Reason;
 import com.babelqueue.connect.source.engine.InFlightMessage.State;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +37,7 @@ final class HeldMessages {
 
   private final InFlightMessages inFlight;
   private final LongSupplier ticker;
-  private final List<Held> held = new ArrayList<>();
+  private final Map<InFlightMessage, Hold> held = new LinkedHashMap<>();
   private long bytes;
 
   /** Ticker value of the earliest end; meaningless while nothing is held. */
@@ -63,38 +63,23 @@ final class HeldMessages {
     this.ticker = ticker;
   }
 
-  /**
-   * Keeps a delivery.
-   *
-   * @param time how long
-   * @param ifCrowded how long if others need the capacity
-   * @param then decides about it; not called for one that is settled or given up before
-   */
-  void hold(
-      InFlightMessage message, Duration time, Duration ifCrowded, Consumer<InFlightMessage> then) {
+  /** Keeps a message for a time, or for a shorter one if others need the capacity. */
+  void hold(InFlightMessage message, Reason reason, Duration time, Duration ifCrowded) {
     long now = ticker.getAsLong();
-    Held added = new Held(message, now + time.toNanos(), now + ifCrowded.toNanos(), then);
-    if (held.isEmpty()) {
-      due = added.until();
-      dueIfCrowded = added.untilIfCrowded();
-    }
-    message.moveTo(State.HELD);
-    held.add(added);
+    Hold hold = new Hold(reason, now + time.toNanos(), now + ifCrowded.toNanos());
+    remove(message);
+    message.held();
+    held.put(message, hold);
     bytes += message.delivery().size();
-    expect(added);
+    expect(hold, held.size() == 1);
   }
 
-  /**
-   * Keeps a delivery that is to be requeued, longer each time that the same message comes.
-   *
-   * @param then requeues it
-   * @return how long it is kept
-   */
-  Duration holdBeforeRequeue(InFlightMessage message, Consumer<InFlightMessage> then) {
+  /** Keeps a message, longer each time that the same one comes, and returns for how long. */
+  Duration backOff(InFlightMessage message, Reason reason) {
     int times = returns.merge(Identity.of(message.delivery()), 1, Integer::sum);
     Duration delay = FIRST_DELAY.multipliedBy(1L << Math.min(times - 1, MAX_DOUBLINGS));
     Duration time = shorter(delay, LONGEST_DELAY);
-    hold(message, time, shorter(time, CROWDED_DELAY), then);
+    hold(message, reason, time, shorter(time, CROWDED_DELAY));
     return time;
   }
 
@@ -130,67 +115,35 @@ final class HeldMessages {
     return crowded;
   }
 
-  /** Forgets messages that were settled or given up while they were held. */
-  void dropClosed() {
-    held.removeIf(one -> one.message().state() != State.HELD);
-    bytes = held.stream().mapToLong(one -> one.message().delivery().size()).sum();
+  /** Ends a hold, and returns it; null if the message has none. */
+  @Nullable Hold remove(InFlightMessage message) {
+    Hold hold = held.remove(message);
+    bytes -= hold == null ? 0 : message.delivery().size();
+    return hold;
   }
 
-  /** Has those decided whose time is over. */
-  void decideDue() {
+  /** The messages whose hold is over, which the caller has to {@link #remove}. */
+  List<InFlightMessage> due() {
     if (nanosToDue() > 0) {
-      return;
+      return List.of();
     }
     crowded = isCrowded();
     long now = ticker.getAsLong();
-    List<Held> over = new ArrayList<>();
-    for (Iterator<Held> all = held.iterator(); all.hasNext(); ) {
-      Held one = all.next();
-      if (one.message().state() != State.HELD || one.end(crowded) - now <= 0) {
-        all.remove();
-        bytes -= one.message().delivery().size();
-        over.add(one);
+    List<InFlightMessage> over = new ArrayList<>();
+    int staying = 0;
+    for (var one : held.entrySet()) {
+      if (one.getKey().state() != State.HELD || one.getValue().end(crowded) - now <= 0) {
+        over.add(one.getKey());
+      } else {
+        expect(one.getValue(), staying++ == 0);
       }
     }
-    if (!held.isEmpty()) {
-      due = held.get(0).until();
-      dueIfCrowded = held.get(0).untilIfCrowded();
-      held.forEach(this::expect);
-    }
-    for (Held one : over) {
-      if (one.message().state() == State.HELD) {
-        one.then().accept(one.message());
-      }
-    }
+    return over;
   }
 
-  /** Has a message decided now, since others need the capacity. */
-  void decideNow(InFlightMessage message) {
-    for (int i = 0; i < held.size(); i++) {
-      if (held.get(i).message().equals(message)) {
-        bytes -= message.delivery().size();
-        held.remove(i).then().accept(message);
-        return;
-      }
-    }
-  }
-
-  private void expect(Held one) {
-    due = one.until() - due < 0 ? one.until() : due;
-    dueIfCrowded = one.untilIfCrowded() - dueIfCrowded < 0 ? one.untilIfCrowded() : dueIfCrowded;
-  }
-
-  /**
-   * A delivery that is kept.
-   *
-   * @param until ticker value
-   * @param untilIfCrowded ticker value
-   */
-  private record Held(
-      InFlightMessage message, long until, long untilIfCrowded, Consumer<InFlightMessage> then) {
-    long end(boolean crowded) {
-      return crowded ? untilIfCrowded : until;
-    }
+  private void expect(Hold hold, boolean first) {
+    due = first || hold.until() - due < 0 ? hold.until() : due;
+    dueIfCrowded = first || hold.end(true) - dueIfCrowded < 0 ? hold.end(true) : dueIfCrowded;
   }
 
   /** What a message is known by when it is redelivered; two that share it only wait longer. */
@@ -200,7 +153,18 @@ final class HeldMessages {
     }
   }
 
-  int size() {
-    return held.size();
+  /** Names the oldest message of each reason, for {@code status}; empty if none is held. */
+  String describe() {
+    Map<Reason, String> oldest = new EnumMap<>(Reason.class);
+    held.forEach(
+        (message, hold) -> {
+          if (message.state() == State.HELD && !oldest.containsKey(hold.reason())) {
+            String code = message.poison == null ? "" : " (" + message.poison.code() + ")";
+            oldest.put(hold.reason(), message + " " + hold.reason().text + code);
+          }
+        });
+    return oldest.isEmpty()
+        ? ""
+        : "(" + held.size() + " now): " + String.join("; ", oldest.values());
   }
 }

@@ -2,14 +2,16 @@ package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.envelope.PutAsideHeaders;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.mapping.Poison;
 import com.babelqueue.connect.source.watch.WatchedMessage;
 import java.util.List;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One message from its receipt to its settlement, with all that changes meanwhile. Owned by the
- * engine's thread, except where a field says otherwise.
+ * One message from its receipt to its settlement, with all that changes meanwhile. Only this class
+ * changes its {@link State}, in one method for each event. Owned by the engine's thread, except
+ * where a field says otherwise.
  */
 final class InFlightMessage extends WatchedMessage {
   /**
@@ -72,6 +74,9 @@ final class InFlightMessage extends WatchedMessage {
   /** Whether its lock has expired, so that the broker delivers it again. */
   boolean lockLost;
 
+  /** Why the mapper last made no record of it; null if it always did. */
+  @Nullable Poison poison;
+
   /** How often it was tried again without a requeue. */
   int retries;
 
@@ -94,8 +99,29 @@ final class InFlightMessage extends WatchedMessage {
     return state;
   }
 
+  void held() {
+    moveTo(State.HELD);
+  }
+
+  /** Its wait is over, or the call that was to settle it did not. */
+  void resumed() {
+    moveTo(State.RECEIVED);
+  }
+
+  void decided() {
+    moveTo(State.DECIDED);
+  }
+
+  void settling() {
+    moveTo(State.SETTLING);
+  }
+
+  void closed() {
+    moveTo(State.CLOSED);
+  }
+
   /** A closed message stays closed, whatever is reported of it later. */
-  void moveTo(State next) {
+  private void moveTo(State next) {
     if (state != State.CLOSED) {
       state = next;
     }

@@ -53,7 +53,7 @@ final class InFlightMessages {
   /** Gives up a message that can no longer be settled; one that is not open changes nothing. */
   void close(InFlightMessage message) {
     if (open.remove(message)) {
-      message.moveTo(State.CLOSED);
+      message.closed();
       bytes -= message.delivery().size();
       publish();
     }
@@ -65,14 +65,14 @@ final class InFlightMessages {
    */
   void settling(InFlightMessage message) {
     if (open.remove(message)) {
-      message.moveTo(State.SETTLING);
+      message.settling();
       unanswered++;
     }
   }
 
   /** Takes back a message that was {@link #settling}, as the newest. */
   void reopen(InFlightMessage message) {
-    message.moveTo(State.RECEIVED);
+    message.resumed();
     unanswered--;
     open.add(message);
   }
@@ -81,7 +81,7 @@ final class InFlightMessages {
   void settled(List<InFlightMessage> messages) {
     for (InFlightMessage message : messages) {
       if (message.state() == State.SETTLING) {
-        message.moveTo(State.CLOSED);
+        message.closed();
         unanswered--;
         bytes -= message.delivery().size();
       }

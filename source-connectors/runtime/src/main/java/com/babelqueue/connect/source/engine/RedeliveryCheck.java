@@ -41,38 +41,27 @@ final class RedeliveryCheck {
     this.metrics = metrics;
   }
 
-  /**
-   * Takes a delivery.
-   *
-   * @param now gets it, and one that waited for it, if they are new
-   * @param later gets it if that is found out after this call
-   */
-  void offer(
-      InFlightMessage message, Consumer<InFlightMessage> now, Consumer<InFlightMessage> later) {
+  /** Passes a delivery on if it is new, after one that waited for it. */
+  void offer(InFlightMessage message, Consumer<InFlightMessage> now) {
     String queue = message.delivery().queue();
     InFlightMessage first = waiting.isEmpty() ? null : waiting.remove(queue);
     if (first != null && first.state() == State.HELD) {
+      held.remove(first);
       tracking.compare(first, message);
       decide(first, now);
     }
     if (tracking.needsNextDelivery(message)) {
       waiting.put(queue, message);
-      held.hold(
-          message,
-          ALONE_AFTER,
-          ALONE_AFTER,
-          alone -> {
-            if (waiting.remove(queue, alone)) {
-              decide(alone, later);
-            }
-          });
+      held.hold(message, Hold.Reason.MAYBE_REDELIVERED, ALONE_AFTER, ALONE_AFTER);
       return;
     }
     decide(message, now);
   }
 
-  private void decide(InFlightMessage message, Consumer<InFlightMessage> ifNew) {
-    message.moveTo(State.RECEIVED);
+  /** Judges a delivery without waiting for another. */
+  void decide(InFlightMessage message, Consumer<InFlightMessage> ifNew) {
+    waiting.remove(message.delivery().queue(), message);
+    message.resumed();
     if (!tracking.skips(message, () -> settlements.accept(message))) {
       ifNew.accept(message);
       return;

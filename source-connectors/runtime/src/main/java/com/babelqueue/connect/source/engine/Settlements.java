@@ -5,7 +5,6 @@ import com.babelqueue.connect.broker.retry.RepeatedWarnings;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.Receiver.Unsettled;
-import com.babelqueue.connect.source.engine.InFlightMessage.State;
 import com.babelqueue.connect.source.engine.SettlementBatch.Kind;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import java.time.Duration;
@@ -162,7 +161,7 @@ final class Settlements {
       growing.put(batch.key(), batch);
       waiting.add(batch);
     }
-    message.moveTo(State.DECIDED);
+    message.decided();
     batch.messages().add(message);
     decided++;
     return batch;
@@ -385,7 +384,7 @@ final class Settlements {
 
   private void holdAgain(InFlightMessage message) {
     inFlight.reopen(message);
-    held.holdBeforeRequeue(message, this::requeue);
+    held.backOff(message, Hold.Reason.NOT_REJECTED);
   }
 
   private void settled(List<InFlightMessage> told, Set<Delivery> refused) {

@@ -158,7 +158,7 @@ public final class SourceEngine {
       }
       deduplication.decide();
       settle();
-      metrics.heldNow = held.size();
+      metrics.holds = held.describe();
       metrics.outcomes(delivered, metrics.getAcknowledged() - delivered + metrics.getRejected());
       handoff.wakeAt(settlements.missing());
       inFlight.now(ticker.getAsLong());

@@ -68,8 +68,8 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   /** Written by the engine's thread. */
   volatile double latestMessageAge = -1;
 
-  /** Likewise. */
-  volatile int heldNow;
+  /** See {@link HeldMessages#describe}. Likewise. */
+  volatile String holds = "";
 
   /** Set before JMX shows it. */
   private volatile LongSupplier inDoubt = () -> 0;

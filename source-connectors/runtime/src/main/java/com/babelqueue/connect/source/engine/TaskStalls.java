@@ -102,12 +102,10 @@ public final class TaskStalls {
               + ": "
               + unreadable.values().iterator().next());
     }
-    if (task.heldNow > 0 && task.getOldestInFlightSeconds() >= DROP_PATIENCE.toSeconds()) {
+    String holds = PrintableText.of(task.holds);
+    if (!holds.isEmpty() && task.getOldestInFlightSeconds() >= DROP_PATIENCE.toSeconds()) {
       return new Finding(
-          Code.HELD,
-          "holds messages that it cannot write ("
-              + task.heldNow
-              + " now), such as those above max.record.bytes; see the worker's log");
+          Code.HELD, "holds messages that it cannot write " + holds + "; see the worker's log");
     }
     if (task.starved().compareTo(DEPTH_PATIENCE) >= 0) {
       return new Finding(

@@ -1,0 +1,33 @@
+package com.babelqueue.connect.source.engine;
+
+/**
+ * Why a message waits unacknowledged, and until when. {@link DeliveryProcessor} acts at the end.
+ *
+ * @param until ticker value
+ * @param untilIfCrowded the same while other messages need the capacity
+ */
+record Hold(Reason reason, long until, long untilIfCrowded) {
+  /** Each with what {@code status} says of its message. */
+  enum Reason {
+    TOO_LARGE("is larger than max.record.bytes"),
+    MAYBE_REDELIVERED("may be in Kafka already, which the next delivery shows"),
+    BEFORE_REQUEUE("cannot be written yet and will be requeued"),
+    FIRST_OF_GROUP("cannot be written yet and holds up its group"),
+    NO_REQUEUE("cannot be written yet, and its delivery limit allows no requeue"),
+    DELIVERY_LIMIT("is near its delivery limit and will be dead-lettered"),
+    NOT_REJECTED("could not be moved to the broker's dead-letter queue"),
+    BATCH_REFUSED("was refused with its batch"),
+    BLAMED("was refused while others were written"),
+    REFUSED("was refused by Kafka or a converter");
+
+    final String text;
+
+    Reason(String text) {
+      this.text = text;
+    }
+  }
+
+  long end(boolean crowded) {
+    return crowded ? untilIfCrowded : until;
+  }
+}
