@@ -186,7 +186,10 @@ final class RedriveCommand extends TopicCommand {
     return new Redrive(
         new RedriveSelection(filter, format, max == null ? 0 : max, again, !yes),
         new RedriveTarget(to, Set.copyOf(workTopics), bypass, timestamp == Timestamp.created),
-        new Recipients(sink, group -> TopicReaders.topicsOf(kafka.reader(), group)),
+        new Recipients(
+            sink,
+            group -> TopicReaders.topicsOf(kafka.reader(), group),
+            name -> TopicReaders.groupsOf(kafka.reader(), name)),
         kafka.writer(),
         context.clock());
   }

@@ -59,6 +59,11 @@ public record ReturnAddress(String topic, String group) {
     return infix > 0 ? topic.substring(0, infix) : topic;
   }
 
+  /** The connector whose default group this is; null for any other group. */
+  public @Nullable String connector() {
+    return group.startsWith(GROUP_PREFIX) ? group.substring(GROUP_PREFIX.length()) : null;
+  }
+
   /** Whether it counts for a record in this topic. */
   public boolean appliesTo(String other) {
     return workTopicOf(topic).equals(workTopicOf(other));

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
@@ -45,6 +47,40 @@ public final class TopicReaders {
   }
 
   /**
+   * The groups in which a sink's tasks run now, among those that this user may see. Connect puts
+   * the connector's name into their client ids, whatever the group.
+   */
+  public static Set<String> groupsOf(KafkaReader kafka, String connector)
+      throws BrokerException, InterruptedException {
+    Predicate<String> isTask =
+        Pattern.compile(Pattern.quote("connector-consumer-" + connector) + "-\\d+")
+            .asMatchPredicate();
+    List<String> all = allGroups(kafka);
+    var described =
+        kafka.ask(
+            "describing groups",
+            admin ->
+                KafkaFuture.completedFuture(admin.describeConsumerGroups(all).describedGroups()));
+    Set<String> found = new TreeSet<>();
+    for (var group : described.entrySet()) {
+      try {
+        if (kafka
+            .ask("describing group " + group.getKey(), admin -> group.getValue())
+            .members()
+            .stream()
+            .anyMatch(member -> isTask.test(member.clientId()))) {
+          found.add(group.getKey());
+        }
+      } catch (BrokerException e) {
+        if (e.isRetriable()) {
+          throw e;
+        }
+      }
+    }
+    return found;
+  }
+
+  /**
    * What a sink's retry or redrive does to others when it returns to a topic, and the remedy.
    *
    * @param own the groups that it is meant for
@@ -73,12 +109,17 @@ public final class TopicReaders {
   }
 
   @SuppressWarnings("removal") // Its replacement came with Kafka 4.1.
+  private static List<String> allGroups(KafkaReader kafka)
+      throws BrokerException, InterruptedException {
+    return kafka.ask("listing groups", admin -> admin.listConsumerGroups().valid()).stream()
+        .map(group -> group.groupId())
+        .toList();
+  }
+
   private static Set<String> groups(KafkaReader kafka, String topic)
       throws BrokerException, InterruptedException {
     Map<String, ListConsumerGroupOffsetsSpec> all = new HashMap<>();
-    kafka
-        .ask("listing groups", admin -> admin.listConsumerGroups().valid())
-        .forEach(group -> all.put(group.groupId(), new ListConsumerGroupOffsetsSpec()));
+    allGroups(kafka).forEach(group -> all.put(group, new ListConsumerGroupOffsetsSpec()));
     ListConsumerGroupOffsetsResult offsets =
         kafka.ask(
             "listing offsets",

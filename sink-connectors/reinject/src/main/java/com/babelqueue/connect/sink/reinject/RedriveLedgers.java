@@ -80,6 +80,11 @@ final class RedriveLedgers implements AutoCloseable {
     return TopicReaders.topicsOf(Objects.requireNonNull(kafka), group);
   }
 
+  /** The groups in which a connector runs now. Likewise. */
+  Set<String> groupsOf(String connector) throws BrokerException, InterruptedException {
+    return TopicReaders.groupsOf(Objects.requireNonNull(kafka), connector);
+  }
+
   private Start start(KafkaReader reader, TopicPartition at)
       throws BrokerException, InterruptedException {
     Topic topic = topic(reader, at.topic());

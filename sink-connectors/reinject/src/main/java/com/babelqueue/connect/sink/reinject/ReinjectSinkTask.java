@@ -70,7 +70,8 @@ public final class ReinjectSinkTask extends SinkTask {
           new Redrive(
               config.selection(),
               config.redriveTarget(),
-              new Recipients(ReinjectConfig.REDRIVE_SINK.of(config), ledgers::topicsOf),
+              new Recipients(
+                  ReinjectConfig.REDRIVE_SINK.of(config), ledgers::topicsOf, ledgers::groupsOf),
               writer::write,
               clock);
       engine = new RedriveEngine(task, context, run, ledgers::of, outages, metrics, clock);

@@ -175,7 +175,7 @@ class RedriveEngineTest {
             new RedriveSelection(
                 DeadLetterFilter.ALL, MessageFormat.BABELQUEUE, max, false, dryRun),
             new RedriveTarget("", Set.of(), false, true),
-            new Recipients(Recipients.ALL, group -> Set.of()),
+            new Recipients(Recipients.ALL, group -> Set.of(), name -> Set.of()),
             (record, result) -> {
               written.add(record.topic());
               result.accept(null);

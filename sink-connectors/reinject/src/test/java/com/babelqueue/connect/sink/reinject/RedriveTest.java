@@ -42,7 +42,8 @@ class RedriveTest {
   /** What Kafka responds to a record; null is success. */
   private Function<ProducerRecord<byte[], byte[]>, BrokerException> response = record -> null;
 
-  private Recipients recipients = new Recipients(Recipients.ALL, group -> Set.of());
+  private Recipients recipients =
+      new Recipients(Recipients.ALL, group -> Set.of(), name -> Set.of());
   private Redrive run;
 
   @Test
@@ -53,14 +54,45 @@ class RedriveTest {
             "billing",
             group -> {
               throw BrokerException.outage("no response", null);
-            });
+            },
+            name -> Set.of());
     redrive(auto(DeadLetterFilter.ALL), OWN_TOPIC, letter);
     assertThat(written).isEmpty();
     assertThat(run.report().skipped()).containsExactly(Map.entry(Skip.NO_SINK, 1L));
 
-    recipients = new Recipients("billing", group -> Set.of("orders"));
+    recipients = new Recipients("billing", group -> Set.of("orders"), name -> Set.of());
     redrive(auto(DeadLetterFilter.ALL), OWN_TOPIC, letter);
     assertThat(urns()).containsExactly("a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'',false", "'',true", "billing,false", "billing,true", "own,true"})
+  void findsASinkThatHasItsOwnGroup(String chosen, boolean othersDenied) throws Exception {
+    recipients =
+        new Recipients(
+            chosen,
+            group -> {
+              if (othersDenied && !group.equals("own")) {
+                throw BrokerException.misconfigured("kafka.client.*", "denied", null);
+              }
+              return group.equals("own") ? Set.of("orders") : Set.of();
+            },
+            name -> name.equals("billing") ? Set.of("own") : Set.of());
+
+    redrive(
+        auto(DeadLetterFilter.ALL),
+        OWN_TOPIC,
+        Stream.of(three())
+            .map(
+                letter ->
+                    letter
+                        .header("__connect.errors.topic", "orders")
+                        .header("__connect.errors.connector.name", "billing"))
+            .toArray(Parcel[]::new));
+
+    assertThat(urns()).containsExactly("a", "b", "c");
+    assertThat(headers(2)).contains("bq-sink=orders:own");
+    assertThat(recipients.warnings()).isEmpty();
   }
 
   @Test

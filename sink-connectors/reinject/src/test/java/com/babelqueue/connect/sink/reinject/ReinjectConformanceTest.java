@@ -140,7 +140,7 @@ class ReinjectConformanceTest {
         new Redrive(
                 RedriveTest.envelopesOnly(),
                 target,
-                new Recipients(Recipients.ALL, group -> Set.of()),
+                new Recipients(Recipients.ALL, group -> Set.of(), name -> Set.of()),
                 writer,
                 new SettableClock())
             .open(parcel.partition(), 100, ledger);

@@ -4,10 +4,12 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.sink.reinject.deadletter.StoredDeadLetter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,6 +36,11 @@ public final class Recipients {
     Set<String> topicsOf(String group) throws BrokerException, InterruptedException;
   }
 
+  /** Asks Kafka for the consumer groups in which a connector runs now. */
+  public interface Connectors {
+    Set<String> groupsOf(String connector) throws BrokerException, InterruptedException;
+  }
+
   /**
    * Who gets a record.
    *
@@ -45,6 +52,7 @@ public final class Recipients {
 
   private final String chosen;
   private final Groups groups;
+  private final Connectors connectors;
   private final Map<ReturnAddress, Recipient> known = new HashMap<>();
   private final Set<String> warnings = new LinkedHashSet<>();
 
@@ -54,9 +62,10 @@ public final class Recipients {
    * @param chosen a sink's name or group, or {@link #ALL}; empty for the sink that each dead letter
    *     names
    */
-  public Recipients(String chosen, Groups groups) {
+  public Recipients(String chosen, Groups groups, Connectors connectors) {
     this.chosen = chosen;
     this.groups = groups;
+    this.connectors = connectors;
   }
 
   Recipient of(StoredDeadLetter letter, String topic) {
@@ -74,13 +83,9 @@ public final class Recipients {
     String work = ReturnAddress.workTopicOf(named.topic());
     try {
       for (int left = known.size() < PATIENT_FOR ? LOOKUPS : 1; left > 0; left--) {
-        for (String group :
-            chosen.isEmpty() ? List.of(named.group()) : List.of(named.group(), chosen)) {
-          Set<String> read = groups.topicsOf(group);
-          ReturnAddress address = ReturnAddress.of(work, read, group);
-          if (read.contains(address.topic())) {
-            return new Recipient(address, false);
-          }
+        ReturnAddress address = running(named, work);
+        if (address != null) {
+          return new Recipient(address, false);
         }
         Thread.sleep(left > 1 ? PAUSE.toMillis() : 0);
       }
@@ -101,6 +106,51 @@ public final class Recipients {
       Thread.currentThread().interrupt();
     }
     return new Recipient(named, true);
+  }
+
+  /**
+   * Connect's own dead letters name the connector, and so only suggest its default group. Null if
+   * the sink is not found.
+   */
+  private @Nullable ReturnAddress running(ReturnAddress named, String work)
+      throws BrokerException, InterruptedException {
+    BrokerException denied = null;
+    for (String group :
+        chosen.isEmpty() ? List.of(named.group()) : List.of(named.group(), chosen)) {
+      try {
+        ReturnAddress address = addressOf(group, work);
+        if (address != null) {
+          return address;
+        }
+      } catch (BrokerException e) {
+        if (e.isRetriable()) {
+          throw e;
+        }
+        // Nobody grants access to the default group of a sink that has another.
+        denied = e;
+      }
+    }
+    String connector = named.connector();
+    List<ReturnAddress> found = new ArrayList<>();
+    for (String group : connector == null ? Set.<String>of() : connectors.groupsOf(connector)) {
+      Optional.ofNullable(addressOf(group, work)).ifPresent(found::add);
+    }
+    if (found.size() > 1) {
+      warnings.add(
+          "Several sinks named %s read topic %s. Choose one by its consumer group: %s."
+              .formatted(connector, work, found.stream().map(ReturnAddress::group).toList()));
+    } else if (found.isEmpty() && denied != null) {
+      throw denied;
+    }
+    return found.size() == 1 ? found.get(0) : null;
+  }
+
+  /** Null unless the group reads the work topic or a return topic of it. */
+  private @Nullable ReturnAddress addressOf(String group, String work)
+      throws BrokerException, InterruptedException {
+    Set<String> read = groups.topicsOf(group);
+    ReturnAddress address = ReturnAddress.of(work, read, group);
+    return read.contains(address.topic()) ? address : null;
   }
 
   /** Why records were left, or went to more sinks than their own. */
