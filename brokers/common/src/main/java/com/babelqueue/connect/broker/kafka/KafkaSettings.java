@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
@@ -65,6 +66,11 @@ public final class KafkaSettings {
   private static final int MAX_REQUEST_BYTES = 32 * 1024 * 1024;
 
   private static final String COMPRESSION = "lz4";
+
+  /** The domains of Azure's public, US government and Chinese clouds. */
+  private static final Pattern EVENT_HUBS =
+      Pattern.compile(
+          "(?i)\\.servicebus\\.(windows\\.net|usgovcloudapi\\.net|chinacloudapi\\.cn):");
 
   /** What the promises of retries and dead letters rest on (REI-6), and so cannot be set. */
   private static final Set<String> OURS =
@@ -142,6 +148,11 @@ public final class KafkaSettings {
         .toList();
   }
 
+  /** Whether the address is one of Azure Event Hubs, whose limits no request tells. */
+  public boolean isEventHubs() {
+    return EVENT_HUBS.matcher(config.getString(BOOTSTRAP_SERVERS)).find();
+  }
+
   /** Whether there is a cluster to write to. */
   public boolean isPresent() {
     return !config.getString(BOOTSTRAP_SERVERS).isBlank();
@@ -204,7 +215,9 @@ public final class KafkaSettings {
     Map<String, Object> properties = adminProperties(clientId);
     properties.putIfAbsent(ProducerConfig.MAX_BLOCK_MS_CONFIG, MAX_BLOCK_MS);
     properties.putIfAbsent(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, MAX_REQUEST_BYTES);
-    properties.putIfAbsent(ProducerConfig.COMPRESSION_TYPE_CONFIG, COMPRESSION);
+    // Event Hubs refuses lz4, and its Standard tier all compression.
+    properties.putIfAbsent(
+        ProducerConfig.COMPRESSION_TYPE_CONFIG, isEventHubs() ? "none" : COMPRESSION);
     // With more, a partition that refuses the first batch and takes the second never takes the
     // first (KAFKA-15591).
     properties.putIfAbsent(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);

@@ -19,6 +19,9 @@ public final class ProducerAdvice {
   /** The setting for the compression of batches. */
   public static final String COMPRESSION = "producer.override.compression.type";
 
+  /** A connector cannot see which Kafka its worker uses. */
+  private static final String CODEC = "=zstd (on Event Hubs gzip, and not in its Standard tier)";
+
   private ProducerAdvice() {}
 
   /** A warning for an at-least-once source with several requests in flight. */
@@ -42,7 +45,8 @@ public final class ProducerAdvice {
             + " can reorder records, and with idempotence can hold messages until the task"
             + " restarts (KAFKA-15591). Remove it, and for a distant Kafka set "
             + COMPRESSION
-            + "=zstd or a larger producer.override.batch.size");
+            + CODEC
+            + " or a larger producer.override.batch.size");
   }
 
   /** Advice for a source that has not chosen a compression. */
@@ -52,7 +56,8 @@ public final class ProducerAdvice {
         : Optional.of(
             "With "
                 + COMPRESSION
-                + "=zstd each batch carries more messages; keep batch.size a tenth below"
+                + CODEC
+                + " each batch carries more messages; keep batch.size a tenth below"
                 + " the topic's max.message.bytes then.");
   }
 

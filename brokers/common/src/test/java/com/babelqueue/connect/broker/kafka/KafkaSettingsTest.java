@@ -89,4 +89,16 @@ class KafkaSettingsTest {
     KafkaSettings.addTo(new ConfigSection(def, "Kafka"), "", "to which it writes");
     return new KafkaSettings(new AbstractConfig(def, props, false));
   }
+
+  @ParameterizedTest
+  @CsvSource({"shop.servicebus.windows.net:9093,none", "localhost:9092,lz4"})
+  void compressesExceptOnEventHubs(String address, String compression) {
+    ConfigDef def = new ConfigDef();
+    KafkaSettings.addTo(new ConfigSection(def, "Kafka"), "", "of the test");
+    KafkaSettings settings =
+        new KafkaSettings(
+            new AbstractConfig(def, Map.of(KafkaSettings.BOOTSTRAP_SERVERS, address), false));
+
+    assertThat(settings.producerProperties("test")).containsEntry("compression.type", compression);
+  }
 }

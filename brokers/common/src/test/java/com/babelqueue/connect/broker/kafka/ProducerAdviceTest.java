@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,5 +22,12 @@ class ProducerAdviceTest {
 
     assertThat(ProducerAdvice.warning(settings, WorkerVersion.isBefore42(worker)).orElse(""))
         .matches(warning);
+  }
+
+  @Test
+  void adviceForZstdNamesWhatEventHubsTakes() {
+    assertThat(ProducerAdvice.compression(Map.of()).orElseThrow()).contains("on Event Hubs gzip");
+    assertThat(ProducerAdvice.warning(Map.of(ProducerAdvice.IN_FLIGHT, "5")).orElseThrow())
+        .contains("on Event Hubs gzip");
   }
 }

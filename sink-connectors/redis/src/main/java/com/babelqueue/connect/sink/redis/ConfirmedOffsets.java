@@ -38,6 +38,9 @@ final class ConfirmedOffsets {
   /** A quarter of what Kafka allows by default ({@code offset.metadata.max.bytes}). */
   private static final int MOST_CHARACTERS = 1_000;
 
+  /** For id and queues. Event Hubs allows 1,024 in all, and a stall report needs its share. */
+  private static final int MOST_ON_EVENT_HUBS = 300;
+
   private static final long NONE = -1;
 
   /** The queue written last is last. */
@@ -92,6 +95,15 @@ final class ConfirmedOffsets {
 
   /** Empty before the first confirmation. */
   String checkpoint() {
+    return checkpoint(MOST_CHARACTERS);
+  }
+
+  /** The same with fewer queues. */
+  String checkpointForEventHubs() {
+    return checkpoint(MOST_ON_EVENT_HUBS - id.length());
+  }
+
+  private String checkpoint(int mostCharacters) {
     if (id.isEmpty()) {
       return "";
     }
@@ -107,7 +119,7 @@ final class ConfirmedOffsets {
               + range.first
               + ":"
               + range.last;
-      if (listed.length() + word.length() <= MOST_CHARACTERS) {
+      if (listed.length() + word.length() <= mostCharacters) {
         listed.append(word);
       } else {
         forgotten = Math.max(forgotten, range.last);

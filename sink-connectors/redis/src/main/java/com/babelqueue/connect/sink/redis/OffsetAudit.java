@@ -145,7 +145,12 @@ final class OffsetAudit implements LossDetection {
   @Override
   public @Nullable String checkpoint(TopicPartition partition) {
     ConfirmedOffsets confirmed = partitions.get(partition);
-    return unread.contains(partition) ? null : confirmed == null ? "" : confirmed.checkpoint();
+    if (confirmed == null) {
+      return unread.contains(partition) ? null : "";
+    }
+    return config.kafka().isEventHubs()
+        ? confirmed.checkpointForEventHubs()
+        : confirmed.checkpoint();
   }
 
   @Override

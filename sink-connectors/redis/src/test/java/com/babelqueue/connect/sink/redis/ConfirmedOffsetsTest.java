@@ -3,6 +3,9 @@ package com.babelqueue.connect.sink.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.babelqueue.connect.broker.kafka.StallReport;
+import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 /** Where a partition is read again from, also by its next owner. */
@@ -72,5 +75,21 @@ class ConfirmedOffsetsTest {
     assertThat(confirmed.expected("other-0", "orders")).isEqualTo(-1);
     confirmed.confirm("other-0", "orders", 0, 4, 0);
     assertThat(confirmed.expected("other-0", "orders")).isEqualTo(4);
+  }
+
+  @Test
+  void fitsTheOffsetMetadataOfEventHubsBesideAStallReport() {
+    for (int i = 0; i < 100; i++) {
+      confirmed.confirm("name:orders-0", "queue-" + i, i, i, 0);
+    }
+    StallReport stall =
+        new StallReport(Instant.parse("2030-01-01T00:00:00Z"), Duration.ofDays(9), "x".repeat(999));
+    String metadata = "1.3.0-SNAPSHOT " + stall.word() + " " + confirmed.checkpointForEventHubs();
+
+    assertThat(metadata).hasSizeLessThanOrEqualTo(1_024);
+    assertThat(
+            ConfirmedOffsets.read(metadata, 100, queue -> true)
+                .expected("name:orders-0", "queue-99"))
+        .isEqualTo(99);
   }
 }
