@@ -63,6 +63,16 @@ public final class NameTemplate {
     return parts.size() == 1;
   }
 
+  /** Whether it names this variable. */
+  public boolean takes(String variable) {
+    for (int i = 1; i < parts.size(); i += 2) {
+      if (parts.get(i).equals(variable)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Whether it names a variable beside these, for example one that the message itself fills. */
   public boolean takesMoreThan(Set<String> variables) {
     for (int i = 1; i < parts.size(); i += 2) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.EventHubsProxy;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.TaskCounters;
@@ -175,6 +176,31 @@ public abstract class SinkOnceContract extends SinkTest {
 
     assertThat(numbers("anew", 15)).isEqualTo(IntStream.range(0, 15).boxed().toList());
     rest().delete("anew");
+  }
+
+  /** Such a Kafka reports the same id for every topic. */
+  @Test
+  void topicsStayApartOnAKafkaWithoutTopicIds() throws Exception {
+    create("hub");
+    stage().createTopic("hub-refunds");
+    stage().createTopic("hub.return-to.own");
+    try (EventHubsProxy hubs = EventHubsProxy.to(stage().kafka())) {
+      Map<String, String> settings = once("hub", broker().address());
+      settings.put("topics", "hub,hub-refunds,hub.return-to.own");
+      settings.put("kafka.bootstrap.servers", hubs.bootstrapServers());
+      settings.put("consumer.override.bootstrap.servers", hubs.bootstrapServers());
+      rest().put("hub", settings);
+      stage().feed(Stage.numbered("hub", 0, 100));
+      awaitDepth("hub", 100);
+      stage().feed(Stage.numbered("hub-refunds", 100, 160));
+      stage().feed(Stage.numbered("hub.return-to.own", 160, 163));
+      stage().awaitCommitted("hub", "hub-refunds", 60);
+      stage().awaitCommitted("hub", "hub.return-to.own", 3);
+      rest().delete("hub");
+    }
+
+    assertThat(numbers("hub", 163))
+        .containsExactlyInAnyOrderElementsOf(IntStream.range(0, 163).boxed().toList());
   }
 
   /** The sink's consumer would read it otherwise. */

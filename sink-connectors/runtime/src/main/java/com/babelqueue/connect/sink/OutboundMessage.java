@@ -11,6 +11,7 @@ import com.babelqueue.connect.envelope.Envelope;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,8 @@ public final class OutboundMessage {
   private final @Nullable Duration delay;
   private final Object location;
   private final UnaryOperator<String> variables;
+  private final @Nullable Function<NameTemplate, @Nullable String> ids;
+  private final @Nullable Long idTimestamp;
 
   private OutboundMessage(Builder builder) {
     this.destination = Objects.requireNonNull(builder.destination, "destination");
@@ -47,6 +50,8 @@ public final class OutboundMessage {
     this.delay = builder.delay;
     this.location = builder.location;
     this.variables = builder.variables;
+    this.ids = builder.ids;
+    this.idTimestamp = builder.idTimestamp;
   }
 
   /**
@@ -126,7 +131,8 @@ public final class OutboundMessage {
    */
   public @Nullable String idempotencyKey() {
     return envelope == null
-        ? IdempotencyKeys.ofMessage(destination, route, id)
+        ? IdempotencyKeys.withTimestamp(
+            IdempotencyKeys.ofMessage(destination, route, id), idTimestamp)
         : IdempotencyKeys.ofEnvelope(envelope.id());
   }
 
@@ -152,6 +158,11 @@ public final class OutboundMessage {
    */
   public @Nullable String render(NameTemplate template) {
     return template.render(variables);
+  }
+
+  /** The same for an id, in which topic, partition and offset name one record only (SINK-7). */
+  public @Nullable String renderId(NameTemplate template) {
+    return ids == null ? render(template) : ids.apply(template);
   }
 
   /** The text of a record's header, also of one that is not carried; null when it has none. */
@@ -197,6 +208,8 @@ public final class OutboundMessage {
     private byte @Nullable [] key;
     private @Nullable Duration delay;
     private UnaryOperator<String> variables = variable -> null;
+    private @Nullable Function<NameTemplate, @Nullable String> ids;
+    private @Nullable Long idTimestamp;
 
     private Builder(String destination, byte[] body, Object location) {
       this.destination = destination;
@@ -260,6 +273,18 @@ public final class OutboundMessage {
     /** Sets where templates find their values. */
     public Builder variables(UnaryOperator<String> values) {
       this.variables = values;
+      return this;
+    }
+
+    /** Sets what {@link OutboundMessage#renderId} calls. */
+    public Builder ids(Function<NameTemplate, @Nullable String> render) {
+      this.ids = render;
+      return this;
+    }
+
+    /** Sets the record's timestamp, where the id is its position; null for none. */
+    public Builder idTimestamp(@Nullable Long timestamp) {
+      this.idTimestamp = timestamp;
       return this;
     }
 

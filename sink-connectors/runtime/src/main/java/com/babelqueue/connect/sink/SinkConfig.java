@@ -384,7 +384,7 @@ public abstract class SinkConfig extends BridgeConfig {
   }
 
   /** The topics that are named one by one; none where {@code topics.regex} stands. */
-  final List<String> topics() {
+  public final List<String> topics() {
     return topics;
   }
 

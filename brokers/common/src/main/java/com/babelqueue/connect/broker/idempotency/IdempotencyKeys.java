@@ -5,8 +5,10 @@ import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.KafkaHeaders;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class IdempotencyKeys {
   private static final String VERSION = "#2 ";
 
+  private static final String TIMESTAMP = "#t ";
   private static final Pattern ESCAPE = Pattern.compile("%([0-9a-f]{4})");
 
   private IdempotencyKeys() {}
@@ -56,6 +59,26 @@ public final class IdempotencyKeys {
   }
 
   /**
+   * The key for an id that is a record's position: {@code #t}, the record's timestamp and the usual
+   * key. A recreated topic repeats positions, but not their timestamps.
+   *
+   * @param timestamp null leaves the key as it is
+   */
+  public static @Nullable String withTimestamp(@Nullable String key, @Nullable Long timestamp) {
+    return key == null || timestamp == null ? key : TIMESTAMP + timestamp + " " + key;
+  }
+
+  /** A key, and those under which earlier releases stored the same message. */
+  public static List<String> withFormer(String key) {
+    if (key.startsWith(TIMESTAMP) && key.contains(VERSION)) {
+      String plain = key.substring(key.indexOf(VERSION));
+      return Stream.concat(Stream.of(key), withFormer(plain).stream()).toList();
+    }
+    String former = inVersion1(key);
+    return former == null ? List.of(key) : List.of(key, former);
+  }
+
+  /**
    * The key under which version 1 stored the same message.
    *
    * @return null if that is this key, or is no evidence of this message
@@ -78,7 +101,11 @@ public final class IdempotencyKeys {
                 escape ->
                     Matcher.quoteReplacement(
                         Character.toString(HexFormat.fromHexDigits(escape.group(1)))));
-    return ExactText.isWellFormed(former) && !former.startsWith(VERSION) ? former : null;
+    return ExactText.isWellFormed(former)
+            && !former.startsWith(VERSION)
+            && !former.startsWith(TIMESTAMP)
+        ? former
+        : null;
   }
 
   private static String escaped(String text) {

@@ -313,13 +313,13 @@ public final class KafkaTopics extends ClientHolder.Client implements AutoClosea
   }
 
   /**
-   * What tells an existing topic from others that have or had its name.
+   * The {@linkplain PartitionIds#ofTopic identity} of an existing topic.
    *
    * @throws BrokerException when the cluster refuses or does not answer
    * @throws InterruptedException when the task is being torn down
    */
   String id(String topic) throws BrokerException, InterruptedException {
-    return describe(topic, new DescribeTopicsOptions()).topicId().toString();
+    return PartitionIds.ofTopic(describe(topic, new DescribeTopicsOptions()));
   }
 
   /**
@@ -355,7 +355,8 @@ public final class KafkaTopics extends ClientHolder.Client implements AutoClosea
     List<String> found = new ArrayList<>();
     configs.forEach(
         (resource, config) -> {
-          if (!LOG_APPEND_TIME.equals(config.get(TIMESTAMP_TYPE).value())) {
+          ConfigEntry type = config.get(TIMESTAMP_TYPE);
+          if (type != null && !LOG_APPEND_TIME.equals(type.value())) {
             found.add(resource.name());
           }
         });

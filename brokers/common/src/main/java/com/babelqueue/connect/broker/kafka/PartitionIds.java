@@ -4,7 +4,9 @@ import com.babelqueue.connect.broker.BrokerException;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Names partitions so that no two ever share a name: a topic that is deleted and made again counts
@@ -12,6 +14,9 @@ import org.apache.kafka.common.TopicPartition;
  * one thread.
  */
 public final class PartitionIds implements AutoCloseable {
+  /** No topic id has a colon. Brokers store this, so it must not change. */
+  private static final String BY_NAME = "name:";
+
   private final ClientHolder<KafkaTopics> lookups;
   private final Map<String, String> topicIds = new HashMap<>();
   private final Map<TopicPartition, Long> latest = new HashMap<>();
@@ -34,8 +39,18 @@ public final class PartitionIds implements AutoCloseable {
   }
 
   /**
+   * A topic's id, or its name where Kafka has no ids and reports the same zero for every topic. A
+   * name cannot tell a recreated topic from the old one.
+   */
+  public static String ofTopic(TopicDescription topic) {
+    return Uuid.ZERO_UUID.equals(topic.topicId())
+        ? BY_NAME + topic.name()
+        : topic.topicId().toString();
+  }
+
+  /**
    * Names the partition that a record comes from. The cluster is asked for the topic with the first
-   * record of each partition, and again when offsets go back, since it may be another one then.
+   * record of each partition, and again when offsets do not rise, since it may be another one then.
    *
    * @param offset the record's
    * @throws BrokerException when the cluster refuses or does not answer
@@ -44,7 +59,7 @@ public final class PartitionIds implements AutoCloseable {
   public String of(TopicPartition partition, long offset)
       throws BrokerException, InterruptedException {
     Long before = latest.put(partition, offset);
-    if (before == null || offset < before) {
+    if (before == null || offset <= before) {
       topicIds.remove(partition.topic());
     }
     String id = topicIds.get(partition.topic());

@@ -51,10 +51,9 @@ final class RedisStore implements IdempotencyStore {
         .collect(Collectors.toSet());
   }
 
-  /** The key of an id, and the one that an earlier release has stored it under. */
+  /** The key of an id, and those that earlier releases have stored it under. */
   private List<String> forms(String id) {
-    String former = IdempotencyKeys.inVersion1(id);
-    return former == null ? List.of(key(id)) : List.of(key(id), key(former));
+    return IdempotencyKeys.withFormer(id).stream().map(this::key).toList();
   }
 
   @Override

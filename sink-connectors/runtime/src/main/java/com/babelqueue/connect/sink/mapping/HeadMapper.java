@@ -8,11 +8,13 @@ import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.message.NativeFields;
+import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.SinkConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -31,6 +33,7 @@ final class HeadMapper {
   private final HeaderTypes types;
   private final PropertyOverrides overrides;
   private final NativeFields fields;
+  private final PositionTemplates positions;
 
   HeadMapper(SinkConfig config) {
     this.typedFormat = config.messageFormat() != MessageFormat.BABELQUEUE;
@@ -40,6 +43,7 @@ final class HeadMapper {
     this.types = new HeaderTypes(config);
     this.overrides = new PropertyOverrides(config);
     this.fields = config.nativeFields();
+    this.positions = new PositionTemplates(config);
   }
 
   /**
@@ -54,6 +58,8 @@ final class HeadMapper {
       boolean raw,
       UnaryOperator<String> variables) {
     boolean typed = typedFormat || raw;
+    Function<NameTemplate, @Nullable String> render =
+        template -> positions.render(template, record, variables);
     MessageHead own;
     MessageProperties properties;
     try {
@@ -65,7 +71,7 @@ final class HeadMapper {
           overrides.apply(
               raw ? RawBody.describe(own.properties(), record.value(), body) : own.properties(),
               body,
-              variables);
+              render);
     } catch (IllegalArgumentException e) {
       return new RecordError(RecordError.PROPERTY, String.valueOf(e.getMessage()));
     }
@@ -80,7 +86,7 @@ final class HeadMapper {
         HeaderOverrides.put(own.headers(), KEY_HEADER, key);
       }
     }
-    set.apply(own.headers(), record, variables, typed);
+    set.apply(own.headers(), record, render, typed);
     RecordError mistyped = types.apply(own.headers());
     if (mistyped != null) {
       return mistyped;
@@ -88,9 +94,12 @@ final class HeadMapper {
     if (raw) {
       message.rawWithId(
           (overrides.fixesId() ? own.properties() : properties).get(MessageProperty.ID));
+      if (overrides.givesPositionAsId(variables)) {
+        message.idTimestamp(record.timestamp());
+      }
     }
     MessageHead head = typed ? fit(properties, own.headers()) : beside(properties, own.headers());
-    message.properties(head.properties()).headers(head.headers());
+    message.properties(head.properties()).headers(head.headers()).ids(render);
     return null;
   }
 

@@ -2,12 +2,13 @@ package com.babelqueue.connect.sink.mapping;
 
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.CarrierHeaders;
+import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.settings.HeaderTemplate;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -31,12 +32,12 @@ final class HeaderOverrides {
   void apply(
       List<NativeHeader> headers,
       SinkRecord record,
-      UnaryOperator<String> variables,
+      Function<NameTemplate, @Nullable String> render,
       boolean typed) {
     for (HeaderTemplate entry : entries) {
       Object copied = copied(entry.text(), record, typed);
       Object value =
-          copied == null || copied instanceof String ? entry.template().render(variables) : copied;
+          copied == null || copied instanceof String ? render.apply(entry.template()) : copied;
       if (entry.text().isEmpty()) {
         headers.removeIf(header -> header.name().equals(entry.name()));
       } else if (value != null) {

@@ -7,9 +7,12 @@ import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.settings.PropertyTemplates;
+import com.babelqueue.connect.sink.settings.TemplateVariables;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Applies {@code message.<property>}, which set properties of every message. Immutable. */
 final class PropertyOverrides {
@@ -30,17 +33,27 @@ final class PropertyOverrides {
     return id != null && !id.takesMoreThan(Set.of(SinkConfig.VARIABLE_TOPIC));
   }
 
+  /** Whether a record's id is its position, which a recreated topic gives to another record. */
+  boolean givesPositionAsId(UnaryOperator<String> variables) {
+    NameTemplate id = templates.get(MessageProperty.ID);
+    return id != null
+        && id.takes(TemplateVariables.OFFSET)
+        && !id.takes(TemplateVariables.TIMESTAMP)
+        && id.render(variables) != null;
+  }
+
   /**
    * @throws IllegalArgumentException when a template gives a value that its property cannot have
    */
-  MessageProperties apply(MessageProperties own, byte[] body, UnaryOperator<String> variables) {
+  MessageProperties apply(
+      MessageProperties own, byte[] body, Function<NameTemplate, @Nullable String> render) {
     if (templates.isEmpty()) {
       return own;
     }
     MessageProperties.Builder changed = own.toBuilder();
     templates.forEach(
         (property, template) -> {
-          String text = template.render(variables);
+          String text = render.apply(template);
           if (text == null) {
             return;
           }

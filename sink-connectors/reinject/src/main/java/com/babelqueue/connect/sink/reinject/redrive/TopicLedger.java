@@ -82,6 +82,11 @@ public final class TopicLedger implements Ledger, AutoCloseable {
     return "_" + deadLetterTopic.substring(0, length) + SUFFIX;
   }
 
+  /** Whether the name is so long that another topic can have the same ledger. */
+  static boolean mayBeShared(String deadLetterTopic) {
+    return topicOf(deadLetterTopic).length() == MAX_TOPIC_LENGTH;
+  }
+
   /** Reads what has been redriven of a range. A ledger that does not exist is empty. */
   public static TopicLedger read(
       KafkaReader kafka, RecordWriter writer, TopicRange range, Clock clock)

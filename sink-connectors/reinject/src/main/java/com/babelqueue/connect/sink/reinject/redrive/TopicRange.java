@@ -2,6 +2,7 @@ package com.babelqueue.connect.sink.reinject.redrive;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaReader;
+import com.babelqueue.connect.broker.kafka.PartitionIds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,11 @@ public record TopicRange(String topic, String id, List<Long> starts, List<Long> 
     return Optional.of(
         new TopicRange(
             topic,
-            description.topicId().toString(),
+            // In a ledger of its own even the zero id means this topic, and releases have stored
+            // it.
+            TopicLedger.mayBeShared(topic)
+                ? PartitionIds.ofTopic(description)
+                : description.topicId().toString(),
             offsets(kafka, partitions, OffsetSpec.earliest()),
             offsets(kafka, partitions, OffsetSpec.latest())));
   }

@@ -1,0 +1,67 @@
+package com.babelqueue.connect.sink.mapping;
+
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.kafka.TransformChain;
+import com.babelqueue.connect.config.NameTemplate;
+import com.babelqueue.connect.sink.SinkConfig;
+import com.babelqueue.connect.sink.settings.TemplateVariables;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.connect.sink.SinkRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Renders the templates of ids, properties and headers so that two records never share a position
+ * (SINK-7). Beside {@code ${offset}}, {@code ${topic}} is the topic that the record was read from.
+ * A router's name stays where it can only mean that topic, since consumers have stored such ids.
+ * Immutable.
+ */
+final class PositionTemplates {
+  /** Without return topics; empty with {@code topics.regex}, which may match any other topic. */
+  private final List<String> workTopics;
+
+  /** For each name, the work topics that have it or are routed to it. */
+  private final Map<String, Set<String>> topicsByName = new HashMap<>();
+
+  PositionTemplates(SinkConfig config) {
+    workTopics =
+        config.topics().stream().filter(topic -> !topic.contains(ReturnAddress.INFIX)).toList();
+    TransformChain transforms = new TransformChain(config.originalsStrings());
+    for (String topic : workTopics) {
+      topicsByName.computeIfAbsent(topic, name -> new HashSet<>()).add(topic);
+      for (String routed : renames(transforms, topic)) {
+        topicsByName.computeIfAbsent(routed, name -> new HashSet<>()).add(topic);
+      }
+    }
+  }
+
+  private static List<String> renames(TransformChain transforms, String topic) {
+    try {
+      return transforms.renamesOf(topic);
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      // Connect reports a router's bad replacement for the records that reach it.
+      return List.of();
+    }
+  }
+
+  /** Null when a variable has no value. */
+  @Nullable String render(
+      NameTemplate template, SinkRecord record, UnaryOperator<String> variables) {
+    if (!template.takes(TemplateVariables.OFFSET) || isUnambiguous(record)) {
+      return template.render(variables);
+    }
+    return template.render(
+        name ->
+            name.equals(TemplateVariables.TOPIC) ? record.originalTopic() : variables.apply(name));
+  }
+
+  private boolean isUnambiguous(SinkRecord record) {
+    return workTopics.size() == 1
+        ? workTopics.contains(record.originalTopic())
+        : Set.of(record.originalTopic()).equals(topicsByName.get(record.topic()));
+  }
+}
