@@ -163,7 +163,8 @@ final class EntryFactory {
 
   /** A record without the template's values gets the usual id, which no other record shares. */
   private String deduplicationId(OutboundMessage message) {
-    String id = config.deduplicationId() == null ? null : message.render(config.deduplicationId());
+    String id =
+        config.deduplicationId() == null ? null : message.renderId(config.deduplicationId());
     return id == null ? message.deduplicationId() : id;
   }
 
