@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -44,11 +45,23 @@ public final class PayloadReader {
     ROUND
   }
 
+  /** A body's Struct would be too large, because of the fields that the body leaves out. */
+  public static final class TooManyAbsentFields extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    TooManyAbsentFields(int limit) {
+      super(
+          "leaves out more fields of its schema than max.absent.fields="
+              + limit
+              + " allows; raise that and the worker's heap");
+    }
+  }
+
   /** A name that errors may show; any other is more likely data, such as an address or an id. */
   private static final Pattern PLAIN_NAME = Pattern.compile("[\\p{L}_$@][\\p{L}\\d_ -]{0,30}");
 
   private final InexactNumbers inexactNumbers;
-  private final StructReader structs;
+  private final Supplier<StructReader> structs;
 
   /**
    * @param dropsUnknown whether a member that a Struct's schema does not name is left out, instead
@@ -62,9 +75,18 @@ public final class PayloadReader {
    * @param needsUtf8 whether half a surrogate pair in a Struct's text is an error
    */
   public PayloadReader(InexactNumbers inexactNumbers, boolean dropsUnknown, boolean needsUtf8) {
+    this(inexactNumbers, dropsUnknown, needsUtf8, Integer.MAX_VALUE);
+  }
+
+  /**
+   * @param maxAbsentFields the most fields that the Structs of one body may fill with null or a
+   *     default; one whose default is text, a list or a map counts once for each character
+   */
+  public PayloadReader(
+      InexactNumbers inexactNumbers, boolean dropsUnknown, boolean needsUtf8, int maxAbsentFields) {
     this.inexactNumbers = Objects.requireNonNull(inexactNumbers, "inexactNumbers");
-    this.structs =
-        new StructReader(inexactNumbers == InexactNumbers.ROUND, dropsUnknown, needsUtf8);
+    TypedScalars scalars = new TypedScalars(inexactNumbers == InexactNumbers.ROUND);
+    this.structs = () -> new StructReader(scalars, dropsUnknown, needsUtf8, maxAbsentFields);
   }
 
   /** A copy of the bytes of {@code data}; an empty object where there is none (ACC-4). */
@@ -219,7 +241,7 @@ public final class PayloadReader {
       if (reader.readValue() != JsonType.OBJECT) {
         throw new IllegalArgumentException("is no JSON object");
       }
-      return structs.struct(reader, schema, new StructReader.Pointer(null, ""));
+      return structs.get().struct(reader, schema, new StructReader.Pointer(null, ""));
     } catch (BrokenJson e) {
       throw new IllegalArgumentException("is no JSON that can be read", e);
     }
@@ -233,7 +255,7 @@ public final class PayloadReader {
    */
   public @Nullable Object value(byte[] json, Schema schema, String path) {
     try {
-      return structs.read(json, schema, new StructReader.Pointer(null, path));
+      return structs.get().read(json, schema, new StructReader.Pointer(null, path));
     } catch (BrokenJson e) {
       throw new IllegalArgumentException("is no JSON that can be read", e);
     }

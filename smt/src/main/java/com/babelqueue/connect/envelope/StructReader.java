@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads JSON as the value of a Connect schema with its {@link JsonHints}. Errors are those of
- * {@link PayloadReader}. Immutable; for any thread.
+ * {@link PayloadReader}. For one body.
  */
 final class StructReader {
   /** Where a value is in the body. Only an error pays for its text. */
@@ -34,10 +34,16 @@ final class StructReader {
   private final boolean dropsUnknown;
   private final boolean needsUtf8;
 
-  StructReader(boolean rounds, boolean dropsUnknown, boolean needsUtf8) {
-    this.needsUtf8 = needsUtf8;
-    this.scalars = new TypedScalars(rounds);
+  /** The size of a body limits the fields that it has, but not those that it leaves out. */
+  private final int maxAbsentFields;
+
+  private long absentFields;
+
+  StructReader(TypedScalars scalars, boolean dropsUnknown, boolean needsUtf8, int maxAbsentFields) {
+    this.scalars = scalars;
     this.dropsUnknown = dropsUnknown;
+    this.needsUtf8 = needsUtf8;
+    this.maxAbsentFields = maxAbsentFields;
   }
 
   /**
@@ -87,6 +93,10 @@ final class StructReader {
 
   private @Nullable Object absent(Struct struct, Field field, Pointer at) throws BrokenJson {
     String fallback = JsonHints.ofValue(struct, JsonHints.DEFAULT, field);
+    absentFields += weight(fallback == null ? field.schema().defaultValue() : fallback);
+    if (absentFields > maxAbsentFields) {
+      throw new PayloadReader.TooManyAbsentFields(maxAbsentFields);
+    }
     if (fallback != null) {
       return read(fallback.getBytes(UTF_8), field.schema(), at);
     }
@@ -94,6 +104,13 @@ final class StructReader {
       throw misfit(at.child(JsonHints.member(struct.schema(), field)), "is required");
     }
     return field.schema().defaultValue();
+  }
+
+  /** A converter writes a default anew each time. */
+  private static int weight(@Nullable Object fallback) {
+    return fallback instanceof String || fallback instanceof List || fallback instanceof Map
+        ? Math.max(1, fallback.toString().length())
+        : 1;
   }
 
   private @Nullable Object value(JsonReader reader, Schema schema, Pointer at) throws BrokenJson {

@@ -145,6 +145,7 @@ final class BodySchema {
         schema.put("items", of(items));
       }
       if (schema.get("$ref") instanceof String reference && open.add(reference)) {
+        SchemaFile.checkChain(open);
         merge(schema, of(target(reference)));
         open.remove(reference);
       }

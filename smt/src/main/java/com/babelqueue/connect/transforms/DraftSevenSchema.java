@@ -71,6 +71,8 @@ final class DraftSevenSchema {
       return new DraftSevenSchema(compiled, true);
     } catch (RuntimeException e) {
       throw new IllegalArgumentException("cannot be used: " + e.getMessage(), e);
+    } catch (StackOverflowError e) {
+      throw new IllegalArgumentException("is nested too deeply; use fewer levels and $ref", e);
     }
   }
 

@@ -99,7 +99,14 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
   /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =
       Setting.define(
-          baseConfig(), FORMAT, HEADERS, DIRECTORY, NO_SCHEMA, UNKNOWN_MEMBERS, INEXACT_NUMBERS);
+          baseConfig(),
+          FORMAT,
+          HEADERS,
+          DIRECTORY,
+          NO_SCHEMA,
+          UNKNOWN_MEMBERS,
+          INEXACT_NUMBERS,
+          ParseJson.MAX_ABSENT_FIELDS);
 
   private final Map<String, Schema> structs = new HashMap<>();
   private Format format = Format.TEXT;
@@ -114,7 +121,9 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
     noSchema = NO_SCHEMA.of(config);
     InexactNumbers numbers = INEXACT_NUMBERS.of(config);
     UnknownMembers unknown = UNKNOWN_MEMBERS.of(config);
-    reader = new PayloadReader(numbers, unknown == UnknownMembers.DROP);
+    reader =
+        new PayloadReader(
+            numbers, unknown == UnknownMembers.DROP, false, ParseJson.MAX_ABSENT_FIELDS.of(config));
     structs.clear();
     if (format == Format.STRUCT) {
       deriveStructs(DIRECTORY.of(config), numbers == InexactNumbers.TEXT);

@@ -45,6 +45,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   static final String MISMATCH_REASON = "schema_violation";
 
   private static final EscapingLogger LOG = EscapingLogger.of(ParseJson.class);
+  private static final String TOO_LARGE_REASON = "record_too_large";
   private static final String CONTENT_ENCODING = "mq_content_encoding";
 
   private enum SchemaTypes {
@@ -125,6 +126,13 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
                   + " record_too_large. Before you raise it, raise the producer's max.request.size"
                   + " and the topic's max.message.bytes, or the converted record fails the task.");
 
+  /** Avro spends a byte on each, so more would not fit a record of Kafka's default size. */
+  static final Setting<Integer> MAX_ABSENT_FIELDS =
+      Setting.integer("max.absent.fields", 1 << 20, ConfigDef.Range.atLeast(0))
+          .low(
+              "The most fields that one Struct, with all that is nested in it, may fill with null or"
+                  + " a default. A body that leaves out more is refused, which protects the worker's heap.");
+
   /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =
       RefusedRecords.define(
@@ -138,7 +146,8 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
               FIELD_NAMES,
               UNKNOWN_MEMBERS,
               INEXACT_NUMBERS,
-              MAX_INFLATED_BYTES));
+              MAX_INFLATED_BYTES,
+              MAX_ABSENT_FIELDS));
 
   private final EnvelopeScanner scanner = new EnvelopeScanner();
   private RefusedRecords refused;
@@ -158,7 +167,8 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
         new PayloadReader(
             INEXACT_NUMBERS.of(config),
             UNKNOWN_MEMBERS.of(config) == UnknownMembers.DROP,
-            SCHEMA_TYPES.of(config) == SchemaTypes.FULL);
+            SCHEMA_TYPES.of(config) == SchemaTypes.FULL,
+            MAX_ABSENT_FIELDS.of(config));
     maxInflatedBytes = MAX_INFLATED_BYTES.of(config);
     String file = SCHEMA_FILE.of(config);
     String inline = SCHEMA_JSON.of(config);
@@ -171,10 +181,12 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
         structs =
             load(SchemaFile.tree(Path.of(file)), Path.of(file).getFileName().toString(), config);
       }
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | StackOverflowError e) {
+      // Fewer references than the limit fill the stack too, if each leads through many objects.
+      String fault = e instanceof StackOverflowError ? SchemaFile.TOO_DEEP : e.getMessage();
       throw file == null
-          ? new ConfigException(SCHEMA_JSON + " " + e.getMessage())
-          : new ConfigException(SCHEMA_FILE.key(), file, "the file " + e.getMessage());
+          ? new ConfigException(SCHEMA_JSON + " " + fault)
+          : new ConfigException(SCHEMA_FILE.key(), file, "the file " + fault);
     }
     if (structs == null
         && (SCHEMA_NAME.of(config) != null
@@ -248,7 +260,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
     if (json.length > maxInflatedBytes) {
       return refused.refuse(
           record,
-          "record_too_large",
+          TOO_LARGE_REASON,
           "has a gzip body that inflates to more than "
               + maxInflatedBytes
               + " bytes; raise "
@@ -280,6 +292,8 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
       }
       Struct struct = structs.apply(json);
       return ChangedRecord.value(record, struct.schema(), struct, headers);
+    } catch (PayloadReader.TooManyAbsentFields e) {
+      return refused.refuse(record, TOO_LARGE_REASON, "has a body that " + e.getMessage());
     } catch (IllegalArgumentException e) {
       return refused.refuse(record, MISMATCH_REASON, "has a body that " + e.getMessage());
     }

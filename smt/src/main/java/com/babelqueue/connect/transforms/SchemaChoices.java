@@ -73,6 +73,7 @@ final class SchemaChoices {
     if (reference == null || !open.add(reference)) {
       return copy;
     }
+    SchemaFile.checkChain(open);
     ArrayNode parts = NODES.arrayNode().add(inlined(target(reference)));
     open.remove(reference);
     copy.path("allOf").forEach(parts::add);

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Set;
 
 /**
  * Reads a JSON Schema file as people save it: in any Unicode encoding, with comments and trailing
@@ -30,7 +31,20 @@ final class SchemaFile {
           .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .build();
 
+  private static final int LONGEST_CHAIN = 1_000;
+
+  /** Completes "The file". */
+  static final String TOO_DEEP =
+      "is nested too deeply; use fewer levels, and at most " + LONGEST_CHAIN + " $ref in a chain";
+
   private SchemaFile() {}
+
+  /** Refuses a schema once too many references are being followed, beside that to its root. */
+  static void checkChain(Set<String> open) {
+    if (open.size() - 1 > LONGEST_CHAIN) {
+      throw new IllegalArgumentException(TOO_DEEP);
+    }
+  }
 
   /**
    * The schema as standard JSON in UTF-8.
