@@ -45,6 +45,12 @@ public final class DeadLetterHeaders {
   /** The topic that the message was meant for; only beside {@link #BODY}, and where it is known. */
   public static final String TOPIC = "bq-error-topic";
 
+  /**
+   * A unique id, the same in all parts; only where the source may have generated keys, as for a
+   * compacted topic. A key that contains this id is not the message's.
+   */
+  public static final String ID = "bq-error-id";
+
   private DeadLetterHeaders() {}
 
   /** The value of {@link #BODY} for a range of bytes: the length, a colon, and CRC-32C in hex. */

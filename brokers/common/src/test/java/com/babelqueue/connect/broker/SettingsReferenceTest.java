@@ -124,7 +124,8 @@ class SettingsReferenceTest {
             "Metrics",
             "JMX beans are named `babelqueue.connect:type=TYPE,connector=NAME,task=N`, with the types below. Counters"
                 + " start at 0 with the task. From Kafka 4.1 on, the numbers and texts of source and sink tasks are also"
-                + " among the worker's own metrics (`kafka.connect:type=plugins`), with names such as `in-flight-messages`.",
+                + " among the worker's own metrics (`kafka.connect:type=plugins`), with names such as `in-flight-messages`."
+                + " There `queue-depth` has the tag `queue`, and a counter by topic is the sum of all topics.",
             ordered));
   }
 

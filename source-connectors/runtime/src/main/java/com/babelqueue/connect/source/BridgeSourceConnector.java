@@ -6,7 +6,9 @@ import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.ProducerAdvice;
+import com.babelqueue.connect.broker.kafka.SourceWarnings;
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
+import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.validation.ConnectionCheck;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
@@ -196,7 +198,21 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   public final Config validate(Map<String, String> props) {
     return TaskReport.asValidation(props, SourceMetrics.class, TaskStalls::report)
         .or(() -> TaskStalls.asValidation(props))
-        .orElseGet(() -> validateSettings(props));
+        .orElseGet(() -> withJmxWarning(validateSettings(props), props));
+  }
+
+  /** Only the worker knows its reporters, so {@code check} asks for this warning. */
+  private static Config withJmxWarning(Config checked, Map<String, String> props) {
+    if (!props.containsKey(SourceWarnings.CHECK_JMX) || ErrorCounter.workerHasJmx()) {
+      return checked;
+    }
+    List<ConfigValue> values = new ArrayList<>(checked.configValues());
+    SourceWarnings.withoutJmx(props)
+        .ifPresent(
+            warning ->
+                values.add(
+                    new ConfigValue(SourceWarnings.CHECK_JMX, null, List.of(), List.of(warning))));
+    return new Config(values);
   }
 
   private Config validateSettings(Map<String, String> props) {

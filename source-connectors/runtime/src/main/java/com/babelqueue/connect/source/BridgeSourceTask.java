@@ -13,6 +13,7 @@ import com.babelqueue.connect.source.engine.RecordHandoff;
 import com.babelqueue.connect.source.engine.SourceEngine;
 import com.babelqueue.connect.source.engine.SourceMetrics;
 import com.babelqueue.connect.source.engine.Transactions;
+import com.babelqueue.connect.source.mapping.StartWarnings;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import com.babelqueue.connect.source.settings.ExactlyOnceSettings;
 import com.babelqueue.connect.source.watch.RecordWatch;
@@ -110,6 +111,9 @@ public abstract class BridgeSourceTask extends SourceTask {
     QueuePatterns patterns = QueuePatterns.of(props, connector.listing());
     SourceConfig config = connector.configure(patterns.withExamples(props));
     config.rotateCredentialsFrom(props, () -> context.configs());
+    StartWarnings warnings =
+        new StartWarnings(config, patterns.any() ? List.of() : config.deliveryQueues());
+    warnings.ofSettings();
     maxBatch = SourceConfig.MAX_BATCH_RECORDS.of(config);
 
     int maxInFlight = SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
@@ -121,9 +125,6 @@ public abstract class BridgeSourceTask extends SourceTask {
     }
 
     metrics = new SourceMetrics(System::nanoTime);
-    if (context != null) {
-      WorkerMetrics.add(context, SourceMetricsMXBean.class, metrics);
-    }
     Clock clock = Clock.systemUTC();
     DeliveryTracking tracking =
         DeliveryTracking.of(
@@ -146,7 +147,17 @@ public abstract class BridgeSourceTask extends SourceTask {
 
     engine =
         EngineThread.start(
-            config, search, binding(config), receiver, handoff, tracking, metrics, clock);
+            config, search, binding(config), receiver, handoff, tracking, metrics, warnings, clock);
+    showMetrics(connector, config);
+    LOG.info(
+        "Task {} of {} started: reads {} into {}",
+        config.taskId(),
+        config.connectorName(),
+        patterns.any() ? patterns.entries() : config.queues(),
+        SourceConfig.TOPIC.of(config));
+  }
+
+  private void showMetrics(BridgeSourceConnector connector, SourceConfig config) {
     Supplier<@Nullable SourceConfig> reading = search == null ? () -> config : search::current;
     depths =
         new QueueDepths(
@@ -155,13 +166,10 @@ public abstract class BridgeSourceTask extends SourceTask {
               SourceConfig now = reading.get();
               return now == null ? Map.of() : connector.depths(now);
             },
-            metrics);
-    LOG.info(
-        "Task {} of {} started: reads {} into {}",
-        config.taskId(),
-        config.connectorName(),
-        patterns.any() ? patterns.entries() : config.queues(),
-        SourceConfig.TOPIC.of(config));
+            metrics,
+            context == null
+                ? any -> {}
+                : WorkerMetrics.add(context, SourceMetricsMXBean.class, metrics));
   }
 
   private void warnOfLongStart(SourceConfig config) {
@@ -219,7 +227,7 @@ public abstract class BridgeSourceTask extends SourceTask {
     }
     if (current != null
         && watch.accepts(record, metadata, Thread.currentThread() == poller)
-        && handoff.report(record, metadata != null)) {
+        && handoff.report(record, metadata != null && !RecordWatch.isTorn(record))) {
       current.wake(true);
     }
   }

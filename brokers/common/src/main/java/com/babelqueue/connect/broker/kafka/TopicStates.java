@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Each topic is looked at once in half a minute. While Kafka does not answer, topics count as
  * unknown, and the next attempt is made after the same time: a look never holds up messages for
- * long. For one thread.
+ * long. Shared by the engine's thread and, for dead letters, the task's.
  */
 public final class TopicStates implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(TopicStates.class);
@@ -38,6 +38,7 @@ public final class TopicStates implements AutoCloseable {
       };
 
   private boolean away;
+  private boolean closed;
 
   /** Ticker value of the next attempt; meaningless unless {@link #away}. */
   private long retryAt;
@@ -54,13 +55,13 @@ public final class TopicStates implements AutoCloseable {
   }
 
   /** The state of a topic, at most half a minute old. Takes seconds at worst, and never throws. */
-  public TopicState of(String topic) {
+  public synchronized TopicState of(String topic) {
     long now = ticker.getAsLong();
     Seen last = seen.get(topic);
     if (last != null && now - last.at < FRESH_NANOS) {
       return last.state;
     }
-    if (away && now - retryAt < 0) {
+    if (closed || (away && now - retryAt < 0)) {
       return TopicState.UNKNOWN;
     }
     TopicState state = look(topic);
@@ -95,7 +96,8 @@ public final class TopicStates implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
+    closed = true;
     lookups.close();
   }
 

@@ -1,9 +1,12 @@
 package com.babelqueue.connect.broker.kafka;
 
+import java.text.SimpleDateFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -112,18 +115,19 @@ public final class TransformChain {
         && steps.stream().anyMatch(step -> step.name().contains(".") && !step.isDebeziumsRouter());
   }
 
-  /** The names that each RegexRouter without a predicate gives a topic, in their order. */
-  public List<String> renamesOf(String topic) {
-    List<String> names = new ArrayList<>(List.of(topic));
+  /** The names that Kafka's routers without a predicate give a record's topic, in their order. */
+  public List<String> renamesOf(String topic, long timestamp) {
+    List<String> names = new ArrayList<>();
+    String name = topic;
     for (Step step : steps) {
-      if (step.name().equals("RegexRouter") && step.get("predicate", "").isEmpty()) {
-        Matcher name = Pattern.compile(step.get("regex", "")).matcher(names.get(names.size() - 1));
-        if (name.matches()) {
-          names.add(name.replaceFirst(step.get("replacement", "")));
-        }
-      }
+      Optional<String> next =
+          step.alwaysRuns("TimestampRouter")
+              ? Optional.of(step.dated(name, timestamp))
+              : step.renamed(name);
+      next.ifPresent(names::add);
+      name = next.orElse(name);
     }
-    return names.subList(1, names.size());
+    return names;
   }
 
   /**
@@ -144,7 +148,7 @@ public final class TransformChain {
   }
 
   private Stream<Step> behindRouting() {
-    return steps.stream().dropWhile(step -> !step.is("behavior", "", "route")).skip(1);
+    return steps.stream().dropWhile(step -> !step.makesDeadLetters()).skip(1);
   }
 
   /** Reports transforms whose headers the converter cannot write. */
@@ -197,7 +201,7 @@ public final class TransformChain {
 
   /** The same, or like one that may give some records another. */
   public boolean mayRoute() {
-    return steps.stream().anyMatch(step -> step.name().matches(".*(Rout|Topic).*"));
+    return steps.stream().anyMatch(Step::mayRoute);
   }
 
   /** Whether a key with fields leaves the chain. */
@@ -227,6 +231,38 @@ public final class TransformChain {
     /** The simple name of a known transform, which Connect takes too; the full one of others. */
     String name() {
       return get("type", "").replace(OURS, "").replace(CONNECTS, "");
+    }
+
+    boolean alwaysRuns(String transform) {
+      return name().equals(transform) && get("predicate", "").isEmpty();
+    }
+
+    boolean mayRoute() {
+      return name().matches(".*(Rout|Topic).*");
+    }
+
+    boolean makesDeadLetters() {
+      return is("behavior", "", "route");
+    }
+
+    /** Empty unless this is a RegexRouter that renames the topic for every record. */
+    Optional<String> renamed(String topic) {
+      if (!alwaysRuns("RegexRouter")) {
+        return Optional.empty();
+      }
+      Matcher name = Pattern.compile(get("regex", "")).matcher(topic);
+      return name.matches()
+          ? Optional.of(name.replaceFirst(get("replacement", "")))
+          : Optional.empty();
+    }
+
+    /** What a TimestampRouter with these settings makes of a topic. */
+    private String dated(String topic, long timestamp) {
+      SimpleDateFormat format = new SimpleDateFormat(get("timestamp.format", "yyyyMMdd"));
+      format.setTimeZone(TimeZone.getTimeZone("UTC"));
+      return get("topic.format", "${topic}-${timestamp}")
+          .replace("${topic}", topic)
+          .replace("${timestamp}", format.format(timestamp));
     }
 
     boolean isDebeziumsRouter() {

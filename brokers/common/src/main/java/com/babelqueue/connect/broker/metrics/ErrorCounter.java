@@ -28,6 +28,16 @@ public final class ErrorCounter {
     this.attribute = attribute;
   }
 
+  /** Whether this worker has a JMX reporter, which can be asked before it has a task. */
+  public static boolean workerHasJmx() {
+    try {
+      return ManagementFactory.getPlatformMBeanServer()
+          .isRegistered(new ObjectName("kafka.connect:type=connect-worker-metrics"));
+    } catch (JMException e) {
+      return false;
+    }
+  }
+
   /** Empty where the worker has no JMX reporter. */
   public OptionalLong count() {
     try {

@@ -3,8 +3,13 @@ package com.babelqueue.connect.broker.metrics;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.metrics.Gauge;
 import org.apache.kafka.common.metrics.PluginMetrics;
 import org.apache.kafka.connect.sink.SinkTaskContext;
@@ -18,32 +23,43 @@ import org.apache.kafka.connect.source.SourceTaskContext;
 public final class WorkerMetrics {
   private static final EscapingLogger LOG = EscapingLogger.of(WorkerMetrics.class);
 
+  private static final String DEPTH = "queue-depth";
+
   private WorkerMetrics() {}
 
-  /** Adds what an MXBean shows as numbers or text, for a source task. */
-  public static void add(SourceTaskContext context, Class<?> type, Object metrics) {
-    add(() -> Registration.of(context), type, metrics);
+  /**
+   * Adds what an MXBean shows, for a source task. Counters by topic become their sum.
+   *
+   * @return takes the depths by queue whenever they are measured, on one thread
+   */
+  public static Consumer<Map<String, Long>> add(
+      SourceTaskContext context, Class<?> type, Object metrics) {
+    return add(() -> Registration.of(context), type, metrics);
   }
 
-  /** Adds what an MXBean shows as numbers or text, for a sink task. */
+  /** Adds what an MXBean shows, for a sink task. Counters by topic become their sum. */
   public static void add(SinkTaskContext context, Class<?> type, Object metrics) {
     add(() -> Registration.of(context), type, metrics);
   }
 
-  private static void add(Supplier<Registration> worker, Class<?> type, Object metrics) {
+  private static Consumer<Map<String, Long>> add(
+      Supplier<Registration> worker, Class<?> type, Object metrics) {
     Registration registration;
     try {
       registration = worker.get();
     } catch (LinkageError e) {
       // An older worker has neither the method nor the class.
-      return;
+      return depths -> {};
     }
     if (registration.metrics() == null) {
-      return;
+      return depths -> {};
     }
     try {
       for (Method getter : type.getMethods()) {
-        if (getter.getReturnType().isPrimitive() || getter.getReturnType() == String.class) {
+        Class<?> shown = getter.getReturnType();
+        if (shown.isPrimitive()
+            || shown == String.class
+            || (shown == Map.class && !name(getter.getName()).equals(DEPTH))) {
           registration.add(getter, metrics);
         }
       }
@@ -52,6 +68,7 @@ public final class WorkerMetrics {
       LOG.warn(
           "Cannot register this task's plugin metrics, since a former task's are still there; use JMX");
     }
+    return registration::showDepths;
   }
 
   /** Such as {@code in-flight-messages} for {@code getInFlightMessages}. */
@@ -63,28 +80,55 @@ public final class WorkerMetrics {
   }
 
   /** Apart, since only this class needs that of newer workers to be loaded. */
-  private record Registration(PluginMetrics metrics) {
+  private record Registration(PluginMetrics metrics, Map<String, Long> depths) {
     static Registration of(SourceTaskContext context) {
-      return new Registration(context.pluginMetrics());
+      return new Registration(context.pluginMetrics(), new ConcurrentHashMap<>());
     }
 
     static Registration of(SinkTaskContext context) {
-      return new Registration(context.pluginMetrics());
+      return new Registration(context.pluginMetrics(), Map.of());
     }
 
     void add(Method getter, Object bean) {
       Gauge<Object> gauge =
           (config, now) -> {
             try {
-              return getter.invoke(bean);
+              Object value = getter.invoke(bean);
+              return value instanceof Map<?, ?> counters
+                  ? counters.values().stream().mapToLong(Long.class::cast).sum()
+                  : value;
             } catch (ReflectiveOperationException e) {
               throw new IllegalStateException(getter.getName(), e);
             }
           };
-      metrics.addMetric(
-          metrics.metricName(
-              name(getter.getName()), "see docs/reference/metrics.md", new LinkedHashMap<>()),
-          gauge);
+      metrics.addMetric(named(name(getter.getName()), Map.of()), gauge);
+    }
+
+    /**
+     * Queues come and go, and one of unknown depth has no metric. Reporters read on their threads.
+     */
+    void showDepths(Map<String, Long> measured) {
+      try {
+        for (String queue : List.copyOf(depths.keySet())) {
+          if (!measured.containsKey(queue)) {
+            depths.remove(queue);
+            metrics.removeMetric(named(DEPTH, Map.of("queue", queue)));
+          }
+        }
+        measured.forEach(
+            (queue, depth) -> {
+              if (depths.put(queue, depth) == null) {
+                Gauge<Long> gauge = (config, now) -> depths.getOrDefault(queue, -1L);
+                metrics.addMetric(named(DEPTH, Map.of("queue", queue)), gauge);
+              }
+            });
+      } catch (IllegalArgumentException | IllegalStateException e) {
+        LOG.debug("Cannot show queue depths while this task or a former one stops", e);
+      }
+    }
+
+    private MetricName named(String name, Map<String, String> tags) {
+      return metrics.metricName(name, "see docs/reference/metrics.md", new LinkedHashMap<>(tags));
     }
   }
 }

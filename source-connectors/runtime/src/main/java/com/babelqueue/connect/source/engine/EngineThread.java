@@ -12,6 +12,7 @@ import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.assignment.QueueSearch;
 import com.babelqueue.connect.source.mapping.RecordMapper;
+import com.babelqueue.connect.source.mapping.StartWarnings;
 import com.babelqueue.connect.source.mapping.TopicCheck;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import java.time.Clock;
@@ -34,6 +35,7 @@ public final class EngineThread implements Runnable {
 
   private static final EscapingLogger LOG = EscapingLogger.of(EngineThread.class);
 
+  private final StartWarnings warnings;
   private final SourceEngine engine;
   private final Receiver receiver;
 
@@ -51,12 +53,14 @@ public final class EngineThread implements Runnable {
   private volatile boolean stopping;
 
   private EngineThread(
+      StartWarnings warnings,
       SourceEngine engine,
       Receiver receiver,
       @Nullable TopicStates topics,
       ExecutorService settlers,
       MetricsRegistration registration,
       String name) {
+    this.warnings = warnings;
     this.engine = engine;
     this.receiver = receiver;
 
@@ -75,6 +79,7 @@ public final class EngineThread implements Runnable {
       RecordHandoff handoff,
       DeliveryTracking tracking,
       SourceMetrics metrics,
+      StartWarnings warnings,
       Clock clock) {
     metrics.waiting(receiver::waiting);
     metrics.unreadable(
@@ -94,7 +99,7 @@ public final class EngineThread implements Runnable {
             config,
             search,
             receiver,
-            new RecordMapper(config, binding, topics, clock),
+            new RecordMapper(config, binding, TopicCheck.canAsk(config) ? topics : null, clock),
             handoff,
             tracking,
             config.idempotency().deduplicator(System::nanoTime),
@@ -104,6 +109,7 @@ public final class EngineThread implements Runnable {
             System::nanoTime);
     EngineThread running =
         new EngineThread(
+            warnings,
             engine,
             receiver,
             topics,
@@ -115,7 +121,7 @@ public final class EngineThread implements Runnable {
   }
 
   private static @Nullable TopicStates topicStates(SourceConfig config) {
-    return TopicCheck.canAsk(config)
+    return config.kafka().isPresent()
         ? new TopicStates(
             () ->
                 KafkaTopics.openForTask(
@@ -161,6 +167,10 @@ public final class EngineThread implements Runnable {
   @Override
   public void run() {
     try {
+      if (topics != null) {
+        // Here, since the task's start must not wait for Kafka.
+        warnings.ofTopics(topics::of);
+      }
       while (!stopping) {
         Duration idle = engine.step();
         if (!idle.isZero()) {

@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.LogContext;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Asks the broker how many messages wait in a task's queues. It has a thread and a connection of
@@ -23,11 +24,16 @@ public final class QueueDepths implements AutoCloseable {
 
   private final Thread thread;
 
+  /** Shows each measurement among the worker's own metrics. */
+  private final Consumer<Map<String, Long>> worker;
+
   /** A client may swallow the interrupt. Set by the task's thread. */
   private volatile boolean closed;
 
   /** Starts the thread, unless the interval is zero. */
-  public QueueDepths(Duration interval, Lookup lookup, SourceMetrics metrics) {
+  public QueueDepths(
+      Duration interval, Lookup lookup, SourceMetrics metrics, Consumer<Map<String, Long>> worker) {
+    this.worker = worker;
     thread =
         LogContext.thread(
             () -> run(interval.toMillis(), lookup, metrics), "babelqueue-queue-depths");
@@ -52,6 +58,7 @@ public final class QueueDepths implements AutoCloseable {
         Thread.currentThread().interrupt();
         return;
       }
+      worker.accept(metrics.getQueueDepth());
     }
   }
 

@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import com.babelqueue.connect.source.watch.BridgeSourceRecord;
+import com.babelqueue.connect.source.watch.WatchedMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -415,7 +416,9 @@ public final class RecordHandoff {
 
   /** The topic of the oldest of them. Engine's thread. */
   String oldestTopic() {
-    return unreported.isEmpty() ? "" : unreported.iterator().next().topic();
+    return unreported.isEmpty()
+        ? ""
+        : WatchedMessage.awaitedTopic(unreported).orElse(unreported.iterator().next().topic());
   }
 
   private static InFlightMessage messageOf(BridgeSourceRecord record) {

@@ -1,8 +1,11 @@
 package com.babelqueue.connect.source.mapping;
 
 import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.kafka.DeadLetterTopics;
+import com.babelqueue.connect.broker.kafka.TransformChain;
 import com.babelqueue.connect.envelope.DeadLetter;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
+import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.PoisonRecord;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
@@ -13,14 +16,17 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the dead letter of a message, whole or in parts (POI-2). Only the engine's thread makes
- * parts.
+ * Makes the dead letter of a message as its topic takes it, whole or in parts (POI-2). Shared by
+ * the engine's thread and the task's.
  */
 final class DeadLetters {
 
@@ -37,9 +43,14 @@ final class DeadLetters {
   private final KeySource key;
   private final HeaderFormat keyFormat;
   private final int maxRecordBytes;
+  private final DeadLetterTopics creation;
+  private final TransformChain chain;
 
   /** Grows from the wall clock, so that the keys of parts stay unique over restarts. */
-  private long sequence;
+  private final AtomicLong sequence;
+
+  /** Set by the producer's thread. */
+  private volatile boolean keylessRefused;
 
   DeadLetters(
       SourceConfig config,
@@ -55,7 +66,9 @@ final class DeadLetters {
     this.key = config.key();
     this.keyFormat = config.keyFormat();
     this.maxRecordBytes = SourceConfig.MAX_RECORD_BYTES.of(config);
-    this.sequence = Math.multiplyExact(clock.millis(), 1_000_000L);
+    this.creation = new DeadLetterTopics(config.originalsStrings());
+    this.chain = new TransformChain(config.originalsStrings());
+    this.sequence = new AtomicLong(Math.multiplyExact(clock.millis(), 1_000_000L));
   }
 
   /** In one record, however large. */
@@ -84,16 +97,78 @@ final class DeadLetters {
     }
     ConnectHeaders explained = headers.ofDeadLetter(delivery, carried, poison);
     describeBody(explained, topics.ofQueue(delivery), delivery.body(), 0, delivery.body().length);
-    return RecordValues.record(
-        topics.deadLetterOf(delivery), keyOf(message), value, null, explained);
+    String topic = topics.deadLetterOf(delivery);
+    SchemaAndValue letterKey = keyFor(topic, keyOf(message), explained);
+    return RecordValues.record(topic, letterKey, value, timestamp(), explained);
+  }
+
+  /** A transform may need one; null leaves the time to the producer. */
+  private @Nullable Long timestamp() {
+    return config.hasTransforms() ? clock.millis() : null;
+  }
+
+  /**
+   * The message's key, or a generated one where the topic needs it, which the headers then name.
+   */
+  private SchemaAndValue keyFor(String topic, SchemaAndValue own, ConnectHeaders explained) {
+    String id = own.value() == null && mayBeCompacted(topic) ? UUID.randomUUID().toString() : null;
+    headers.set(explained, DeadLetterHeaders.ID, id);
+    return id == null ? own : keyFormat.encode(id);
+  }
+
+  private boolean mayBeCompacted(String topic) {
+    return keylessRefused
+        || creation.isCreatedCompacted(inKafka(topic))
+        || topics.isCompacted(topic);
+  }
+
+  /** Connect does not say why Kafka refused a dead letter without a key, and a key does no harm. */
+  void generateKeys() {
+    keylessRefused = true;
+  }
+
+  private String inKafka(String topic) {
+    return chain.renamesOf(topic, clock.millis()).stream().reduce(topic, (earlier, later) -> later);
+  }
+
+  /** The most bytes that a dead letter takes behind its converter. */
+  long size(SourceRecord letter) {
+    long size = RecordSize.upperBound(letter);
+    return size + values.growth(size);
+  }
+
+  boolean fits(SourceRecord letter) {
+    return size(letter) <= maxBytes(letter.topic());
+  }
+
+  private int maxBytes(String topic) {
+    return Math.min(maxRecordBytes, creation.createdMaxBytes(inKafka(topic)));
   }
 
   /**
    * Completes a record that a transform has routed to a dead-letter topic. Task's thread.
    *
    * @param topic where it was going before
+   * @return the dead letter, or its parts
    */
-  SourceRecord routed(Delivery delivery, String topic, SourceRecord refused) {
+  List<SourceRecord> routed(InboundMessage message, String topic, SourceRecord refused) {
+    SourceRecord whole = completed(message.delivery(), topic, refused);
+    if (fits(whole)) {
+      return List.of(whole);
+    }
+    Poison reason =
+        new Poison(
+            header(refused, DeadLetterHeaders.REASON), header(refused, DeadLetterHeaders.DETAIL));
+    // Earlier transforms see all parts but the first, and may change their keys and headers.
+    List<SourceRecord> parts = new Parts(message, reason, topic, refused.topic(), true).all();
+    return parts.isEmpty() ? List.of(whole) : parts;
+  }
+
+  private static String header(SourceRecord record, String name) {
+    return String.valueOf(HeaderText.of(HeaderText.last(record.headers(), name)));
+  }
+
+  private SourceRecord completed(Delivery delivery, String topic, SourceRecord refused) {
     ConnectHeaders explained = headers.ofRouted(delivery, refused.headers());
     SchemaAndValue value = new SchemaAndValue(refused.valueSchema(), refused.value());
     byte[] body = delivery.body();
@@ -108,14 +183,16 @@ final class DeadLetters {
       }
     }
     describeBody(explained, topic, body, 0, body.length);
+    SchemaAndValue letterKey =
+        keyFor(refused.topic(), new SchemaAndValue(refused.keySchema(), refused.key()), explained);
     return refused.newRecord(
         refused.topic(),
         refused.kafkaPartition(),
-        refused.keySchema(),
-        refused.key(),
+        letterKey.schema(),
+        letterKey.value(),
         value.schema(),
         value.value(),
-        refused.timestamp(),
+        Objects.requireNonNullElseGet(refused.timestamp(), clock::millis),
         explained);
   }
 
@@ -142,53 +219,65 @@ final class DeadLetters {
   }
 
   /** In as many records as it takes; none where even their own headers leave no capacity. */
-  List<SourceRecord> inParts(InboundMessage message, Poison tooLarge) {
-    Delivery delivery = message.delivery();
-    // One key brings all parts into one partition, in order.
-    SchemaAndValue together = keyFormat.encode("delivery-" + sequence++);
-    SchemaAndValue own = keyOf(message);
-    Parts parts =
-        new Parts(delivery, own.value() == null ? together : own, headers.all(message), tooLarge);
-    byte[] content = delivery.body();
-    if (parts.capacity() < SMALLEST_PART) {
-      // What would fill each part comes once, before the body.
-      byte[] packed = headers.pack(message);
-      content =
-          ByteBuffer.allocate(packed.length + content.length).put(packed).put(content).array();
-      parts =
-          new Parts(
-              delivery,
-              together,
-              List.of(new NativeHeader(DeadLetterHeaders.HEADER_BYTES, packed.length)),
-              tooLarge);
-    }
-    // A part may end in the middle of a character.
-    return parts.of(values.areLettersText() ? Base64.getEncoder().encode(content) : content);
+  List<SourceRecord> inParts(InboundMessage message, Poison reason) {
+    String topic = topics.deadLetterOf(message.delivery());
+    return new Parts(
+            message, reason, topics.ofQueue(message.delivery()), topic, mayBeCompacted(topic))
+        .all();
   }
 
-  /** What all parts of one message have in common. */
+  /**
+   * The parts of one message. One key brings them into one partition, in order. Compaction would
+   * then leave only the last, so parts with an id have a key each, and name their partition.
+   */
   private final class Parts {
-
-    private final Delivery delivery;
-    private final SchemaAndValue partKey;
-    private final List<NativeHeader> carried;
+    private final InboundMessage message;
     private final Poison reason;
+    private final String meantFor;
+    private final String topic;
+    private final @Nullable String id;
+    private final String sharedKey = "delivery-" + sequence.getAndIncrement();
 
-    Parts(Delivery delivery, SchemaAndValue partKey, List<NativeHeader> carried, Poison reason) {
-      this.delivery = delivery;
-      this.partKey = partKey;
-      this.carried = values.areLettersText() ? with(carried, BASE64) : carried;
+    /** The same for all, since a router may make the topic of it. */
+    private final @Nullable Long timestamp = timestamp();
+
+    private SchemaAndValue ownKey;
+    private List<NativeHeader> carried;
+
+    Parts(InboundMessage message, Poison reason, String meantFor, String topic, boolean withId) {
+      this.message = message;
       this.reason = reason;
+      this.meantFor = meantFor;
+      this.topic = topic;
+      this.id = withId ? UUID.randomUUID().toString() : null;
+      this.ownKey = keyOf(message);
+      this.carried = headers.all(message);
+    }
+
+    List<SourceRecord> all() {
+      byte[] content = message.delivery().body();
+      if (capacity() < SMALLEST_PART) {
+        // What would fill each part comes once, before the body.
+        byte[] packed = headers.pack(message);
+        content =
+            ByteBuffer.allocate(packed.length + content.length).put(packed).put(content).array();
+        ownKey = SchemaAndValue.NULL;
+        carried = List.of(new NativeHeader(DeadLetterHeaders.HEADER_BYTES, packed.length));
+      }
+      // A part may end in the middle of a character.
+      return of(values.areLettersText() ? Base64.getEncoder().encode(content) : content);
     }
 
     /** How many bytes one part can hold beside its key and headers. */
-    long capacity() {
-      SourceRecord largest = empty(Integer.MAX_VALUE, Integer.MAX_VALUE, new byte[0], 0, 0);
-      long free = maxRecordBytes - RecordSize.upperBound(largest);
+    private long capacity() {
+      SourceRecord first = empty(1, Integer.MAX_VALUE, new byte[0], 0, 0);
+      SourceRecord last = empty(Integer.MAX_VALUE, Integer.MAX_VALUE, new byte[0], 0, 0);
+      long free =
+          maxBytes(topic) - Math.max(RecordSize.upperBound(first), RecordSize.upperBound(last));
       return free - values.growth(free);
     }
 
-    List<SourceRecord> of(byte[] content) {
+    private List<SourceRecord> of(byte[] content) {
       long capacity = capacity();
       if (capacity < SMALLEST_PART) {
         return List.of();
@@ -198,20 +287,34 @@ final class DeadLetters {
       for (int part = 0; part < count; part++) {
         int from = (int) (part * capacity);
         int to = (int) Math.min(content.length, from + capacity);
-        records.add(new PartRecord(empty(part + 1, count, content, from, to), content, from, to));
+        records.add(
+            new PartRecord(
+                empty(part + 1, count, content, from, to),
+                id == null ? null : 0,
+                content,
+                from,
+                to));
       }
       return records;
     }
 
     private SourceRecord empty(int part, int count, byte[] content, int from, int to) {
-      ConnectHeaders explained = headers.ofPart(delivery, carried, reason, part, count);
-      describeBody(explained, topics.ofQueue(delivery), content, from, to);
+      List<NativeHeader> own = values.areLettersText() ? with(carried, BASE64) : carried;
+      ConnectHeaders explained = headers.ofPart(message.delivery(), own, reason, part, count);
+      describeBody(explained, meantFor, content, from, to);
+      headers.set(explained, DeadLetterHeaders.ID, id);
       return RecordValues.record(
-          topics.deadLetterOf(delivery),
-          partKey,
+          topic,
+          keyOfPart(part),
           Objects.requireNonNull(values.ofLetter(new byte[0])),
-          null,
+          timestamp,
           explained);
+    }
+
+    private SchemaAndValue keyOfPart(int part) {
+      return ownKey.value() != null && (id == null || part == 1)
+          ? ownKey
+          : keyFormat.encode(id == null ? sharedKey : id + "/" + part);
     }
   }
 }

@@ -208,20 +208,35 @@ public final class RecordMapper implements RecordOrigin {
                 + delivery.deliveryLimit());
     return poisonPolicy == PoisonPolicy.REJECT
         ? new RecordMappingResult.Reject(limit)
-        : deadLetter(delivery, limit);
+        : withoutHold(deadLetter(delivery, limit), delivery, limit);
   }
 
   /** Decides about a message whose record is refused while others are written. */
   public RecordMappingResult refused(Delivery delivery) {
-    return refuse(delivery, Poison.OF_REFUSED);
+    return withoutHold(refuse(delivery, Poison.OF_REFUSED), delivery, Poison.OF_REFUSED);
+  }
+
+  /** A higher {@code max.record.bytes} would not deliver such a message, so it waits for none. */
+  private RecordMappingResult withoutHold(
+      RecordMappingResult result, Delivery delivery, Poison poison) {
+    return result instanceof RecordMappingResult.Hold ? inParts(delivery, poison) : result;
   }
 
   @Override
-  public @Nullable MessageRecord letterOfRefused(Delivery delivery) {
-    return poisonPolicy == PoisonPolicy.REJECT || poisonPolicy == PoisonPolicy.FAIL
-        ? null
-        : new MessageRecord(
-            deadLetters.whole(ordinary(delivery), Poison.OF_REFUSED), delivery, this);
+  public List<SourceRecord> letterOfRefused(Delivery delivery) {
+    if (poisonPolicy == PoisonPolicy.REJECT || poisonPolicy == PoisonPolicy.FAIL) {
+      return List.of();
+    }
+    InboundMessage message = ordinary(delivery);
+    SourceRecord whole = deadLetters.whole(message, Poison.OF_REFUSED);
+    return deadLetters.fits(whole)
+        ? List.of(whole)
+        : deadLetters.inParts(message, Poison.OF_REFUSED);
+  }
+
+  @Override
+  public void keylessLetterRefused() {
+    deadLetters.generateKeys();
   }
 
   @Override
@@ -230,10 +245,10 @@ public final class RecordMapper implements RecordOrigin {
   }
 
   @Override
-  public SourceRecord transformed(Delivery delivery, SourceRecord before, SourceRecord copy) {
+  public List<SourceRecord> transformed(Delivery delivery, SourceRecord before, SourceRecord copy) {
     return PutAsideHeaders.areOf(copy)
-        ? deadLetters.routed(delivery, before.topic(), copy)
-        : values.withoutBase64(before.value(), copy);
+        ? deadLetters.routed(ordinary(delivery), before.topic(), copy)
+        : List.of(values.withoutBase64(before.value(), copy));
   }
 
   @Override
@@ -247,8 +262,8 @@ public final class RecordMapper implements RecordOrigin {
   }
 
   @Override
-  public boolean routesRecordsTo(String topic, Delivery delivery) {
-    return chain.renamesOf(topics.ofQueue(delivery)).contains(topic);
+  public boolean routesRecordsTo(String topic, Delivery delivery, long timestamp) {
+    return chain.renamesOf(topics.ofQueue(delivery), timestamp).contains(topic);
   }
 
   private RecordMappingResult accepted(Delivery delivery, Envelope envelope) {
@@ -297,10 +312,15 @@ public final class RecordMapper implements RecordOrigin {
   /** What has no place yet stays on its queue: a record that Kafka cannot take holds up all. */
   private RecordMappingResult deadLetter(Delivery delivery, Poison poison) {
     SourceRecord letter = deadLetters.whole(ordinary(delivery), poison);
-    Poison refusal = topics.letterRefusedByKafka(letter.topic(), letter.key() == null);
-    return refusal == null
-        ? sized(new MessageRecord(letter, delivery, this), poison, "")
-        : new RecordMappingResult.Return(refusal);
+    Poison refusal = topics.letterRefusedByKafka(letter.topic());
+    if (refusal != null) {
+      return new RecordMappingResult.Return(refusal);
+    }
+    RecordMappingResult sized = sized(new MessageRecord(letter, delivery, this), poison, "");
+    // Its topic may take less than max.record.bytes.
+    return sized instanceof RecordMappingResult.Produce && !deadLetters.fits(letter)
+        ? inParts(delivery, poison)
+        : sized;
   }
 
   private InboundMessage ordinary(Delivery delivery) {
@@ -320,14 +340,14 @@ public final class RecordMapper implements RecordOrigin {
     };
   }
 
-  private RecordMappingResult inParts(Delivery delivery, Poison tooLarge) {
+  private RecordMappingResult inParts(Delivery delivery, Poison poison) {
     List<SourceRecord> parts =
-        deadLetters.inParts(ordinary(delivery), tooLarge).stream()
+        deadLetters.inParts(ordinary(delivery), poison).stream()
             .<SourceRecord>map(part -> new MessageRecord(part, delivery, this))
             .toList();
     return parts.isEmpty()
-        ? new RecordMappingResult.Return(tooLarge)
-        : new RecordMappingResult.InParts(parts, tooLarge);
+        ? new RecordMappingResult.Return(poison)
+        : new RecordMappingResult.InParts(parts, poison);
   }
 
   /**
@@ -373,10 +393,7 @@ public final class RecordMapper implements RecordOrigin {
 
   private RecordMappingResult sized(
       SourceRecord record, @Nullable Poison poison, @Nullable String idempotencyKey) {
-    long size = RecordSize.upperBound(record);
-    if (poison != null) {
-      size += values.growth(size);
-    }
+    long size = poison == null ? RecordSize.upperBound(record) : deadLetters.size(record);
     if (size <= maxRecordBytes) {
       return new RecordMappingResult.Produce(
           record, poison, Objects.requireNonNullElse(idempotencyKey, ""));

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the topic of a message, and says beforehand why its record may not or cannot go there: what
- * Kafka refuses afterwards fails the task. Only the engine's thread asks Kafka.
+ * Kafka refuses afterwards fails the task. Any thread.
  */
 final class TopicChoice {
   private final TopicTemplate template;
@@ -151,19 +151,14 @@ final class TopicChoice {
     return refusal(state, "The topic");
   }
 
-  /**
-   * Why Kafka would refuse a dead letter; null when it would not, or nobody knows.
-   *
-   * @param keyless whether the record has no key
-   */
-  @Nullable Poison letterRefusedByKafka(String topic, boolean keyless) {
-    if (states == null) {
-      return null;
-    }
-    TopicState state = states.of(topic);
-    return state == TopicState.COMPACTED && keyless
-        ? new Poison(Poison.KEY_MISSING, "The dead-letter topic is compacted")
-        : refusal(state, "The dead-letter topic");
+  /** Why Kafka would refuse a dead letter; null when it would not, or nobody knows. */
+  @Nullable Poison letterRefusedByKafka(String topic) {
+    return states == null ? null : refusal(states.of(topic), "The dead-letter topic " + topic);
+  }
+
+  /** False also where nobody knows. */
+  boolean isCompacted(String topic) {
+    return states != null && states.of(topic) == TopicState.COMPACTED;
   }
 
   private static @Nullable Poison refusal(TopicState state, String topic) {

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.watch;
 
+import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import java.util.Map;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.header.Header;
@@ -20,6 +21,9 @@ public final class BridgeSourceRecord extends SourceRecord {
 
   /** Whether a dead letter has taken its place; owned by the task's thread. */
   private boolean replaced;
+
+  /** Set by the task's thread where the offset is a position in a log. */
+  @Nullable DeliveryTracking log;
 
   public BridgeSourceRecord(
       WatchedMessage message,
@@ -63,8 +67,35 @@ public final class BridgeSourceRecord extends SourceRecord {
     }
     replaced = true;
     message.replaced = true;
+    return withSameOffset(letter);
+  }
+
+  /** See {@link MessageRecord#nextPart}. */
+  @Nullable BridgeSourceRecord nextPart() {
+    MessageRecord part = content instanceof MessageRecord own ? own.nextPart() : null;
+    return part == null ? null : withSameOffset(part);
+  }
+
+  private BridgeSourceRecord withSameOffset(MessageRecord letter) {
     return new BridgeSourceRecord(
-        message, letter, Map.entry(sourcePartition(), sourceOffset()), last);
+        message, letter, Map.entry(sourcePartition(), super.sourceOffset()), last);
+  }
+
+  /**
+   * Connect reads it behind the transforms. A position passes a message only with its last part.
+   */
+  @Override
+  public Map<String, ?> sourceOffset() {
+    SplitLetter split = progress().split;
+    return log != null && split != null && split.hasNext()
+        ? log.offsetOf(message, false).getValue()
+        : super.sourceOffset();
+  }
+
+  void refusedByKafka() {
+    if (content instanceof MessageRecord own) {
+      own.refusedByKafka();
+    }
   }
 
   public boolean isReplaced() {

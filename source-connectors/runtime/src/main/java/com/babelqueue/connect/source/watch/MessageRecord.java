@@ -4,6 +4,8 @@ import com.babelqueue.connect.envelope.PutAsideHeaders;
 import com.babelqueue.connect.source.Callers;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.watch.RecordProgress.Step;
+import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.data.Struct;
@@ -47,6 +49,8 @@ public final class MessageRecord extends SourceRecord {
     this.progress = progress;
     this.deadLetter = PutAsideHeaders.areOf(content);
     progress.saw(super.value());
+    progress.topic = content.topic();
+    progress.keylessLetter = deadLetter && content.key() == null;
   }
 
   public RecordProgress progress() {
@@ -59,14 +63,39 @@ public final class MessageRecord extends SourceRecord {
    */
   public @Nullable MessageRecord replacement() {
     if (!deadLetter) {
-      return mapper.letterOfRefused(delivery);
+      List<SourceRecord> letter = mapper.letterOfRefused(delivery);
+      return letter.isEmpty() ? null : firstOf(letter, new RecordProgress());
     }
     if (progress.hides) {
       return null;
     }
-    MessageRecord letter = new MessageRecord(content, delivery, mapper);
+    MessageRecord letter = ofSameLetter(content);
     letter.progress.hides = true;
     return letter;
+  }
+
+  private MessageRecord firstOf(List<SourceRecord> records, RecordProgress shared) {
+    shared.split = records.size() > 1 ? new SplitLetter(records) : null;
+    return new MessageRecord(records.get(0), delivery, mapper, shared);
+  }
+
+  /** The part of its dead letter that follows it; null if there is none. */
+  @Nullable MessageRecord nextPart() {
+    SplitLetter split = progress.split;
+    return split != null && split.hasNext() ? ofSameLetter(split.next(progress.topic)) : null;
+  }
+
+  private MessageRecord ofSameLetter(SourceRecord record) {
+    MessageRecord letter = new MessageRecord(record, delivery, mapper);
+    letter.progress.split = progress.split;
+    return letter;
+  }
+
+  /** Producer's thread. */
+  void refusedByKafka() {
+    if (progress.keylessLetter) {
+      mapper.keylessLetterRefused();
+    }
   }
 
   /** Connect converts the headers first. */
@@ -139,15 +168,21 @@ public final class MessageRecord extends SourceRecord {
 
   /** What goes on in place of a transform's copy of this record. */
   public SourceRecord follow(SourceRecord copy) {
-    SourceRecord next = deadLetter ? intact(copy) : mapper.transformed(delivery, content, copy);
-    return new MessageRecord(next, delivery, mapper, progress);
+    return deadLetter
+        ? new MessageRecord(intact(copy), delivery, mapper, progress)
+        : firstOf(mapper.transformed(delivery, content, copy), progress);
   }
 
   /** A router may rename the topic of a dead letter, but not to that of ordinary records. */
+  private boolean mayGoTo(String topic) {
+    return (progress.split == null || !progress.split.isPastFirst())
+        && !mapper.routesRecordsTo(
+            topic, delivery, Objects.requireNonNullElse(content.timestamp(), 0L));
+  }
+
   private SourceRecord intact(SourceRecord copy) {
     boolean discarded =
-        standIn() != null
-            || (!topic().equals(copy.topic()) && mapper.routesRecordsTo(copy.topic(), delivery));
+        standIn() != null || (!topic().equals(copy.topic()) && !mayGoTo(copy.topic()));
     SourceRecord kept = discarded ? content : copy;
     SourceRecord body = progress.hides ? content : kept;
     return copy.newRecord(

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
 
 /** One part of a dead letter. Its value is copied only when Connect sends it, to spare the heap. */
 public final class PartRecord extends SourceRecord {
@@ -12,12 +13,13 @@ public final class PartRecord extends SourceRecord {
   private final int to;
 
   /** A record like the given one, whose value is a range of the content. */
-  public PartRecord(SourceRecord like, byte[] content, int from, int to) {
+  public PartRecord(
+      SourceRecord like, @Nullable Integer partition, byte[] content, int from, int to) {
     super(
         null,
         null,
         like.topic(),
-        null,
+        partition,
         like.keySchema(),
         like.key(),
         like.valueSchema(),

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How far Connect has got with a record, shared by the copies that transforms make of it
- * (CONNECT-28). Owned by the task's thread; the producer's reads {@link #mayBeGarbled} afterwards.
+ * (CONNECT-28). Owned by the task's thread; the producer's reads it afterwards.
  */
 public final class RecordProgress {
   /** What Connect has done with the record. */
@@ -30,6 +30,15 @@ public final class RecordProgress {
 
   /** Whether the transforms are shown no value. */
   boolean hides;
+
+  /** Where the latest copy goes; the engine's thread reads it too. */
+  volatile String topic = "";
+
+  /** Whether the latest copy is a dead letter without a key. */
+  boolean keylessLetter;
+
+  /** The dead letter of which it has become a part, if any. */
+  @Nullable SplitLetter split;
 
   /** Whether the value converter has read the value. */
   boolean converted;

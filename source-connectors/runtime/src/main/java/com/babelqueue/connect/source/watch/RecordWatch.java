@@ -33,6 +33,7 @@ public final class RecordWatch {
   private final boolean follows;
 
   private final boolean settles;
+  private final boolean readsLogs;
 
   /**
    * Whether the user has set {@code dropped.records}, and so decided about drops of unknown cause.
@@ -73,7 +74,8 @@ public final class RecordWatch {
         tolerant || (mayGarble && config.hasTransforms()) || ConverterCheck.isGlue(settings);
     this.settles = config.droppedRecords() == DroppedRecords.SETTLE;
     this.decided = settings.containsKey(SourceConfig.DROPPED_RECORDS.key());
-    this.offsetsPass = config.isExactlyOnce() || config.hasLogs();
+    this.readsLogs = config.hasLogs();
+    this.offsetsPass = config.isExactlyOnce() || readsLogs;
     this.errors = new ErrorCounter(config.connectorName(), config.taskId(), "total-record-errors");
     this.failures =
         new ErrorCounter(config.connectorName(), config.taskId(), "total-record-failures");
@@ -105,9 +107,35 @@ public final class RecordWatch {
    */
   public boolean accepts(
       SourceRecord record, @Nullable RecordMetadata metadata, boolean onTaskThread) {
-    if (!(record instanceof BridgeSourceRecord own)) {
+    return !(record instanceof BridgeSourceRecord own)
+        || (isSafe(own, metadata, onTaskThread) && isLastReport(own, metadata != null));
+  }
+
+  /**
+   * Whether a record that {@link #accepts} has passed stands for parts that Kafka does not all
+   * have.
+   */
+  public static boolean isTorn(SourceRecord record) {
+    SplitLetter split = record instanceof BridgeSourceRecord own ? own.progress().split : null;
+    return split != null && split.isTorn();
+  }
+
+  private boolean isLastReport(BridgeSourceRecord record, boolean inKafka) {
+    SplitLetter split = record.progress().split;
+    if (split == null || record.isReplaced()) {
       return true;
     }
+    if (!split.report(inKafka)) {
+      return false;
+    }
+    if (split.isTorn()) {
+      refused(record, Drop.REFUSED);
+    }
+    return failure == null;
+  }
+
+  private boolean isSafe(
+      BridgeSourceRecord own, @Nullable RecordMetadata metadata, boolean onTaskThread) {
     if (metadata != null && own.progress().isHidden()) {
       stop(
           own,
@@ -118,6 +146,7 @@ public final class RecordWatch {
       return !mayWriteAddresses || isIntact(own, metadata.serializedValueSize());
     }
     if (tolerant && !onTaskThread) {
+      own.refusedByKafka();
       refused(own, Drop.BATCH_REFUSED);
     } else if (onTaskThread && Objects.equals(own, current)) {
       judge(true);
@@ -227,12 +256,18 @@ public final class RecordWatch {
     public Iterator<SourceRecord> iterator() {
       return new Iterator<>() {
         private int next;
+        private @Nullable BridgeSourceRecord previous;
 
         @Override
         public boolean hasNext() {
           judge(false);
-          if (replacement != null) {
-            records.add(next, replacement);
+          if (previous != null) {
+            previous.message().sending = false;
+            BridgeSourceRecord follower = replacement != null ? replacement : previous.nextPart();
+            if (follower != null) {
+              records.add(next, follower);
+            }
+            previous = null;
             replacement = null;
           }
           if (next == records.size() && !tolerant) {
@@ -244,9 +279,13 @@ public final class RecordWatch {
 
         @Override
         public SourceRecord next() {
-          SourceRecord record = records.get(next++);
+          BridgeSourceRecord record = (BridgeSourceRecord) records.get(next++);
+          previous = record;
+          record.log = readsLogs ? tracking : null;
+          record.message().sent = record.progress();
+          record.message().sending = true;
           if (follows) {
-            current = (BridgeSourceRecord) record;
+            current = record;
             current.progress().begin();
           }
           return record;

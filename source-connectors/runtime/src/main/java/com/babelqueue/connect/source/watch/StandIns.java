@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.watch;
 
+import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.source.Callers;
 import java.util.Map;
 import java.util.Set;
@@ -27,6 +28,13 @@ public final class StandIns {
     if (name.equals("ExtractField$Key")) {
       return hasFields(letter.key()) ? null : SchemaAndValue.NULL;
     }
+    // These were meant for the keys that ValueToKey makes, and would fail on a generated one.
+    if (name.endsWith("$Key")
+        && !name.equals("HoistField$Key")
+        && !hasFields(letter.key())
+        && mayHaveGeneratedKey(letter)) {
+      return SchemaAndValue.NULL;
+    }
     // HoistField takes bytes, and some converters need the Struct that it makes.
     if (!name.contains("Value") || name.equals("HoistField$Value") || hasFields(letter.value())) {
       return null;
@@ -42,5 +50,10 @@ public final class StandIns {
 
   private static boolean hasFields(@Nullable Object operand) {
     return operand instanceof Map || operand instanceof Struct;
+  }
+
+  private static boolean mayHaveGeneratedKey(SourceRecord letter) {
+    return letter.headers().lastWithName(DeadLetterHeaders.ID) != null
+        || letter.headers().lastWithName(DeadLetterHeaders.PART) != null;
   }
 }

@@ -2,6 +2,10 @@ package com.babelqueue.connect.source.watch;
 
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.offsets.TrackedDelivery;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What {@link RecordWatch} finds out about a message. Connect's threads write it before they
@@ -24,7 +28,25 @@ public abstract class WatchedMessage extends TrackedDelivery {
   /** Whether a dead letter took the place of its refused record. */
   public volatile boolean replaced;
 
+  /** Of the last of its records that Connect has begun with. */
+  volatile @Nullable RecordProgress sent;
+
+  /** Whether Connect has not gone on from that record yet. */
+  volatile boolean sending;
+
   protected WatchedMessage(Delivery delivery) {
     super(delivery);
+  }
+
+  /**
+   * The topic that Connect waits for, as the transforms have named it: that of the record that it
+   * is sending, which blocks while a topic is missing, or else the first one's. Any thread.
+   */
+  public static Optional<String> awaitedTopic(Collection<? extends WatchedMessage> unreported) {
+    return Stream.<WatchedMessage>concat(
+            unreported.stream().filter(message -> message.sending), unreported.stream())
+        .findFirst()
+        .map(message -> message.sent)
+        .map(progress -> progress.topic);
   }
 }

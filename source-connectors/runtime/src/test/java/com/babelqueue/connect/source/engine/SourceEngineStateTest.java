@@ -208,7 +208,7 @@ class SourceEngineStateTest {
           }
           return Map.of("q", now);
         };
-    QueueDepths depths = new QueueDepths(Duration.ofMillis(5), lookup, walk.metrics);
+    QueueDepths depths = new QueueDepths(Duration.ofMillis(5), lookup, walk.metrics, any -> {});
     try {
       for (long next : new long[] {3, -1, 4}) {
         depth.set(next);

@@ -1,0 +1,61 @@
+package com.babelqueue.connect.source.watch;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.connect.source.SourceRecord;
+
+/**
+ * The parts of a dead letter that take the place of one record while Connect is at it. The engine
+ * knows only that record, so it gets one report for all. The task's thread sends, and the
+ * producer's may report.
+ */
+final class SplitLetter {
+  private final int count;
+  private final Iterator<SourceRecord> unsent;
+  private final AtomicInteger reported = new AtomicInteger();
+  private final AtomicInteger written = new AtomicInteger();
+  private boolean pastFirst;
+
+  /** The caller sends the first part. */
+  SplitLetter(List<SourceRecord> parts) {
+    this.count = parts.size();
+    this.unsent = parts.listIterator(1);
+  }
+
+  boolean hasNext() {
+    return unsent.hasNext();
+  }
+
+  /** The next part, for the topic to which the transforms have sent the first. */
+  SourceRecord next(String topic) {
+    pastFirst = true;
+    SourceRecord part = unsent.next();
+    return part.newRecord(
+        topic,
+        part.kafkaPartition(),
+        part.keySchema(),
+        part.key(),
+        part.valueSchema(),
+        part.value(),
+        part.timestamp());
+  }
+
+  /** Whether the topic is settled, so that no router may change it again. */
+  boolean isPastFirst() {
+    return pastFirst;
+  }
+
+  /** Takes the report of a part, and returns whether that was the last. */
+  boolean report(boolean inKafka) {
+    if (inKafka) {
+      written.incrementAndGet();
+    }
+    return reported.incrementAndGet() == count;
+  }
+
+  /** After the last report: whether Kafka has some parts and lacks others. */
+  boolean isTorn() {
+    return written.get() > 0 && written.get() < count;
+  }
+}
