@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import javax.net.ServerSocketFactory;
@@ -51,7 +52,12 @@ public final class TcpProxy implements AutoCloseable {
   /** Likewise; 0 for no limit. */
   private volatile long nanosPerByte;
 
-  /** Likewise; empty for none. */
+  /** When each direction has carried all that it was given, as {@link System#nanoTime}. */
+  private final AtomicLong outFreeAt = new AtomicLong(System.nanoTime());
+
+  private final AtomicLong inFreeAt = new AtomicLong(System.nanoTime());
+
+  /** Written by the test thread, read by the pumps; empty for none. */
   private volatile String deadly = "";
 
   private final ServerSocketFactory listeners;
@@ -227,7 +233,7 @@ public final class TcpProxy implements AutoCloseable {
     delay = time;
   }
 
-  /** Limits the bandwidth of each connection, in each direction. */
+  /** Limits the bandwidth of each direction, which all connections share. */
   public void limitTo(int bytesPerSecond) {
     nanosPerByte = TimeUnit.SECONDS.toNanos(1) / bytesPerSecond;
   }
@@ -279,19 +285,26 @@ public final class TcpProxy implements AutoCloseable {
       return;
     }
     AtomicInteger ways = new AtomicInteger(2);
-    daemon("proxy out " + port, () -> pump(client, broker, number, () -> Duration.ZERO, ways));
-    daemon("proxy in " + port, () -> pump(broker, client, number, () -> delay, ways));
+    daemon(
+        "proxy out " + port,
+        () -> pump(client, broker, number, () -> Duration.ZERO, outFreeAt, ways));
+    daemon("proxy in " + port, () -> pump(broker, client, number, () -> delay, inFreeAt, ways));
   }
 
   /**
    * @param ways how many directions of the connection have not ended
    */
   private void pump(
-      Socket from, Socket to, long number, Supplier<Duration> lateness, AtomicInteger ways) {
+      Socket from,
+      Socket to,
+      long number,
+      Supplier<Duration> lateness,
+      AtomicLong freeAt,
+      AtomicInteger ways) {
     try {
       LateInput in = new LateInput(from.getInputStream(), lateness, "proxy read " + port);
       try {
-        pump(in, to, number);
+        pump(in, to, number, freeAt);
       } finally {
         in.leave();
       }
@@ -306,11 +319,12 @@ public final class TcpProxy implements AutoCloseable {
     }
   }
 
-  private void pump(LateInput in, Socket to, long number) throws IOException, InterruptedException {
+  private void pump(LateInput in, Socket to, long number, AtomicLong freeAt)
+      throws IOException, InterruptedException {
     OutputStream out = to.getOutputStream();
     for (byte[] bytes = in.next(); bytes != null; bytes = in.next()) {
       awaitSound(number);
-      TimeUnit.NANOSECONDS.sleep(bytes.length * nanosPerByte);
+      awaitBandwidth(bytes.length, freeAt);
       posts.add(Arrays.mismatch(bytes, POST) == POST.length ? 1 : 0);
       String text = deadly;
       boolean ends =
@@ -324,6 +338,15 @@ public final class TcpProxy implements AutoCloseable {
     }
     awaitSound(number);
     to.shutdownOutput();
+  }
+
+  private void awaitBandwidth(int bytes, AtomicLong freeAt) throws InterruptedException {
+    long needed = bytes * nanosPerByte;
+    if (needed > 0) {
+      long now = System.nanoTime();
+      long end = freeAt.updateAndGet(free -> now + Math.max(0, free - now) + needed);
+      TimeUnit.NANOSECONDS.sleep(end - now);
+    }
   }
 
   /** Waits out a stall. */

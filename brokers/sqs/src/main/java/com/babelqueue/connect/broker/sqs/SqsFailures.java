@@ -108,6 +108,17 @@ public final class SqsFailures {
     return answer == null ? noAnswer(attempted, failure) : judge(attempted, answer);
   }
 
+  /**
+   * The timeout of a call to a queue that was looked up, so that the address is not at fault.
+   *
+   * @param limits the settings that would give it more time
+   */
+  public static BrokerException timedOut(String attempted, String limits, SdkException failure) {
+    return BrokerException.outage(
+        attempted + " timed out; check the network and the worker's load, or raise " + limits,
+        failure);
+  }
+
   /** Whether SQS asks for fewer calls, by the code of a call or of one entry of a batch. */
   public static boolean isThrottling(String code) {
     return THROTTLED.contains(code) || RetryUtils.isThrottlingException(withCode(code));

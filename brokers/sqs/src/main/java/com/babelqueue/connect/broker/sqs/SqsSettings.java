@@ -95,7 +95,8 @@ public final class SqsSettings {
           .low(
               "Request timeout",
               "How long one call may take in ms, with its retries but without the wait of a long poll. Giving up a receive "
-                  + "or a delete makes SQS deliver its messages again, so these get up to four times as long.");
+                  + "or a delete makes SQS deliver its messages again, so these get up to four times as long. "
+                  + "Giving up a send can duplicate it, so it gets up to eight times as long, within three quarters of send.timeout.ms.");
 
   private static final Setting<Integer> MAX_CONNECTIONS =
       Setting.integer("sqs.max.connections", THREADS_DECIDE, Range.atLeast(THREADS_DECIDE))

@@ -3,9 +3,11 @@ package com.babelqueue.connect.source.sqs;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
 import com.babelqueue.connect.broker.retry.AdaptiveTimeout;
+import com.babelqueue.connect.broker.sqs.LinkCapacity;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsFailures;
+import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.broker.sqs.internal.ResponseGate;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
@@ -59,10 +61,9 @@ final class ReceiveCalls implements AutoCloseable {
   private final PollWaits waits;
   private final ResponseBudget budget;
 
-  /**
-   * Grows on a slow network, where a call also asks for fewer messages: ten large ones might never
-   * arrive in time, and each attempt counts as a receive.
-   */
+  private final ReceiveSizes sizes;
+
+  /** Grows on a network that is too slow even for the smallest calls. */
   private final AdaptiveTimeout timeout;
 
   private final UnreadResponses unread;
@@ -79,6 +80,7 @@ final class ReceiveCalls implements AutoCloseable {
 
   /**
    * @param named the queues that no pattern has matched
+   * @param shortestLock the shortest visibility timeout of all queues
    */
   ReceiveCalls(
       SqsSourceConfig config,
@@ -87,6 +89,7 @@ final class ReceiveCalls implements AutoCloseable {
       AdaptiveTimeout timeout,
       UnreadResponses unread,
       Set<String> named,
+      Duration shortestLock,
       LongSupplier ticker) {
     this.config = config;
     this.clients = clients;
@@ -94,6 +97,9 @@ final class ReceiveCalls implements AutoCloseable {
     this.waits = new PollWaits(SqsSourceConfig.WAIT.of(config));
     this.budget =
         new ResponseBudget(SqsSourceConfig.MAX_IN_FLIGHT_BYTES.of(config), shared.limit());
+    Duration inTime =
+        Collections.min(List.of(config.settings().requestTimeout(), shortestLock.dividedBy(3)));
+    this.sizes = new ReceiveSizes(new LinkCapacity(inTime, ticker), timeout);
     this.timeout = timeout;
     this.unread = unread;
     this.named = named;
@@ -187,7 +193,7 @@ final class ReceiveCalls implements AutoCloseable {
     private final ResolvedQueue queue;
 
     private final long begun = ticker.getAsLong();
-    private final int slowness = timeout.factor();
+    private final LinkCapacity.Transfer transfer;
     private final ResponseBudget.Reservation reservation;
     private final boolean reservedAhead;
     private final Duration wait;
@@ -197,6 +203,12 @@ final class ReceiveCalls implements AutoCloseable {
 
     /** Null unless its response had to wait; written by the thread that brings the response. */
     private volatile UnreadResponses.@Nullable Response waited;
+
+    /** The response's Content-Length, if it has one; written by the same thread. */
+    private volatile long announced;
+
+    /** The bytes of the response once it is read; likewise. */
+    private volatile long received;
 
     Call(ResolvedQueue queue, int max, Duration wanted, boolean blocking) {
       this.queue = queue;
@@ -208,8 +220,10 @@ final class ReceiveCalls implements AutoCloseable {
       this.reservedAhead = ordinary.compareTo(SHORT_WAIT) < 0 || (blocking && hasOneReceive());
       Duration longest = reservedAhead ? SHORT_WAIT : ordinary;
       this.wait = waits.bounded(queue.name(), wanted.compareTo(longest) < 0 ? wanted : longest);
-      int most = Math.max(1, Math.min(max, MAX_RECEIVE) / slowness);
+      int most = sizes.fitting(queue.name(), Math.min(max, MAX_RECEIVE));
       this.count = reservedAhead ? reservation.reserveAhead(most, queue.maxMessageBytes()) : most;
+      // A long poll is likely to bring nothing for a long time.
+      this.transfer = sizes.begin(queue.name(), blocking ? count : 0);
     }
 
     /** Whether an unread response would send its messages to the dead-letter queue. */
@@ -226,7 +240,7 @@ final class ReceiveCalls implements AutoCloseable {
       Duration late =
           Collections.min(
               List.of(usual.multipliedBy(LATE_TIMEOUTS), queue.visibilityTimeout().dividedBy(3)));
-      return Collections.max(List.of(usual.multipliedBy(slowness), late)).plus(wait);
+      return Collections.max(List.of(usual.multipliedBy(timeout.factor()), late)).plus(wait);
     }
 
     ReceiveMessageRequest.Builder request() {
@@ -245,6 +259,7 @@ final class ReceiveCalls implements AutoCloseable {
 
     /** Completes when a response of so many bytes may be read. */
     private CompletableFuture<Void> arriving(long length) {
+      announced = length;
       if (waited != null) {
         // This is a retry: the connection of the response that waited has ended. It stays on record
         // as unread.
@@ -280,14 +295,17 @@ final class ReceiveCalls implements AutoCloseable {
         timeout.relax();
       }
       waits.received(queue.name(), response.size());
-      if (!response.isEmpty()) {
-        waits.arrived(queue.name(), response.size() >= count, now);
-      }
       unreadable.remove(queue.name());
       if (slowed.remove(queue.name()) != null) {
         LOG.info("Queue {} is read at full speed again", queue.name());
       }
       List<Delivery> deliveries = response.stream().map(message -> delivery(message, now)).toList();
+      if (!response.isEmpty()) {
+        boolean full = response.size() >= count;
+        received = Math.max(announced, deliveries.stream().mapToLong(Delivery::size).sum());
+        waits.arrived(queue.name(), full, now);
+        sizes.arrived(queue.name(), response.size(), received, full);
+      }
       budget.received(deliveries);
       // A call that does not wait asks some servers only, and messages in flight block their group.
       unread.received(
@@ -318,6 +336,8 @@ final class ReceiveCalls implements AutoCloseable {
       }
       if (cause instanceof ApiCallTimeoutException) {
         timeout.timedOut(timeout.factor());
+        throw SqsFailures.timedOut(
+            "receiving from queue " + queue.name(), SqsSettings.REQUEST_TIMEOUT.key(), cause);
       }
       String throttling = SqsFailures.throttling(cause);
       if (throttling != null) {
@@ -361,6 +381,7 @@ final class ReceiveCalls implements AutoCloseable {
 
     @Override
     public void close() {
+      transfer.end(received);
       reservation.close();
     }
   }

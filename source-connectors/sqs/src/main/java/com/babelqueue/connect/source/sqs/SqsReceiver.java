@@ -86,13 +86,15 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
       }
 
       explainStandardQueues(found);
+      Duration shortestLock =
+          Collections.min(queues.values().stream().map(ResolvedQueue::visibilityTimeout).toList());
       session =
           new Session(
               clients,
               queues,
-              Collections.min(
-                  queues.values().stream().map(ResolvedQueue::visibilityTimeout).toList()),
-              new ReceiveCalls(config, clients, budget(), timeout, unread, named, ticker),
+              shortestLock,
+              new ReceiveCalls(
+                  config, clients, budget(), timeout, unread, named, shortestLock, ticker),
               new SqsSettlement(clients, config, named));
     } catch (BrokerException | RuntimeException e) {
       clients.close();

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.LogCapture;
+import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.testbroker.sqs.SqsGateway;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -48,6 +50,34 @@ class SqsFlowTest {
       assertThat(held).extracting(Delivery::deliveryCount).containsOnly(1, 2);
       assertThat(receiver.get().takeRequeued())
           .isEqualTo(held.stream().filter(one -> one.deliveryCount() == 2).count());
+    }
+  }
+
+  /** A receive that timed out would throw, and its messages would be delivered again. */
+  @Test
+  void aBacklogOverANarrowLinkIsReceivedOnce() throws Exception {
+    broker.createQueue("backlog", 30);
+    IntStream.range(0, 160)
+        .forEach(i -> broker.send("backlog", Collections.nCopies(5, "x".repeat(50_000))));
+    try (TcpProxy link = TcpProxy.to(broker.address());
+        OpenReceiver receiver =
+            OpenReceiver.of(
+                broker,
+                "backlog",
+                "sqs.endpoint",
+                SqsTestBroker.endpoint(link.address()),
+                "sqs.request.timeout.ms",
+                "5000")) {
+      link.limitTo(1_000_000);
+
+      for (int left = 800; left > 0; ) {
+        List<Delivery> next = receiver.receive(2_000, LIMIT);
+        assertThat(next).extracting(Delivery::deliveryCount).containsOnly(1);
+        assertThat(receiver.get().accept(next)).isEmpty();
+        left -= next.size();
+      }
+
+      assertThat(broker.unsettled("backlog")).isZero();
     }
   }
 
