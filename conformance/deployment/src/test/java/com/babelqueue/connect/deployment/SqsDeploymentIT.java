@@ -4,7 +4,6 @@ import com.babelqueue.connect.contract.DeploymentContract;
 import com.babelqueue.connect.contract.QueueKind;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import java.util.List;
-import java.util.Map;
 
 /** Standard and FIFO queues. */
 class SqsDeploymentIT extends DeploymentContract {
@@ -17,10 +16,6 @@ class SqsDeploymentIT extends DeploymentContract {
 
   /** Most faults wait for the visibility timeout; a busy machine can just renew this one. */
   private static QueueKind kind(String name, SqsTestBroker broker) {
-    return new QueueKind(name, broker)
-        .createdBy(queue -> broker.createQueue(queue, 10))
-        // On a busy machine a cold client can take the default of five seconds, and then sends
-        // again.
-        .sinksWith(Map.of("sqs.request.timeout.ms", "20000"));
+    return new QueueKind(name, broker).createdBy(queue -> broker.createQueue(queue, 10));
   }
 }

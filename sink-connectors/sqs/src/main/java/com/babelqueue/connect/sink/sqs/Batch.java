@@ -22,13 +22,14 @@ final class Batch {
   }
 
   /** Fills a batch for the queue whose turn it is; null if nothing may be sent now. */
-  static @Nullable Batch take(GroupedSends<BatchEntry> sends, SqsSinkConfig config) {
+  static @Nullable Batch take(GroupedSends<BatchEntry> sends, SqsSinkConfig config, long maxBytes) {
     GroupedSends<BatchEntry>.Group group = sends.claim();
     if (group == null) {
       return null;
     }
     ResolvedQueue queue = Objects.requireNonNull(group.peek()).queue();
-    Batch batch = new Batch(queue, config.batchBytes(queue.maxMessageBytes()));
+    Batch batch =
+        new Batch(queue, (int) Math.min(maxBytes, config.batchBytes(queue.maxMessageBytes())));
     for (; group != null; group = sends.claim(queue.url(), batch::accepts)) {
       batch.fill(group);
     }
@@ -62,6 +63,10 @@ final class Batch {
     return next != null
         && (entries.isEmpty()
             || (entries.size() < SqsBinding.MAX_BATCH && next.bytes() <= freeBytes));
+  }
+
+  long bytes() {
+    return entries.stream().mapToLong(BatchEntry::bytes).sum();
   }
 
   /** Lets the next batches of its groups start. */

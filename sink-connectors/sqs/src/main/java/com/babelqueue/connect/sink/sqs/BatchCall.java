@@ -4,8 +4,10 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsFailures;
+import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.broker.sqs.internal.BatchResult;
 import com.babelqueue.connect.sink.GroupedSends;
+import com.babelqueue.connect.sink.SinkConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.sqs.model.BatchResultErrorEntry;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
@@ -59,6 +62,11 @@ final class BatchCall {
     ResolvedQueue queue = batch.get(0).queue();
     try {
       return report(batch, call(queue, batch));
+    } catch (ApiCallTimeoutException e) {
+      throw SqsFailures.timedOut(
+          "sending to queue " + queue.name(),
+          SinkConfig.SEND_TIMEOUT + " and " + SqsSettings.REQUEST_TIMEOUT,
+          e);
     } catch (SdkException e) {
       if (SqsFailures.isMissingQueue(e) && destinations.forget(queue)) {
         boolean surely = destinations.isSurelyMissing(batch.get(0).send());

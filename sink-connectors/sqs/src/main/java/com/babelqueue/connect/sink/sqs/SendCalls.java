@@ -4,6 +4,7 @@ import static com.babelqueue.connect.broker.sqs.SqsFailures.isThrottling;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.CallPool;
+import com.babelqueue.connect.broker.sqs.LinkCapacity;
 import com.babelqueue.connect.broker.sqs.SqsBinding;
 import com.babelqueue.connect.sink.GroupedSends;
 import com.babelqueue.connect.sink.sqs.BatchCall.Again;
@@ -13,12 +14,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps several batches in flight at once, on a small pool. A thread of it makes a batch only when
- * it is free to send it, so that batches are as full as the load allows and none waits to fill.
+ * Keeps several batches in flight at once, as many as the {@link LinkCapacity} allows, on a small
+ * pool. A thread of it makes a batch only when it is free to send it, so that batches are as full
+ * as the load allows and none waits to fill.
  *
  * <p>The first call that fails as a whole ends the work: nothing more is sent, so that nothing
- * overtakes, and what has no outcome is the engine's to repeat. Messages are added by the task's
- * thread; outcomes come on the pool's threads.
+ * overtakes, and what has no outcome is the engine's to repeat. The engine hears of it once the
+ * other calls have ended, since it would abandon and so duplicate them. Messages are added by the
+ * task's thread; outcomes come on the pool's threads.
  */
 final class SendCalls implements AutoCloseable {
   /** Before a throttled message is sent again; twice as long each time. */
@@ -30,6 +33,7 @@ final class SendCalls implements AutoCloseable {
   private static final int LIGHT_LOAD = 3;
 
   private final BatchCall call;
+  private final LinkCapacity link;
   private final SqsSinkConfig config;
   private final Consumer<BrokerException> lost;
   private final ExecutorService pool;
@@ -46,7 +50,7 @@ final class SendCalls implements AutoCloseable {
   private int sending;
 
   /** Guarded by lock. */
-  private boolean ended;
+  private boolean closed;
 
   /** What ended the work; null when nothing failed. Guarded by lock. */
   private @Nullable BrokerException failure;
@@ -54,8 +58,10 @@ final class SendCalls implements AutoCloseable {
   /**
    * @param lost takes the failure that ends the work, once, on a thread of the pool
    */
-  SendCalls(BatchCall call, SqsSinkConfig config, Consumer<BrokerException> lost) {
+  SendCalls(
+      BatchCall call, LinkCapacity link, SqsSinkConfig config, Consumer<BrokerException> lost) {
     this.call = call;
+    this.link = link;
     this.config = config;
     this.lost = lost;
     this.pool =
@@ -70,7 +76,7 @@ final class SendCalls implements AutoCloseable {
    */
   void add(List<BatchEntry> entries) throws BrokerException {
     synchronized (lock) {
-      if (failure != null) {
+      if (failure != null && running == 0) {
         throw failure;
       }
       sends.add(entries);
@@ -80,7 +86,7 @@ final class SendCalls implements AutoCloseable {
 
   /** As many as there are batches for. Called with the lock held. */
   private void startThreads() {
-    int batches = ended ? 0 : sends.batches(SqsBinding.MAX_BATCH);
+    int batches = maySend() ? sends.batches(SqsBinding.MAX_BATCH) : 0;
     boolean fifo = sends.anyNext(entry -> entry.queue().fifo());
     // Under load the last batch, which may not be full, waits for a thread that is in a call: AWS
     // charges for each call, and counts it against a FIFO queue's quota.
@@ -91,10 +97,18 @@ final class SendCalls implements AutoCloseable {
     }
   }
 
+  /** Called with the lock held. */
+  private boolean maySend() {
+    return !closed && failure == null && link.free() > 0;
+  }
+
   private void work() {
-    for (Batch batch = next(); batch != null; batch = next()) {
+    for (Started next = next(); next != null; next = next()) {
+      Batch batch = next.batch();
       try {
-        settle(batch, repeatThrottled(call.send(batch.entries)));
+        List<Again> failed = repeatThrottled(call.send(batch.entries));
+        next.transfer().end(batch.bytes());
+        settle(batch, failed);
       } catch (BrokerException e) {
         end(e);
       } catch (RuntimeException e) {
@@ -128,17 +142,22 @@ final class SendCalls implements AutoCloseable {
     return again;
   }
 
-  /** Null when this thread is not needed. */
-  private @Nullable Batch next() {
+  /** Null when this thread is not needed. The last one to leave reports a failure. */
+  private @Nullable Started next() {
+    BrokerException toReport;
     synchronized (lock) {
-      Batch batch = ended ? null : Batch.take(sends, config);
-      if (batch == null) {
-        running--;
-      } else {
+      Batch batch = maySend() ? Batch.take(sends, config, link.limit()) : null;
+      if (batch != null) {
         sending++;
+        return new Started(batch, link.begin(batch.bytes()));
       }
-      return batch;
+      running--;
+      toReport = running == 0 && !closed ? failure : null;
     }
+    if (toReport != null) {
+      lost.accept(toReport);
+    }
+    return null;
   }
 
   private void settle(Batch batch, List<Again> failed) {
@@ -158,21 +177,21 @@ final class SendCalls implements AutoCloseable {
 
   private void end(BrokerException cause) {
     synchronized (lock) {
-      if (ended) {
-        return;
+      sending--;
+      if (failure == null) {
+        failure = cause;
       }
-      ended = true;
-      failure = cause;
     }
-    lost.accept(cause);
   }
 
   /** Abandons calls in flight; their messages may or may not arrive. */
   @Override
   public void close() {
     synchronized (lock) {
-      ended = true;
+      closed = true;
     }
     pool.shutdownNow();
   }
+
+  private record Started(Batch batch, LinkCapacity.Transfer transfer) {}
 }

@@ -1,9 +1,10 @@
 package com.babelqueue.connect.sink.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.Causes;
+import com.babelqueue.connect.broker.sqs.LinkCapacity;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsClients;
+import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.Send;
@@ -14,11 +15,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 
 /**
  * Sends to SQS in batches, several of them at once (SQS-1 to SQS-3).
@@ -43,21 +42,12 @@ final class SqsSender implements Sender {
   /** The code for a queue that a record names and the user may not use. */
   static final String FORBIDDEN = "forbidden";
 
-  /** More would keep a lost connection for a good one. */
-  private static final int MOST_SLOWNESS = 8;
-
   private final SqsSinkConfig config;
   private final Clock clock;
   private final EntryFactory factory;
 
   /** The engine's factor on the timeout of a call. */
   private int timeoutFactor = 1;
-
-  /**
-   * The same by what became of calls: the engine is content with any answer, but over a slow line
-   * small batches have one in time, and large ones never. Any thread.
-   */
-  private final AtomicInteger slowness = new AtomicInteger(1);
 
   /** Null while closed. */
   private @Nullable Session session;
@@ -75,34 +65,22 @@ final class SqsSender implements Sender {
       Destinations destinations = new Destinations(config, clients, clock);
       destinations.check();
       BatchCall call = new BatchCall(clients, destinations, callLimit());
-      session =
-          new Session(
-              clients,
-              destinations,
-              new SendCalls(
-                  call,
-                  config,
-                  failure -> {
-                    noteSlowness(failure);
-                    lost.accept(failure);
-                  }));
+      LinkCapacity link = new LinkCapacity(config.settings().requestTimeout(), System::nanoTime);
+      session = new Session(clients, destinations, new SendCalls(call, link, config, lost));
     } catch (BrokerException | RuntimeException e) {
       clients.close();
       throw e;
     }
   }
 
-  /** Shorter than the engine waits, or it would take the connection for lost each time. */
+  /**
+   * Long, since giving up a send duplicates it. But shorter than the engine waits, or it would take
+   * the connection for lost each time.
+   */
   private Duration callLimit() {
     long usual = config.settings().requestTimeout().toMillis();
     long most = Math.max(usual, SinkConfig.SEND_TIMEOUT.of(config).toMillis() * 3 / 4);
-    return Duration.ofMillis(timeoutFactor * Math.min(most, slowness.get() * usual));
-  }
-
-  private void noteSlowness(BrokerException failure) {
-    if (Causes.find(failure, ApiCallTimeoutException.class).isPresent()) {
-      slowness.updateAndGet(times -> Math.min(MOST_SLOWNESS, 2 * times));
-    }
+    return Duration.ofMillis(timeoutFactor * Math.min(most, SqsSettings.MOST_TIMEOUTS * usual));
   }
 
   @Override

@@ -8,6 +8,7 @@ import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
+import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.Send;
@@ -50,13 +51,6 @@ final class OpenSender implements AutoCloseable {
     return new OpenSender(new SqsSinkConfig(ClientTimeouts.generous(props)));
   }
 
-  /** Connects anew, as the engine does after a failure where there have been answers before. */
-  void reopen() throws BrokerException {
-    sender.close();
-    sender.patience(1);
-    sender.open(lost::add);
-  }
-
   /** Hands messages on in one call. */
   void send(List<SendProbe> probes) throws BrokerException {
     sender.send(List.<Send>copyOf(probes));
@@ -76,6 +70,17 @@ final class OpenSender implements AutoCloseable {
       kinds.add(probe.outcome(LIMIT).kind());
     }
     return kinds;
+  }
+
+  /** Waits for all outcomes, and throws a failure that the sender reports instead. */
+  void awaitOutcomes(List<SendProbe> probes) throws BrokerException {
+    Await.until(
+        "all have an outcome",
+        LIMIT,
+        () -> !lost.isEmpty() || probes.stream().allMatch(SendProbe::isDone));
+    if (!lost.isEmpty()) {
+      throw lost.remove();
+    }
   }
 
   /** The failure that the sender reported outside of any call. */

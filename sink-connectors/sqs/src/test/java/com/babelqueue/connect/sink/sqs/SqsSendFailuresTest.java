@@ -19,6 +19,7 @@ import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -104,9 +105,9 @@ class SqsSendFailuresTest {
     }
   }
 
-  /** Over a slow line; while small ones have their answers, the engine sees no reason to wait. */
+  /** Giving it up would duplicate it. */
   @Test
-  void aBatchThatTakesLongGetsMoreTimeAfterEachFailure() throws Exception {
+  void aSendMayTakeLongerThanTheRequestTimeout() throws Exception {
     broker.createQueue("far");
     SqsGateway gateway = broker.gateway();
     gateway.answerLate("\"number\":2,", Duration.ofSeconds(5));
@@ -118,14 +119,61 @@ class SqsSendFailuresTest {
             gateway.endpoint(),
             SqsSettings.REQUEST_TIMEOUT.key(),
             "3000")) {
-      sender.send(probes("far", 2, 3));
-      assertThat(sender.lost().isRetriable()).isTrue();
-      sender.reopen();
-      List<SendProbe> again = probes("far", 2, 3);
+      List<SendProbe> probes = probes("far", 2, 3);
 
-      sender.send(again);
+      sender.send(probes);
 
-      assertThat(again.get(0).outcome(LIMIT).kind()).isEqualTo(Kind.SENT);
+      sender.awaitOutcomes(probes);
+      assertThat(OpenSender.kinds(probes)).containsExactly(Kind.SENT);
+      assertThat(broker.unsettled("far")).isOne();
+    }
+  }
+
+  @Test
+  @SystemTest
+  void aBacklogOverANarrowLinkArrivesOnce() throws Exception {
+    broker.createQueue("backlog");
+    try (TcpProxy link = TcpProxy.to(broker.address());
+        OpenSender sender =
+            OpenSender.to(
+                broker,
+                "backlog",
+                SqsSettings.ENDPOINT.key(),
+                SqsTestBroker.endpoint(link.address()),
+                SqsSettings.REQUEST_TIMEOUT.key(),
+                "5000",
+                // Too short for all threads at once, so that the long limit alone does not pass.
+                "send.timeout.ms",
+                "15000")) {
+      link.limitTo(1_000_000);
+      List<SendProbe> probes =
+          IntStream.range(0, 800)
+              .mapToObj(i -> OpenSender.envelope(i, "x".repeat(50_000)))
+              .map(body -> SendProbe.of(OpenSender.message("backlog", body).build()))
+              .toList();
+
+      sender.send(probes);
+
+      sender.awaitOutcomes(probes);
+      assertThat(OpenSender.kinds(probes)).containsOnly(Kind.SENT);
+      assertThat(broker.unsettled("backlog")).isEqualTo(800);
+    }
+  }
+
+  @Test
+  void aFailedCallIsReportedOnceTheOthersHaveTheirOutcomes() throws Exception {
+    broker.createQueue("finishing");
+    SqsGateway gateway = broker.gateway();
+    gateway.answerLate("\"number\":0,", Duration.ofSeconds(1));
+    gateway.refuseCall("\"number\":10,", "ExpiredToken");
+    try (OpenSender sender =
+        OpenSender.to(broker, "finishing", SqsSettings.ENDPOINT.key(), gateway.endpoint())) {
+      List<SendProbe> probes = probes("finishing", 0, 20);
+
+      sender.send(probes);
+
+      assertThat(sender.lost()).hasMessageContaining("ExpiredToken");
+      assertThat(probes.subList(0, 10)).allMatch(SendProbe::isDone);
     }
   }
 
