@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TimeZone;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -115,15 +116,26 @@ public final class TransformChain {
         && steps.stream().anyMatch(step -> step.name().contains(".") && !step.isDebeziumsRouter());
   }
 
-  /** The names that Kafka's routers without a predicate give a record's topic, in their order. */
+  /** The names that each RegexRouter without a predicate gives a topic, in their order. */
+  public List<String> renamesOf(String topic) {
+    return renamesBy(topic, Step::renamed);
+  }
+
+  /** The same with each TimestampRouter, for a record of this time. */
   public List<String> renamesOf(String topic, long timestamp) {
+    return renamesBy(
+        topic,
+        (step, name) ->
+            step.alwaysRuns("TimestampRouter")
+                ? Optional.of(step.dated(name, timestamp))
+                : step.renamed(name));
+  }
+
+  private List<String> renamesBy(String topic, BiFunction<Step, String, Optional<String>> router) {
     List<String> names = new ArrayList<>();
     String name = topic;
     for (Step step : steps) {
-      Optional<String> next =
-          step.alwaysRuns("TimestampRouter")
-              ? Optional.of(step.dated(name, timestamp))
-              : step.renamed(name);
+      Optional<String> next = router.apply(step, name);
       next.ifPresent(names::add);
       name = next.orElse(name);
     }

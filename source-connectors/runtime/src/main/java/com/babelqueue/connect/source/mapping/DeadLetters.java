@@ -45,6 +45,7 @@ final class DeadLetters {
   private final int maxRecordBytes;
   private final DeadLetterTopics creation;
   private final TransformChain chain;
+  private final boolean hasTransforms;
 
   /** Grows from the wall clock, so that the keys of parts stay unique over restarts. */
   private final AtomicLong sequence;
@@ -68,6 +69,7 @@ final class DeadLetters {
     this.maxRecordBytes = SourceConfig.MAX_RECORD_BYTES.of(config);
     this.creation = new DeadLetterTopics(config.originalsStrings());
     this.chain = new TransformChain(config.originalsStrings());
+    this.hasTransforms = config.hasTransforms();
     this.sequence = new AtomicLong(Math.multiplyExact(clock.millis(), 1_000_000L));
   }
 
@@ -104,7 +106,7 @@ final class DeadLetters {
 
   /** A transform may need one; null leaves the time to the producer. */
   private @Nullable Long timestamp() {
-    return config.hasTransforms() ? clock.millis() : null;
+    return hasTransforms ? clock.millis() : null;
   }
 
   /**
