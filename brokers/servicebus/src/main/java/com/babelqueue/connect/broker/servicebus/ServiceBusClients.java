@@ -51,10 +51,20 @@ public final class ServiceBusClients {
   /** How much later than it was asked to Service Bus may end a wait for a session. */
   private static final Duration SESSION_WAIT_MARGIN = Duration.ofMinutes(1);
 
-  private final ServiceBusClientBuilder builder;
+  /** The response that opens a link may come behind the messages of other links. */
+  private static final int TIMEOUTS_OF_A_LINK = 4;
 
-  private ServiceBusClients(ServiceBusClientBuilder builder) {
+  private final ServiceBusClientBuilder builder;
+  private final Duration linkTimeout;
+
+  private ServiceBusClients(ServiceBusClientBuilder builder, Duration timeout) {
     this.builder = builder;
+    this.linkTimeout = timeout.multipliedBy(TIMEOUTS_OF_A_LINK);
+  }
+
+  /** How long each request that opens a link may take. */
+  public Duration linkTimeout() {
+    return linkTimeout;
   }
 
   /**
@@ -92,10 +102,11 @@ public final class ServiceBusClients {
     settings.proxy().forAmqp().ifPresent(builder::proxyOptions);
     try {
       if (settings.connectionString().isPresent()) {
-        return new ServiceBusClients(builder.connectionString(settings.connectionString().get()));
+        return new ServiceBusClients(
+            builder.connectionString(settings.connectionString().get()), timeout);
       }
       return new ServiceBusClients(
-          builder.credential(settings.namespace().orElse(""), settings.credential()));
+          builder.credential(settings.namespace().orElse(""), settings.credential()), timeout);
     } catch (IllegalArgumentException e) {
       // Its own text may quote the connection string.
       throw BrokerException.misconfigured(
@@ -171,6 +182,7 @@ public final class ServiceBusClients {
   public ServiceBusSenderAsyncClient sender(String entity) {
     return ManagementChannels.closedWithConnection(
         builder,
+        linkTimeout,
         builder.sender().queueName(entity)::buildAsyncClient,
         ServiceBusSenderAsyncClient::close);
   }
@@ -194,7 +206,7 @@ public final class ServiceBusClients {
       receiver.topicName(entity.name()).subscriptionName(entity.subscription());
     }
     return ManagementChannels.closedWithConnection(
-        builder, receiver::buildAsyncClient, ServiceBusReceiverAsyncClient::close);
+        builder, linkTimeout, receiver::buildAsyncClient, ServiceBusReceiverAsyncClient::close);
   }
 
   /**
@@ -216,7 +228,10 @@ public final class ServiceBusClients {
     }
     ServiceBusSessionReceiverAsyncClient client =
         ManagementChannels.closedWithConnection(
-            builder, receiver::buildAsyncClient, ServiceBusSessionReceiverAsyncClient::close);
+            builder,
+            linkTimeout,
+            receiver::buildAsyncClient,
+            ServiceBusSessionReceiverAsyncClient::close);
     SdkInternals.outwaitService(client, SESSION_WAIT_MARGIN);
     return client;
   }

@@ -11,6 +11,7 @@ import com.azure.core.http.HttpResponse;
 import com.azure.messaging.servicebus.ServiceBusException;
 import com.azure.messaging.servicebus.ServiceBusFailureReason;
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.servicebus.internal.LinkDeadlines;
 import com.babelqueue.connect.broker.servicebus.internal.SdkInternals;
 import com.babelqueue.connect.broker.tls.TlsFault;
 import com.microsoft.aad.msal4j.MsalServiceException;
@@ -211,6 +212,11 @@ public final class ServiceBusFailures {
   /** Whether one entity gives nothing for now, since it is throttled or somebody disabled it. */
   public static boolean isOfEntity(@Nullable Throwable failure) {
     return isThrottling(failure) || is(AmqpErrorCondition.ENTITY_DISABLED_ERROR, failure);
+  }
+
+  /** Whether a request that opens a link got no response in time. */
+  public static boolean isUnanswered(Throwable failure) {
+    return find(failure, LinkDeadlines.NoResponseException.class).isPresent();
   }
 
   private static boolean is(AmqpErrorCondition condition, @Nullable Throwable failure) {

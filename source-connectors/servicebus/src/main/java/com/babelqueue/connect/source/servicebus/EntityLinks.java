@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.PushReceiver;
+import com.babelqueue.connect.source.UnreadableQueues;
 import com.babelqueue.connect.source.flow.CreditAllocator;
 import com.babelqueue.connect.source.flow.WakeupSignal;
 import com.babelqueue.connect.source.servicebus.Inbox.Arrival;
@@ -45,6 +46,7 @@ final class EntityLinks implements PushReceiver.Session {
       ServiceBusSourceConfig config,
       CreditAllocator<CreditedLink> credit,
       DeliveryLimits limits,
+      UnreadableQueues unreadable,
       Clock clock,
       LongSupplier ticker)
       throws BrokerException {
@@ -58,12 +60,21 @@ final class EntityLinks implements PushReceiver.Session {
     this.windows = new LinkWindows(config, credit, inbox);
     int prefetch = credit.isIsolated() ? 0 : ServiceBusSourceConfig.PREFETCH.of(config);
     for (EntityPath entity : config.entities()) {
+      EntityPause pause =
+          new EntityPause(entity, config.failures(), unreadable, clients.linkTimeout(), ticker);
       if (config.sessionsEnabled()) {
         sources.add(
             new SessionSource(
-                entity, config, clients.sessions(entity, prefetch), inbox, windows, clock, ticker));
+                entity,
+                config,
+                clients.sessions(entity, prefetch),
+                inbox,
+                windows,
+                pause,
+                clock,
+                ticker));
       } else {
-        EntityPause pause = new EntityPause(entity, config.failures(), ticker);
+
         QueueSource queue =
             new QueueSource(
                 entity, () -> clients.receiver(entity, prefetch), inbox, windows, pause, ticker);

@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.servicebus;
 import com.azure.messaging.servicebus.ServiceBusReceivedMessage;
 import com.azure.messaging.servicebus.ServiceBusReceiverAsyncClient;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
+import com.babelqueue.connect.broker.servicebus.internal.LinkDeadlines;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -72,10 +73,18 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
     this.inbox = inbox;
   }
 
-  /** Opens a link without credit. */
+  /** Opens a link without credit. It ends with a failure unless it is attached in time. */
   static MessageStream open(
-      CreditedLink link, EntityPath entity, ServiceBusReceiverAsyncClient client, Inbox inbox) {
+      CreditedLink link,
+      EntityPath entity,
+      ServiceBusReceiverAsyncClient client,
+      Inbox inbox,
+      Duration timeout) {
     MessageStream stream = new MessageStream(link, entity, client, inbox);
+    // A session's link was attached when the session was accepted.
+    if (!stream.isSession()) {
+      LinkDeadlines.watchAttach(client, timeout, stream::hookOnError);
+    }
     client.receiveMessages().subscribe(stream);
     return stream;
   }

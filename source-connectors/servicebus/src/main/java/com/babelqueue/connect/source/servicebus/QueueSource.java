@@ -60,9 +60,9 @@ final class QueueSource implements EntitySource, CreditedLink {
       return;
     }
     if (stream == null) {
-      stream = MessageStream.open(this, entity, clients.get(), inbox);
+      stream = MessageStream.open(this, entity, clients.get(), inbox, pause.linkTimeout());
     }
-    pause.reads();
+    pause.reads(stream.handedOn() > 0);
     if (stream.outstanding() == 0) {
       windows.check(this);
     }

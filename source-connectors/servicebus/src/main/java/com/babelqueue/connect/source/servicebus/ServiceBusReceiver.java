@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.servicebus.DeliveryLimits;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.PushReceiver;
+import com.babelqueue.connect.source.UnreadableQueues;
 import com.babelqueue.connect.source.flow.CreditTerms;
 import com.babelqueue.connect.source.servicebus.Inbox.Arrival;
 import java.time.Clock;
@@ -13,6 +14,7 @@ import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -55,6 +57,9 @@ final class ServiceBusReceiver
   /** Whether only settlements follow; written by the engine's thread, read by any. */
   private volatile boolean drained;
 
+  /** Of the latest connection; likewise. */
+  private volatile UnreadableQueues unreadable = new UnreadableQueues();
+
   ServiceBusReceiver(ServiceBusSourceConfig config, Clock clock, LongSupplier ticker) {
     // A window covers what is in transit, and as much again that waits in the inbox.
     super(config, CreditTerms.refilledOnRequest(2 * config.mostAsked()));
@@ -74,7 +79,8 @@ final class ServiceBusReceiver
           null);
     }
     config.settings().tryAddress();
-    return new EntityLinks(config, credit, limits, clock, ticker);
+    unreadable = new UnreadableQueues();
+    return new EntityLinks(config, credit, limits, unreadable, clock, ticker);
   }
 
   @Override
@@ -160,6 +166,11 @@ final class ServiceBusReceiver
                   .toList());
     }
     return late();
+  }
+
+  @Override
+  public Map<String, String> unreadable() {
+    return unreadable.causes();
   }
 
   @Override

@@ -39,10 +39,11 @@ final class SessionSource implements EntitySource {
       ServiceBusSessionReceiverAsyncClient acceptor,
       Inbox inbox,
       LinkWindows windows,
+      EntityPause entityPause,
       Clock clock,
       LongSupplier ticker) {
     this.entity = entity;
-    this.entityPause = new EntityPause(entity, config.failures(), ticker);
+    this.entityPause = entityPause;
     this.config = config;
     this.acceptor = acceptor;
     this.inbox = inbox;
@@ -70,9 +71,7 @@ final class SessionSource implements EntitySource {
       boolean used = slot.stream() != null || slot.accepting != null;
       slot.advance(!accepting && (used ? free >= 0 : free > 0));
       accepting |= slot.accepting != null;
-      if (slot.stream() != null) {
-        entityPause.reads();
-      }
+      entityPause.reads(slot.stream() != null);
     }
   }
 
@@ -192,7 +191,7 @@ final class SessionSource implements EntitySource {
       if (result.client() == null) {
         return;
       }
-      stream = MessageStream.open(this, entity, result.client(), inbox);
+      stream = MessageStream.open(this, entity, result.client(), inbox, entityPause.linkTimeout());
       windows.add(this);
       renewal = keepLocked(result.client(), stream);
       busyAt = ticker.getAsLong();

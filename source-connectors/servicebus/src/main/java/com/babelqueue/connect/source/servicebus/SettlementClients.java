@@ -126,6 +126,8 @@ final class SettlementClients implements AutoCloseable {
         .peekMessage(BEYOND_ALL)
         // What is busy or disabled is there.
         .onErrorResume(ServiceBusFailures::isOfEntity, refusal -> Mono.empty())
+        // Only the last of very many entities wait that long, and their links have deadlines too.
+        .onErrorComplete(ServiceBusFailures::isUnanswered)
         .toFuture();
   }
 

@@ -4,6 +4,7 @@ import com.azure.core.amqp.implementation.ReactorConnectionCache;
 import com.azure.messaging.servicebus.ServiceBusClientBuilder;
 import com.azure.messaging.servicebus.implementation.ServiceBusManagementNode;
 import com.azure.messaging.servicebus.implementation.ServiceBusReactorAmqpConnection;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -32,11 +33,12 @@ public final class ManagementChannels {
   /**
    * Builds a client whose connections, those of the SDK's own reconnects too, leave nothing behind.
    *
+   * @param linkTimeout for their {@link LinkDeadlines}
    * @param build builds a client of this builder, which does not connect yet
    * @param close closes one
    */
   public static <C> C closedWithConnection(
-      ServiceBusClientBuilder builder, Supplier<C> build, Consumer<C> close) {
+      ServiceBusClientBuilder builder, Duration linkTimeout, Supplier<C> build, Consumer<C> close) {
     Object stack = STACK.get(builder);
     synchronized (LOCK.get(stack)) {
       if (CACHE.isSet(stack)) {
@@ -46,7 +48,7 @@ public final class ManagementChannels {
       C first = build.get();
       try {
         if (CACHE.isSet(stack)) {
-          observe(CACHE.get(stack));
+          observe(CACHE.get(stack), linkTimeout);
         }
         return build.get();
       } finally {
@@ -55,7 +57,7 @@ public final class ManagementChannels {
     }
   }
 
-  private static void observe(Object cache) {
+  private static void observe(Object cache, Duration linkTimeout) {
     AtomicReference<Object> latest = new AtomicReference<>();
     CONNECTIONS.set(
         cache,
@@ -63,6 +65,8 @@ public final class ManagementChannels {
             .doOnNext(
                 connection -> {
                   if (!connection.equals(latest.getAndSet(connection))) {
+                    LinkDeadlines.limitTokens(
+                        (ServiceBusReactorAmqpConnection) connection, linkTimeout);
                     closeOnShutdown((ServiceBusReactorAmqpConnection) connection);
                   }
                 }));

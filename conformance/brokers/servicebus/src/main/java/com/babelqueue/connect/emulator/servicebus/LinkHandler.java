@@ -44,6 +44,7 @@ final class LinkHandler extends BaseHandler {
   private final Set<Connection> connections = new HashSet<>();
   private final Map<Sender, Attached> receivers = new HashMap<>();
 
+  private final Set<String> unansweredAttaches = new HashSet<>();
   private final OpenLinks links;
   private final Quota quota;
   private final Quota noQuota;
@@ -85,6 +86,14 @@ final class LinkHandler extends BaseHandler {
 
   int throttled() {
     return quota.throttled();
+  }
+
+  void ignoreNextToken(String path) {
+    tokens.unanswered.add(path);
+  }
+
+  void ignoreNextAttach(String path) {
+    unansweredAttaches.add(path);
   }
 
   void keepLocksOfLostConnections() {
@@ -216,6 +225,9 @@ final class LinkHandler extends BaseHandler {
   public void onLinkRemoteOpen(Event event) {
     Link link = event.getLink();
     String address = address(link);
+    if (unansweredAttaches.remove(address)) {
+      return;
+    }
     if (!links.add(link)) {
       // Azure ends the AMQP session with all its links: azure-sdk-for-java issue 32211.
       link.getSession().setCondition(Refusal.TOO_MANY_HANDLES.at(address, OpenLinks.MAX_LINKS - 1));

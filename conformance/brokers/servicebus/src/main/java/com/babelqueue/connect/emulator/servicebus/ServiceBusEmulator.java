@@ -242,6 +242,16 @@ public final class ServiceBusEmulator implements ServiceBusServer {
     run(() -> namespace.entity(path).disable(disable));
   }
 
+  /** Leaves the next {@code put-token} for an entity without a response. */
+  public void ignoreNextToken(String path) {
+    run(() -> handler.ignoreNextToken(path));
+  }
+
+  /** The same for the next {@code attach}. */
+  public void ignoreNextAttach(String path) {
+    run(() -> handler.ignoreNextAttach(path));
+  }
+
   /** Ends the locks of all messages and sessions of an entity, as if nobody had renewed them. */
   public void expireLocks(String path) {
     run(() -> namespace.entity(path).tick(Instant.MAX));

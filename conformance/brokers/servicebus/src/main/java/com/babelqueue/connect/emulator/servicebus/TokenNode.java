@@ -2,7 +2,9 @@ package com.babelqueue.connect.emulator.servicebus;
 
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.qpid.proton.amqp.messaging.AmqpValue;
@@ -41,6 +43,9 @@ final class TokenNode {
   /** By the entity's path. */
   private final Map<Connection, Map<String, Token>> tokens = new HashMap<>();
 
+  /** The entities whose next token gets no response. */
+  final Set<String> unanswered = new HashSet<>();
+
   TokenNode(ReplyLinks replies) {
     this.replies = replies;
   }
@@ -48,6 +53,9 @@ final class TokenNode {
   void handle(Connection connection, Message request) {
     String token = request.getBody() instanceof AmqpValue body ? "" + body.getValue() : "";
     String entity = Namespace.path("" + request.getApplicationProperties().getValue().get("name"));
+    if (unanswered.remove(entity)) {
+      return;
+    }
     Matcher key = KEY.matcher(token);
     Matcher expiry = EXPIRY.matcher(token);
     if (!key.find() || !expiry.find()) {

@@ -1,0 +1,57 @@
+package com.babelqueue.connect.source;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.logging.EscapingLogger;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The queues that are skipped while others flow, each with the cause (SOURCE-16). The log names a
+ * queue when that begins and ends; metrics and {@code status} show it meanwhile. Thread-safe.
+ */
+public final class UnreadableQueues {
+  private static final EscapingLogger LOG = EscapingLogger.of(UnreadableQueues.class);
+
+  private final Map<String, String> causes = new ConcurrentHashMap<>();
+
+  /** Notes a queue's latest failure. */
+  public void add(String queue, BrokerException failure) {
+    addAll(Map.of(queue, failure));
+  }
+
+  /** The same for several, with one line in the log: a wildcard may match thousands. */
+  public synchronized void addAll(Map<String, BrokerException> failures) {
+    List<String> added = failures.keySet().stream().filter(queue -> !contains(queue)).toList();
+    failures.forEach((queue, failure) -> causes.put(queue, failure.getMessage()));
+    if (!added.isEmpty()) {
+      LOG.warn(
+          "Queue {} cannot be read and is skipped until it can{}: {}",
+          added.get(0),
+          added.size() == 1 ? "" : ", as are " + added.subList(1, added.size()),
+          Objects.requireNonNull(failures.get(added.get(0))).getMessage());
+    }
+  }
+
+  /** Notes that a queue can be read, or is no longer wanted. */
+  public void remove(String queue) {
+    if (causes.remove(queue) != null) {
+      LOG.info("Queue {} is no longer skipped", queue);
+    }
+  }
+
+  public boolean contains(String queue) {
+    return causes.containsKey(queue);
+  }
+
+  public int size() {
+    return causes.size();
+  }
+
+  /** A copy, in alphabetical order. */
+  public Map<String, String> causes() {
+    return new TreeMap<>(causes);
+  }
+}
