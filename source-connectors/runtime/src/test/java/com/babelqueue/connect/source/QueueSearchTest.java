@@ -173,15 +173,34 @@ class QueueSearchTest {
     }
 
     connector.unreadable = "-c";
-    search.unavailable();
+    search.unavailable(connector.refusal);
     awaitRead("orders-a", "orders-b1", "orders-d-b");
 
     connector.unreadable = "orders";
-    search.unavailable();
+    search.unavailable(connector.refusal);
     listing.awaitLooks(3);
     assertThat(read())
         .as("an outage of the broker")
         .containsExactly("orders-a", "orders-b1", "orders-d-b");
+  }
+
+  /** A request that times out does not say whose fault that is. */
+  @Test
+  void aNamedQueueThatNeverRespondsIsSkippedLikeAMatchedOne() {
+    listing.queues = List.of("orders-1");
+    start("payments,orders-*");
+    awaitRead("payments", "orders-1");
+
+    connector.refusal = BrokerException.outage("no response", null);
+    connector.unreadable = "payments";
+    search.unavailable(connector.refusal);
+    awaitRead("orders-1");
+    assertThat(search.unreadable()).containsExactly(Map.entry("payments", "no response"));
+
+    connector.unreadable = "orders";
+    search.unavailable(connector.refusal);
+    awaitRead("payments");
+    assertThat(search.unreadable()).containsOnlyKeys("orders-1");
   }
 
   /** Tasks do not know of each other, so a queue that moved could be read by two at once. */

@@ -10,29 +10,24 @@ import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.QueueReader;
 import com.babelqueue.connect.source.SourceConfig;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the queues that a task reads: those that fit a connector's patterns and fall to it
- * (SOURCE-11), and its {@link NamedQueues}. It looks on a thread of its own, which may be blocked
- * for as long as a broker likes.
+ * (SOURCE-11), and those that are named. {@link QueueSelection} skips the unreadable ones. It looks
+ * on a thread of its own, which may be blocked for as long as a broker likes.
  *
  * <p>What one look says counts when the next one says the same: a queue that is there for a moment
  * only is none of ours, and one that is missing for a moment is not gone. While the broker does not
@@ -41,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class QueueSearch implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(QueueSearch.class);
 
-  /** After so many looks, queues that could not be read are tried again. */
-  private static final int LOOKS_OF_A_REFUSAL = 15;
+  /** After so many looks, dead-letter queues are checked again. */
+  private static final int LOOKS_OF_A_DEAD_LETTER_QUEUE = 15;
 
   /** How often a task without wildcards probes a queue that it has left out. */
   private static final Duration RETRY = Duration.ofSeconds(10);
@@ -63,7 +58,7 @@ public final class QueueSearch implements AutoCloseable {
       Connection connection) {}
 
   private final QueuePatterns patterns;
-  private final NamedQueues named;
+  private final QueueSelection selection;
   private final Broker broker;
   private final SourceConfig config;
   private final Consumer<SourceConfig> prepare;
@@ -73,16 +68,8 @@ public final class QueueSearch implements AutoCloseable {
   /** One for each time that a queue was refused, after which it looks at once. */
   private final Semaphore refusals = new Semaphore(0);
 
-  /**
-   * Whether the task keeps failing to connect, perhaps over one queue. Set by the engine's thread.
-   */
-  private final AtomicBoolean unavailable = new AtomicBoolean();
-
-  /** The latest refusal that the search has not seen. Set by the engine's thread. */
-  private final AtomicReference<@Nullable BrokerException> refusal = new AtomicReference<>();
-
-  /** The queues that are left out, each with the cause. Written by the search's thread. */
-  private volatile Map<String, String> unreadable = Map.of();
+  /** The task's latest failure that the search has not seen. Set by the engine's thread. */
+  private final AtomicReference<@Nullable BrokerException> lost = new AtomicReference<>();
 
   private volatile boolean closed;
 
@@ -93,16 +80,17 @@ public final class QueueSearch implements AutoCloseable {
   private volatile boolean changed;
 
   // Owned by the search's thread.
-  /** Sorted; null until the broker has answered. */
-  private @Nullable Set<String> known;
+  /** Readable or not. */
+  private final Set<String> matches = new TreeSet<>();
 
-  private Set<String> seenBefore = Set.of();
-  private final Set<String> refused = new HashSet<>();
+  private final Set<String> deadLetterQueues = new HashSet<>();
 
-  /** Queues that the log has named as unreadable. */
-  private final Set<String> reported = new HashSet<>();
+  /** Null until the broker has answered. */
+  private @Nullable Set<String> seenBefore;
 
-  private final Map<String, BrokerException> unreadableMatches = new HashMap<>();
+  /** The queues of {@link #found}; null before the first listing. */
+  private @Nullable List<String> reading;
+
   private int looks;
   private final OutageLog outage = new OutageLog(LOG, "Still cannot list the queues");
 
@@ -119,8 +107,8 @@ public final class QueueSearch implements AutoCloseable {
       Consumer<SourceConfig> prepare,
       TaskState metrics) {
     this.patterns = patterns;
-    this.named =
-        new NamedQueues(
+    this.selection =
+        new QueueSelection(
             patterns.any()
                 ? patterns.names().stream()
                     .filter(queue -> QueueReader.of(queue, config) != null)
@@ -128,6 +116,7 @@ public final class QueueSearch implements AutoCloseable {
                 : config.queues(),
             this::tryQueues);
     this.found = patterns.any() ? null : config;
+    this.reading = patterns.any() ? null : selection.readable();
     this.broker = broker;
     this.config = config;
     this.prepare = prepare;
@@ -162,18 +151,18 @@ public final class QueueSearch implements AutoCloseable {
 
   /** Hears that the broker refuses to let the task read one of them. Any thread. */
   public void refused(BrokerException failure) {
-    refusal.set(failure);
+    lost.set(failure);
     refusals.release();
   }
 
-  /** Hears of an outage, which may be one queue's alone; the next listing finds out. Any thread. */
-  public void unavailable() {
-    unavailable.set(true);
+  /** Hears of an outage, which may be one queue's alone; the next round finds out. Any thread. */
+  public void unavailable(BrokerException failure) {
+    lost.compareAndSet(null, failure);
   }
 
   /** The queues that are left out, each with the cause. Any thread. */
   public Map<String, String> unreadable() {
-    return unreadable;
+    return selection.unreadable();
   }
 
   /** Ends the thread, for which it does not wait. */
@@ -185,20 +174,21 @@ public final class QueueSearch implements AutoCloseable {
 
   private void run() {
     try {
-      boolean doubtful = false;
       while (!closed) {
+        BrokerException unlisted = patterns.any() ? failureOf(this::look) : null;
+        BrokerException unprobed = failureOf(this::select);
+        // Without wildcards the engine connects anyway, and reports what fails for all queues.
         if (patterns.any()) {
-          tryToLook(unavailable.getAndSet(false) || doubtful);
+          report(unlisted == null ? unprobed : unlisted);
         }
-        probeNamed();
         if (found == null) {
           // The engine connects only where there is something to read.
           metrics.connected(!outage.isOn());
         }
-        doubtful =
-            refusals.tryAcquire(
-                (patterns.any() ? QueueListing.REFRESH.of(config) : RETRY).toMillis(),
-                TimeUnit.MILLISECONDS);
+        Duration interval = patterns.any() ? QueueListing.REFRESH.of(config) : RETRY;
+        if (!refusals.tryAcquire(interval.toMillis(), TimeUnit.MILLISECONDS)) {
+          selection.nextRound();
+        }
         refusals.drainPermits();
       }
     } catch (InterruptedException e) {
@@ -206,90 +196,87 @@ public final class QueueSearch implements AutoCloseable {
     }
   }
 
-  private void probeNamed() throws InterruptedException {
-    Set<String> matches = Objects.requireNonNullElse(known, Set.of());
-    if (named.update(refusal.getAndSet(null), matches)) {
-      read(matches);
+  private void select() throws BrokerException, InterruptedException {
+    try {
+      selection.update(matches, lost.getAndSet(null));
+    } finally {
+      // Named queues do not wait for a probe of matched ones.
+      List<String> queues = selection.readable();
+      if (!closed && !queues.equals(reading)) {
+        read(queues);
+      }
     }
-    Map<String, String> causes = new TreeMap<>();
-    Stream.of(unreadableMatches, named.unreadable())
-        .forEach(some -> some.forEach((queue, failure) -> causes.put(queue, failure.getMessage())));
-    unreadable = causes;
   }
 
   private QueueListing listing() {
     return Objects.requireNonNull(broker.listing());
   }
 
-  private void tryToLook(boolean doubtful) throws InterruptedException {
+  private interface Step {
+    void run() throws BrokerException, InterruptedException;
+  }
+
+  private static @Nullable BrokerException failureOf(Step step) throws InterruptedException {
     try {
-      look(doubtful);
+      step.run();
+      return null;
+    } catch (BrokerException e) {
+      return e;
+    } catch (RuntimeException e) {
+      return BrokerException.outage(e.getClass().getSimpleName(), e);
+    }
+  }
+
+  private void report(@Nullable BrokerException failure) {
+    if (failure == null) {
       if (outage.end()) {
         LOG.info("Queues for {} are listed again", patterns.setting());
       }
-    } catch (BrokerException | RuntimeException e) {
-      BrokerException failure =
-          e instanceof BrokerException judged
-              ? judged
-              : BrokerException.outage(e.getClass().getSimpleName(), e);
-      if (!failure.isRetriable()) {
-        RotatableConfig.rereadCredentials(config);
-      }
-      if (!closed && outage.failed(failure, System.nanoTime())) {
-        LOG.warn(
-            "Cannot list the queues that match the wildcards of {}. The task keeps its current"
-                + " queues and tries again: {}",
-            patterns.setting(),
-            failure.getMessage());
-      }
-      if (known == null && found == null && !patterns.names().isEmpty()) {
-        read(Set.of());
-      }
+      return;
+    }
+    if (!failure.isRetriable()) {
+      RotatableConfig.rereadCredentials(config);
+    }
+    if (!closed && outage.failed(failure, System.nanoTime())) {
+      LOG.warn(
+          "Cannot list the queues that match the wildcards of {}. The task keeps its current"
+              + " queues and tries again: {}",
+          patterns.setting(),
+          failure.getMessage());
     }
   }
 
-  /**
-   * @param doubtful whether one of those that are read was refused, so that all have to be tried
-   */
-  private void look(boolean doubtful) throws BrokerException, InterruptedException {
-    if (++looks % LOOKS_OF_A_REFUSAL == 0) {
-      refused.clear();
-      reported.clear();
+  /** Brings {@link #matches} up to date. */
+  private void look() throws BrokerException, InterruptedException {
+    if (++looks % LOOKS_OF_A_DEAD_LETTER_QUEUE == 0) {
+      deadLetterQueues.clear();
     }
     Set<String> seen = patterns.in(listing(), config);
     seen.removeIf(queue -> QueueReader.of(queue, config) == null);
-    Set<String> before = known;
-    Set<String> fresh = new TreeSet<>(seen);
-    Set<String> now = new TreeSet<>();
-    if (before != null) {
-      fresh.retainAll(seenBefore);
-      fresh.removeAll(before);
-      now.addAll(before);
-      if (listing().showsEmptyQueues()) {
-        now.removeIf(queue -> !seen.contains(queue) && !seenBefore.contains(queue));
-      }
-    }
+    Set<String> before = Objects.requireNonNullElse(seenBefore, seen);
     seenBefore = seen;
-    unreadableMatches.keySet().retainAll(seen);
-    fresh.removeAll(refused);
-    if (doubtful) {
-      fresh.addAll(now);
-    }
-    List<String> good = readable(List.copyOf(fresh));
-    // Were none left, the fault would be no queue's own.
-    if (doubtful && !good.isEmpty()) {
-      now.clear();
-    }
-    now.addAll(good);
-    if (!now.equals(before)) {
-      read(now);
-      known = now;
+    matches.removeIf(
+        queue ->
+            !seen.contains(queue)
+                && !before.contains(queue)
+                && (listing().showsEmptyQueues() || !selection.reads(queue)));
+    List<String> due =
+        seen.stream()
+            .filter(
+                queue ->
+                    before.contains(queue)
+                        && selection.isDue(queue)
+                        && !deadLetterQueues.contains(queue))
+            .sorted()
+            .toList();
+    if (!due.isEmpty()) {
+      Set<String> ordinary = Set.copyOf(listing().withoutDeadLetters(config, due));
+      due.forEach(queue -> (ordinary.contains(queue) ? matches : deadLetterQueues).add(queue));
+      matches.removeAll(deadLetterQueues);
     }
   }
 
-  /** Has the task read these beside its share of those that are named. */
-  private void read(Set<String> fitting) {
-    List<String> queues = Stream.concat(named.readable().stream(), fitting.stream()).toList();
+  private void read(List<String> queues) {
     SourceConfig now = queues.isEmpty() ? null : with(queues);
     if (now != null) {
       prepare.accept(now);
@@ -298,6 +285,7 @@ public final class QueueSearch implements AutoCloseable {
     if (found != null) {
       found.queues().forEach(fresh::remove);
     }
+    reading = queues;
     found = now;
     changed = true;
     LOG.info(
@@ -318,35 +306,6 @@ public final class QueueSearch implements AutoCloseable {
                     : QueueShares.only(config, queues));
     other.rotateCredentialsWith(config);
     return other;
-  }
-
-  /** Leaves out what would stop the task that has to read the others. */
-  private List<String> readable(List<String> fresh) throws BrokerException, InterruptedException {
-    if (fresh.isEmpty()) {
-      return fresh;
-    }
-    List<String> candidates = listing().withoutDeadLetters(config, fresh);
-    refused.addAll(fresh.stream().filter(Predicate.not(Set.copyOf(candidates)::contains)).toList());
-    Map<String, BrokerException> failures =
-        new QueueProbe(this::tryQueues, known == null ? List.of() : List.copyOf(known), looks)
-            .unreadable(candidates);
-    failures.forEach(
-        (queue, failure) -> {
-          if (!failure.isRetriable()) {
-            refused.add(queue);
-          }
-        });
-    fresh.forEach(unreadableMatches::remove);
-    unreadableMatches.putAll(failures);
-    List<String> news = failures.keySet().stream().filter(reported::add).toList();
-    if (!news.isEmpty()) {
-      LOG.warn(
-          "Queues that match the wildcards of {} cannot be read and are left out: {}. First error: {}",
-          patterns.setting(),
-          news,
-          Objects.requireNonNull(failures.get(news.get(0))).getMessage());
-    }
-    return candidates.stream().filter(queue -> !failures.containsKey(queue)).toList();
   }
 
   private void tryQueues(List<String> queues) throws BrokerException, InterruptedException {

@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.engine;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.Intake;
 import com.babelqueue.connect.source.Receiver;
+import com.babelqueue.connect.source.SourceConfig;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -26,6 +27,7 @@ final class Backpressure {
   private final InFlightMessages inFlight;
   private final Deduplication deduplication;
   private final ProducerWatch watch;
+  private final SilentQueues silent;
   private final int batch;
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
@@ -47,9 +49,6 @@ final class Backpressure {
   /** How many it took in the {@link #AHEAD_NANOS} before. */
   private long lately;
 
-  /**
-   * @param batch how many records Connect takes at a time
-   */
   Backpressure(
       Receiver receiver,
       ReceiverConnection connection,
@@ -58,7 +57,7 @@ final class Backpressure {
       InFlightMessages inFlight,
       Deduplication deduplication,
       ProducerWatch watch,
-      int batch,
+      SourceConfig config,
       SourceMetrics metrics,
       LongSupplier ticker) {
     this.receiver = receiver;
@@ -69,7 +68,8 @@ final class Backpressure {
     this.inFlight = inFlight;
     this.deduplication = deduplication;
     this.watch = watch;
-    this.batch = batch;
+    this.batch = SourceConfig.MAX_BATCH_RECORDS.of(config);
+    this.silent = new SilentQueues(config, metrics, ticker.getAsLong());
     this.countedAt = ticker.getAsLong();
     this.metrics = metrics;
     this.ticker = ticker;
@@ -77,6 +77,7 @@ final class Backpressure {
 
   /** There is a new connection, over which nothing has been asked for. */
   void connected() {
+    silent.connected();
     silentSince = ticker.getAsLong();
     suspended = false;
   }
@@ -95,10 +96,12 @@ final class Backpressure {
     if (messages > 0) {
       suspended = false;
       lateSince = now;
-      processor.take(receiver.receive(messages, inFlight.freeBytes(), wait.get()), now);
+      processor.take(
+          silent.received(receiver.receive(messages, inFlight.freeBytes(), wait.get())), now);
       if (inFlight.size() > 0) {
         silentSince = now;
       }
+      replaceIfAQueueIsSilent(now);
       return true;
     }
     silentSince = now;
@@ -106,9 +109,21 @@ final class Backpressure {
       receiver.suspend();
       suspended = true;
     }
-    processor.take(receiver.late(), lateSince);
+    processor.take(silent.received(receiver.late()), lateSince);
     lateSince = now;
     return false;
+  }
+
+  private void replaceIfAQueueIsSilent(long now) throws BrokerException {
+    for (String queue : silent.overdue(now, () -> receiver.unreadable().keySet())) {
+      // A message in flight may hold up its queue.
+      if (receiver.hasCredit(queue)
+          && inFlight.select(message -> message.delivery().queue().equals(queue)).isEmpty()
+          && receiver.mayBeStalled()) {
+        connection.replace(queue);
+        return;
+      }
+    }
   }
 
   /** Whether only a new connection may bring messages again (SOURCE-13). */

@@ -32,6 +32,8 @@ final class ReceiverConnection {
   /** What the receiver reads, where {@link #search} has found it; else null. */
   private @Nullable Set<String> reading;
 
+  private boolean replacing;
+
   ReceiverConnection(
       String task,
       @Nullable QueueSearch search,
@@ -53,9 +55,19 @@ final class ReceiverConnection {
     return reconnector.isOpen();
   }
 
-  /** Whether there are other queues to read, which takes a new connection (SOURCE-11). */
+  /** Whether a new connection is due, for other queues (SOURCE-11) or after {@link #replace}. */
   boolean isOutdated() {
-    return search != null && search.hasChanged();
+    return replacing || (search != null && search.hasChanged());
+  }
+
+  /** Has the engine reconnect once Kafka has the messages in flight, since a queue is silent. */
+  void replace(String queue) {
+    warnings.warn(
+        "silent",
+        "Task {} reconnects, since queue {} has not delivered its messages for minutes. If this recurs, check whether another consumer holds the queue",
+        task,
+        queue);
+    replacing = true;
   }
 
   /** Whether messages are received one at a time (SOURCE-15). */
@@ -78,6 +90,7 @@ final class ReceiverConnection {
   }
 
   void open() throws BrokerException {
+    replacing = false;
     if (search != null && search.hasChanged()) {
       SourceConfig found = search.take();
       reading = Set.copyOf(found.deliveryQueues());
@@ -126,7 +139,7 @@ final class ReceiverConnection {
     if (search != null && (!failure.isRetriable() || failure.isOfPlace())) {
       search.refused(failure);
     } else if (search != null && reconnector.isInOutage()) {
-      search.unavailable();
+      search.unavailable(failure);
     }
     boolean wasOpen = isOpen();
     receiver.close();

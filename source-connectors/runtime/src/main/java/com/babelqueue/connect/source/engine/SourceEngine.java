@@ -128,7 +128,7 @@ public final class SourceEngine {
             inFlight,
             deduplication,
             watch,
-            SourceConfig.MAX_BATCH_RECORDS.of(config),
+            config,
             metrics,
             ticker);
   }

@@ -1,0 +1,124 @@
+package com.babelqueue.connect.source.assignment;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.source.UnreadableQueues;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which of a task's queues it reads, named or matched: one that fails while another works
+ * is skipped until it can be read (SOURCE-16). Owned by the thread of a {@link QueueSearch}.
+ */
+final class QueueSelection {
+  /** A failure that no probe shows takes a reconnect to try again, so that is done less often. */
+  private static final int ROUNDS_OF_BLAME = 6;
+
+  /** A wildcard may match many queues that the task is never meant to read. */
+  private static final int ROUNDS_OF_A_REFUSED_MATCH = 15;
+
+  private final Set<String> named;
+  private final QueueProbe.Attempt attempt;
+  private final UnreadableQueues unreadable = new UnreadableQueues();
+
+  /** The round from which each unreadable queue is tried again. */
+  private final Map<String, Long> retryAt = new HashMap<>();
+
+  /** Named queues are read until they fail, and matched ones once a probe has succeeded. */
+  private final Set<String> readable;
+
+  private long round;
+
+  QueueSelection(List<String> named, QueueProbe.Attempt attempt) {
+    this.named = new LinkedHashSet<>(named);
+    this.readable = new TreeSet<>(named);
+    this.attempt = attempt;
+  }
+
+  /** The named ones first, in the order of the settings. */
+  List<String> readable() {
+    return Stream.concat(named.stream().filter(readable::contains), readable.stream())
+        .distinct()
+        .toList();
+  }
+
+  boolean reads(String queue) {
+    return readable.contains(queue);
+  }
+
+  /** Whether a queue is new, or has been skipped for long enough. */
+  boolean isDue(String queue) {
+    return !reads(queue) && retryAt.getOrDefault(queue, round) <= round;
+  }
+
+  /** Any thread. */
+  Map<String, String> unreadable() {
+    return unreadable.causes();
+  }
+
+  /** A refresh interval has passed. */
+  void nextRound() {
+    round++;
+  }
+
+  /**
+   * Probes the queues that are due, and after a failure also those that are read.
+   *
+   * @param matches the queues that wildcards match now
+   * @param failure why the task has lost its connection since the last call, if it has
+   * @throws BrokerException when the broker fails for all queues alike
+   */
+  void update(Set<String> matches, @Nullable BrokerException failure)
+      throws BrokerException, InterruptedException {
+    Set<String> wanted = new LinkedHashSet<>(named);
+    wanted.addAll(matches);
+    readable.retainAll(wanted);
+    Set.copyOf(retryAt.keySet()).stream()
+        .filter(queue -> !wanted.contains(queue))
+        .forEach(this::forget);
+
+    Map<String, BrokerException> failures = new TreeMap<>();
+    String blamed = failure == null ? null : failure.queue();
+    if (failure != null && blamed != null && reads(blamed)) {
+      failures.put(blamed, failure);
+    }
+    List<String> probed =
+        wanted.stream()
+            .filter(
+                queue ->
+                    !queue.equals(blamed) && (isDue(queue) || (failure != null && reads(queue))))
+            .toList();
+    failures.putAll(new QueueProbe(attempt, readable(), (int) round).unreadable(probed));
+    for (String queue : probed) {
+      if (!failures.containsKey(queue)) {
+        readable.add(queue);
+        forget(queue);
+      }
+    }
+    if (failures.keySet().containsAll(readable)) {
+      // The fault is no queue's own. The engine keeps trying, up to fatal.after.ms.
+      failures.keySet().removeAll(readable);
+    }
+    readable.removeAll(failures.keySet());
+    failures.forEach((queue, cause) -> retryAt.put(queue, round + roundsToSkip(queue, cause)));
+    unreadable.addAll(failures);
+  }
+
+  private int roundsToSkip(String queue, BrokerException failure) {
+    if (failure.queue() != null) {
+      return failure.isRetriable() ? ROUNDS_OF_BLAME / 2 : ROUNDS_OF_BLAME;
+    }
+    return failure.isRetriable() || named.contains(queue) ? 0 : ROUNDS_OF_A_REFUSED_MATCH;
+  }
+
+  private void forget(String queue) {
+    retryAt.remove(queue);
+    unreadable.remove(queue);
+  }
+}

@@ -1,0 +1,94 @@
+package com.babelqueue.connect.source.engine;
+
+import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.SourceConfig;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Finds queues that have messages and deliver none, whatever their neighbours do (SOURCE-13). An
+ * empty queue is no reason to reconnect, which requeues what busy ones have prefetched. Owned by
+ * the engine's thread.
+ */
+final class SilentQueues {
+  private static final long INTERVAL = Duration.ofSeconds(5).toNanos();
+
+  /** Depths name a queue as the settings do, which on Pulsar is not how its messages do. */
+  private final Map<String, String> deliveryNames = new HashMap<>();
+
+  private final Map<String, Silence> silences = new HashMap<>();
+  private final SourceMetrics metrics;
+
+  /** Ticker value. */
+  private long checkedAt;
+
+  private static final class Silence {
+    long nanos;
+    long limit = Backpressure.SILENCE.toNanos();
+  }
+
+  SilentQueues(SourceConfig config, SourceMetrics metrics, long now) {
+    this.metrics = metrics;
+    this.checkedAt = now;
+    List<String> named = config.queues();
+    List<String> delivered = config.deliveryQueues();
+    for (int i = 0; i < Math.min(named.size(), delivered.size()); i++) {
+      deliveryNames.put(named.get(i), delivered.get(i));
+    }
+  }
+
+  void connected() {
+    silences.values().forEach(silence -> silence.nanos = 0);
+  }
+
+  /** Returns the deliveries, whose queues are not silent. */
+  List<Delivery> received(List<Delivery> deliveries) {
+    if (!silences.isEmpty()) {
+      deliveries.forEach(delivery -> silences.remove(delivery.queue()));
+    }
+    return deliveries;
+  }
+
+  /**
+   * The queues that have just reached their limit. It doubles each time, since the messages may be
+   * another consumer's. Only time in which this is called counts, so a pause does not.
+   *
+   * @param skipped queues that the receiver cannot read on this connection, whatever their depth
+   */
+  List<String> overdue(long now, Supplier<Set<String>> skipped) {
+    if (now - checkedAt < INTERVAL) {
+      return List.of();
+    }
+    long passed = Math.min(now - checkedAt, 2 * INTERVAL);
+    checkedAt = now;
+    Set<String> waiting = new HashSet<>(skipped.get());
+    metrics
+        .getQueueDepth()
+        .forEach(
+            (queue, depth) -> {
+              String name = deliveryNames.getOrDefault(queue, queue);
+              if (depth > 0) {
+                waiting.add(name);
+              } else if (!waiting.contains(name)) {
+                silences.remove(name);
+              }
+            });
+    List<String> overdue = new ArrayList<>();
+    for (String queue : waiting) {
+      Silence silence = silences.computeIfAbsent(queue, any -> new Silence());
+      silence.nanos += passed;
+      if (silence.nanos > silence.limit) {
+        silence.nanos = 0;
+        silence.limit *= 2;
+        overdue.add(queue);
+      }
+    }
+    return overdue;
+  }
+}
