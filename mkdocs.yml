@@ -48,6 +48,7 @@ nav:
       - Quickstart: quickstart.md
       - Concepts: concepts.md
       - Install: install.md
+      - Event Hubs and Redpanda: kafka-services.md
       - Switch from another connector: migration.md
       - Support matrix: support.md
       - Limitations: limitations.md
