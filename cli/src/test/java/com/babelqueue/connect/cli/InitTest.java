@@ -132,8 +132,8 @@ class InitTest {
       delimiter = '|',
       textBlock =
           """
-    io.confluent.connect.sqs.source.SqsSourceConnector | sqs.url=https://q/1/a transforms=mine | sqs.queues=https://q/1/a transforms=formerRecord,mine
-    com.nordstrom.kafka.connect.sqs.SqsSourceConnector | sqs.queue.url=u topics=t sqs.message.attributes.partition.key=k | kafka.topic=t kafka.key=header:k
+    io.confluent.connect.sqs.source.SqsSourceConnector | sqs.url=https://q/1/a transforms=mine transforms.mine.type=a.Mine | sqs.queues=https://q/1/a transforms=formerRecord,mine
+    com.nordstrom.kafka.connect.sqs.SqsSourceConnector | sqs.queue.url=u topics=t sqs.message.attributes.enabled=true sqs.message.attributes.partition.key=k | kafka.topic=t kafka.key=header:k
     com.nordstrom.kafka.connect.sqs.SqsSinkConnector | sqs.queue.url=u topics=t | topics=t sqs.queue=u
     io.confluent.connect.rabbitmq.RabbitMQSourceConnector | rabbitmq.queue=a,b rabbitmq.host=h rabbitmq.security.protocol=SSL | rabbitmq.addresses=h:5672 rabbitmq.ssl.enabled=true
     com.github.jcustenborder.kafka.connect.rabbitmq.RabbitMQSinkConnector | rabbitmq.exchange= rabbitmq.routing.key=q | rabbitmq.queue=q
@@ -148,12 +148,18 @@ class InitTest {
     """)
   void convertsAnotherProjectsConnector(String type, String theirs, String ours)
       throws IOException {
-    Run run = convert(type, theirs + " confluent.license=hunter2").exits(0);
+    Run run =
+        convert(
+                type,
+                (type.matches(".*(nordstrom|Sink).*") ? "topics=t " : "kafka.topic=t ")
+                    + theirs
+                    + " confluent.license=hunter2")
+            .exits(0);
     assertThat(run.json().path("config").properties())
         .map(one -> one.getKey() + "=" + one.getValue().asText())
         .contains(ours.split(" ", -1))
         .contains("message.format=raw");
-    assertThat(run.err()).contains("Not carried over: confluent.license").doesNotContain("hunter2");
+    assertThat(run.err()).doesNotContain("confluent.license", "hunter2");
   }
 
   @ParameterizedTest
@@ -208,7 +214,11 @@ class InitTest {
     Path file =
         Files.writeString(
             folder.resolve("theirs.properties"),
-            ("connector.class=" + type + " " + settings).replace(' ', '\n'));
-    return InProcess.piped("init", "--from", file.toString());
+            ("name=n key.converter=StringConverter value.converter=JsonConverter connector.class="
+                    + type
+                    + " "
+                    + settings)
+                .replace(' ', '\n'));
+    return InProcess.piped("init", "--from", file, "--accept", "key,value");
   }
 }

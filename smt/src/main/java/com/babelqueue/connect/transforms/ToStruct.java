@@ -37,16 +37,16 @@ public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<
 
   private static final Pattern FIELD =
       Pattern.compile(
-          "([^:=\\s]+):(string|bytes|int32|int64|float64|boolean)=(?:body|header\\.(.+))");
+          "([^:=\\s]+):(string|bytes|int32|int64|float64|boolean)=(?:body|header\\.(.+)|text\\.(.*))");
 
   private static final Setting<List<String>> FIELDS =
       Setting.list(
               "fields",
               ConfigDef.NO_DEFAULT_VALUE,
               ConfigDef.LambdaValidator.with(
-                  (setting, value) -> partsOf(value), () -> "at least one field for the body"))
+                  (setting, value) -> valuePartsOf(value), () -> "at least one field for the body"))
           .high(
-              "The fields in order, each as NAME:TYPE=body or NAME:TYPE=header.HEADER. TYPE is string, bytes, int32,"
+              "The fields in order, each as NAME:TYPE=body, NAME:TYPE=header.HEADER or NAME:TYPE=text.CONSTANT. TYPE is string, bytes, int32,"
                   + " int64, float64 or boolean; int64 takes a time as milliseconds. A missing header gives null, and a"
                   + " value that is not of its type refuses the record. The headers stay.");
 
@@ -54,24 +54,48 @@ public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<
       Setting.text("schema.name", "Message")
           .medium("The Struct's name, which becomes that of the Avro record.");
 
+  private static final Setting<List<String>> KEY_FIELDS =
+      Setting.list(
+              "key.fields",
+              List.of(),
+              ConfigDef.LambdaValidator.with(ToStruct::partsOf, () -> "as for fields"))
+          .low("The fields of a Struct that replaces the key. Without any, the key stays.");
+
+  private static final Setting<String> KEY_SCHEMA_NAME =
+      Setting.text("key.schema.name", "MessageKey").low("The name of the key's Struct.");
+
   /** The settings of this transform. */
   public static final ConfigDef CONFIG_DEF =
-      RefusedRecords.define(Setting.define(new ConfigDef(), FIELDS, SCHEMA_NAME));
+      RefusedRecords.define(
+          Setting.define(new ConfigDef(), FIELDS, SCHEMA_NAME, KEY_FIELDS, KEY_SCHEMA_NAME));
 
-  /** Without a header it holds the body. */
-  private record Part(String name, Schema.Type type, @Nullable String header) {}
+  private record Part(
+      String name, Schema.Type type, @Nullable String header, @Nullable String text) {
+    boolean isBody() {
+      return header == null && text == null;
+    }
+
+    @Nullable Object of(ConnectRecord<?> record) {
+      if (header != null) {
+        return HeaderText.last(record.headers(), header);
+      }
+      return text == null ? RecordBody.of(record).bytes() : text;
+    }
+  }
 
   private List<Part> parts;
   private Schema schema;
+  private List<Part> keyParts;
+  private Schema keySchema;
   private RefusedRecords refused;
 
-  private static List<Part> partsOf(@Nullable Object entries) {
+  private static List<Part> partsOf(String setting, @Nullable Object entries) {
     Map<String, Part> parts = new LinkedHashMap<>();
     for (Object entry : entries instanceof List<?> list ? list : List.of()) {
       Matcher field = FIELD.matcher(entry.toString());
       if (!field.matches() || parts.containsKey(field.group(1))) {
         throw new ConfigException(
-            "fields",
+            setting,
             entry,
             "must be like Body:string=body or Id:string=header.mq_id, each name once");
       }
@@ -80,48 +104,80 @@ public final class ToStruct<R extends ConnectRecord<R>> extends RecordTransform<
           new Part(
               field.group(1),
               Schema.Type.valueOf(field.group(2).toUpperCase(Locale.ROOT)),
-              field.group(3)));
+              field.group(3),
+              field.group(4)));
     }
-    if (parts.values().stream().allMatch(part -> part.header() != null)) {
+    return List.copyOf(parts.values());
+  }
+
+  private static List<Part> valuePartsOf(@Nullable Object entries) {
+    List<Part> parts = partsOf("fields", entries);
+    if (parts.stream().noneMatch(Part::isBody)) {
       throw new ConfigException(
           "fields", entries, "would lose the body; add a field such as Body:string=body");
     }
-    return List.copyOf(parts.values());
+    return parts;
   }
 
   @Override
   void read(AbstractConfig config) {
     refused = new RefusedRecords(config);
-    parts = partsOf(FIELDS.of(config));
-    SchemaBuilder struct = SchemaBuilder.struct().name(SCHEMA_NAME.of(config));
+    parts = valuePartsOf(FIELDS.of(config));
+    schema = schemaOf(SCHEMA_NAME.of(config), parts);
+    keyParts = partsOf(KEY_FIELDS.key(), KEY_FIELDS.of(config));
+    keySchema = schemaOf(KEY_SCHEMA_NAME.of(config), keyParts);
+  }
+
+  private static Schema schemaOf(String name, List<Part> parts) {
+    SchemaBuilder struct = SchemaBuilder.struct().name(name);
     for (Part part : parts) {
       SchemaBuilder field = SchemaBuilder.type(part.type());
       struct.field(part.name(), (part.header() == null ? field : field.optional()).build());
     }
-    schema = struct.build();
+    return struct.build();
   }
 
   @Override
   @Nullable R transform(R record) {
-    Struct struct = new Struct(schema);
+    Struct value = new Struct(schema);
+    Struct key = new Struct(keySchema);
+    Part unfit = fill(value, parts, record);
+    if (unfit == null) {
+      unfit = fill(key, keyParts, record);
+    }
+    if (unfit != null) {
+      return refused.refuse(
+          record,
+          ParseJson.MISMATCH_REASON,
+          "has no " + unfit.type().getName() + " for the field " + unfit.name());
+    }
+    return keyParts.isEmpty()
+        ? ChangedRecord.value(record, schema, value, record.headers())
+        : record.newRecord(
+            record.topic(),
+            record.kafkaPartition(),
+            keySchema,
+            key,
+            schema,
+            value,
+            record.timestamp(),
+            record.headers());
+  }
+
+  /** Returns the first part whose value is not of its type; null if there is none. */
+  private static @Nullable Part fill(Struct struct, List<Part> parts, ConnectRecord<?> record) {
     for (Part part : parts) {
       try {
-        Object value =
-            part.header() == null
-                ? RecordBody.of(record).bytes()
-                : HeaderText.last(record.headers(), part.header());
+        Object value = part.of(record);
         struct.put(part.name(), value == null ? null : typed(value, part.type()));
       } catch (IllegalArgumentException
           | DateTimeException
           | ArithmeticException
           | DataException e) {
-        return refused.refuse(
-            record,
-            ParseJson.MISMATCH_REASON,
-            "has no " + part.type().getName() + " for the field " + part.name());
+        return part;
       }
     }
-    return ChangedRecord.value(record, schema, struct, record.headers());
+    return null;
   }
 
   private static Object typed(Object value, Schema.Type type) {

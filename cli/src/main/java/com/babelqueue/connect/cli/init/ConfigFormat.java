@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -33,17 +34,25 @@ enum ConfigFormat {
     return name.matches(".*\\.ya?ml") ? strimzi : json;
   }
 
-  String write(String name, Map<String, String> config, String cluster) throws IOException {
+  /**
+   * @param state such as PAUSED; empty for none, and lost in properties
+   */
+  String write(String name, Map<String, String> config, String cluster, String state)
+      throws IOException {
     return switch (this) {
-      case json -> asJson(name, config);
+      case json -> asJson(name, config, state);
       case properties -> asProperties(name, config);
-      case strimzi -> asResource(name, config, cluster);
+      case strimzi -> asResource(name, config, cluster, state);
     };
   }
 
-  private static String asJson(String name, Map<String, String> config) throws IOException {
+  private static String asJson(String name, Map<String, String> config, String state)
+      throws IOException {
     ObjectNode connector = JSON.createObjectNode().put("name", name);
     config.forEach(connector.putObject("config")::put);
+    if (!state.isEmpty()) {
+      connector.put("initial_state", state);
+    }
     DefaultPrettyPrinter printer =
         new DefaultPrettyPrinter(
                 Separators.createDefaultInstance()
@@ -75,8 +84,8 @@ enum ConfigFormat {
     return escaped.toString();
   }
 
-  private static String asResource(String name, Map<String, String> config, String cluster)
-      throws IOException {
+  private static String asResource(
+      String name, Map<String, String> config, String cluster, String state) throws IOException {
     Map<String, String> rest = new LinkedHashMap<>(config);
     ObjectNode resource =
         JSON.createObjectNode()
@@ -90,6 +99,9 @@ enum ConfigFormat {
     ObjectNode spec = resource.putObject("spec").put("class", rest.remove("connector.class"));
     if (rest.getOrDefault("tasks.max", "").matches("\\d{1,9}")) {
       spec.put("tasksMax", Integer.parseInt(rest.remove("tasks.max")));
+    }
+    if (!state.isEmpty()) {
+      spec.put("state", state.toLowerCase(Locale.ROOT));
     }
     rest.forEach(spec.putObject("config")::put);
     return YAMLMapper.builder()

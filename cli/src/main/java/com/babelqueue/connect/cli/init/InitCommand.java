@@ -7,6 +7,8 @@ import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Secrets;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.console.TextFile;
+import com.babelqueue.connect.cli.migration.Difference;
+import com.babelqueue.connect.cli.migration.Migration;
 import com.babelqueue.connect.cli.worker.ConnectorFile;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -18,10 +20,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,7 +49,8 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  babelqueue-connect init source sqs --queue orders --region us-east-1",
       "  babelqueue-connect init sink rabbitmq --topic orders -o orders-sink.json",
-      "  babelqueue-connect init source redis --queue jobs --format strimzi"
+      "  babelqueue-connect init source redis --queue jobs --format strimzi",
+      "  babelqueue-connect init --from old.json --worker-config worker.properties"
     })
 public final class InitCommand implements Callable<Integer> {
   /** What the examples call their queue and their topic. */
@@ -76,6 +81,11 @@ public final class InitCommand implements Callable<Integer> {
     no
   }
 
+  /** Makes the text of a file. */
+  private interface Layout {
+    String of(Map<String, String> config) throws IOException;
+  }
+
   private final Context context;
 
   @Spec CommandSpec spec = CommandSpec.create();
@@ -99,6 +109,19 @@ public final class InitCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description = "Convert another project's connector instead.")
   @Nullable Path from;
+
+  @Option(
+      names = "--worker-config",
+      paramLabel = "FILE",
+      description = "With --from: the old worker's properties, for its converters.")
+  @Nullable Path workerConfig;
+
+  @Option(
+      names = "--accept",
+      split = ",",
+      paramLabel = "WHAT",
+      description = "With --from: convert although this differs: ${COMPLETION-CANDIDATES}.")
+  Set<Difference> accepted = new LinkedHashSet<>();
 
   @Option(
       names = "--queue",
@@ -180,10 +203,17 @@ public final class InitCommand implements Callable<Integer> {
       }
       return convert(from);
     }
+    if (workerConfig != null || !accepted.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "--worker-config and --accept need --from");
+    }
     if (words < 2) {
       throw new ParameterException(
           spec.commandLine(), "Missing required parameters: 'source|sink' and 'BROKER', or --from");
     }
+    return create();
+  }
+
+  private int create() throws IOException {
     String queueName =
         Objects.requireNonNullElse(queue, Objects.requireNonNullElse(topic, EXAMPLE));
     String topicName =
@@ -219,7 +249,7 @@ public final class InitCommand implements Callable<Integer> {
                     .replaceAll("^-|-$", "")
                 + (direction == Direction.source ? "-from-" : "-to-")
                 + broker;
-    write(connector, config);
+    write(config, shown -> chosenFormat().write(connector, shown, cluster, ""));
     config.forEach(
         (key, value) -> {
           if (Secrets.isPlaceholder(value)
@@ -312,7 +342,7 @@ public final class InitCommand implements Callable<Integer> {
     }
   }
 
-  private void write(String connector, Map<String, String> config) throws IOException {
+  private void write(Map<String, String> config, Layout layout) throws IOException {
     Terminal terminal = context.terminal();
     terminal.secrets().addSettings(config);
     Map<String, String> masked = new LinkedHashMap<>();
@@ -323,15 +353,14 @@ public final class InitCommand implements Callable<Integer> {
           own.addSettings(Map.of(key, value));
           masked.put(key, own.mask(value));
         });
-    ConfigFormat chosen = chosenFormat();
-    String text = chosen.write(connector, config, cluster);
+    String text = layout.of(config);
     if (output != null) {
       save(output, text, !masked.equals(config));
       terminal.note(List.of("Wrote " + output + ". Next: babelqueue-connect check " + output));
     } else if (!terminal.isInteractive()) {
       terminal.bytes(text.getBytes(UTF_8));
     } else {
-      chosen.write(connector, masked, cluster).lines().forEach(terminal::verbatim);
+      layout.of(masked).lines().forEach(terminal::verbatim);
       if (!masked.equals(config)) {
         terminal.note("Secrets are hidden on a terminal. Write the file with --output.");
       }
@@ -377,17 +406,57 @@ public final class InitCommand implements Callable<Integer> {
     };
   }
 
-  private int convert(Path file) throws IOException {
-    Map<String, String> theirs = ConnectorFile.only(file);
-    Migration migration = new Migration(theirs);
-    broker = migration.product.broker;
-    direction = migration.source ? Direction.source : Direction.sink;
-    Map<String, String> config =
-        migration.to(Objects.requireNonNull(example().get("connector.class")));
-    settings.forEach(
-        (key, value) -> config.compute(key, (same, old) -> value.isEmpty() ? null : value));
-    write(name == null ? Objects.requireNonNull(theirs.get("name")) : name, config);
-    migration.notes.forEach(context.terminal()::note);
+  private int convert(Path path) throws IOException {
+    TextFile file = TextFile.read(path);
+    ConnectorFile.Entry theirs = ConnectorFile.only(file);
+    boolean isResource = theirs.form() == ConnectorFile.Form.RESOURCE;
+    boolean edits = isResource && staysResource(new StrimziResource(file));
+    Migration migration =
+        Migration.of(theirs.settings(), new Migration.Answers(name, settings, worker(), accepted));
+    Terminal terminal = context.terminal();
+    if (!migration.obstacles().isEmpty()) {
+      migration.obstacles().forEach(terminal::error);
+      return 1;
+    }
+    String otherCluster =
+        spec.commandLine().getParseResult().hasMatchedOption("--cluster") ? cluster : null;
+    write(
+        migration.config(),
+        shown ->
+            edits
+                ? new StrimziResource(file).with(migration.name(), shown, otherCluster)
+                : chosenFormat().write(migration.name(), shown, cluster, theirs.initialState()));
+    // Unwrapped, so that a flag can be copied.
+    terminal.note(migration.notes());
+    if (isResource && !edits) {
+      terminal.note("The output is no KafkaConnector resource. To keep that, use --format strimzi");
+    } else if (chosenFormat() == ConfigFormat.properties && !theirs.initialState().isEmpty()) {
+      terminal.note("Properties have no initial_state, so the connector starts at once.");
+    }
     return 0;
+  }
+
+  private boolean staysResource(StrimziResource resource) {
+    return chosenFormat() == ConfigFormat.strimzi
+        || (!json
+            && format == null
+            && chosenFormat() == ConfigFormat.json
+            && (resource.isJson() || !String.valueOf(output).endsWith(".json")));
+  }
+
+  private Map<String, String> worker() {
+    if (workerConfig == null) {
+      return Map.of();
+    }
+    Map<String, String> worker = TextFile.read(workerConfig).properties();
+    // YAML would pass for properties, with its quotes and comments in the values.
+    if (worker.containsKey("apiVersion")
+        || !Stream.of("key.converter", "value.converter")
+            .allMatch(key -> worker.getOrDefault(key, "").matches("[^\"'\\s]+\\s*"))) {
+      throw new CommandFailure(
+          workerConfig
+              + " is no properties file with key.converter and value.converter. Name them with --set instead.");
+    }
+    return worker;
   }
 }

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.worker;
 
+import com.babelqueue.connect.broker.validation.ForeignSettings;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Secrets;
@@ -11,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -121,18 +123,31 @@ public final class ApplyCommand implements Callable<Integer> {
         before.list(key).stream()
             .filter(
                 queue ->
-                    after.list(key).stream()
+                    successors(key, before, after)
                         .noneMatch(kept -> new WildcardPattern(kept).matches(queue)))
             .forEach(
                 queue ->
                     terminal.note(
                         "warning: %s will no longer be %s. If you meant to add a connector, restore this one and give the new one another name."
                             .formatted(queue, before.isSource() ? "read" : "written")));
-      } else if (ROUTES.contains(key) && !before.setting(key).isEmpty()) {
+      } else if (ROUTES.contains(key) && before.isOurs() && !before.setting(key).isEmpty()) {
         terminal.note(
             "warning: The queues of the old %s may no longer be %s. If you meant to add a connector, restore this one and give the new one another name."
                 .formatted(key, before.isSource() ? "read" : "written"));
       }
     }
+  }
+
+  /** The queues that take the place of those in an old setting, which may be another project's. */
+  private static Stream<String> successors(
+      String key, ConnectorState before, ConnectorState after) {
+    if (before.isOurs()) {
+      return after.list(key).stream();
+    }
+    // Without an equivalent, nothing is known to be lost.
+    return ForeignSettings.ours(key, before.isSource())
+        .map(after::list)
+        .orElse(before.list(key))
+        .stream();
   }
 }

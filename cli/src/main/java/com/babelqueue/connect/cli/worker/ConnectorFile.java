@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,7 +32,7 @@ public final class ConnectorFile {
   private static final Pattern DUPLICATE = Pattern.compile("Duplicate field '([^']*)'");
 
   /** How a file is written. */
-  enum Form {
+  public enum Form {
     JSON,
     /** JSON with {@code config}, but without the {@code name} that belongs beside it. */
     UNNAMED_REQUEST,
@@ -44,7 +45,7 @@ public final class ConnectorFile {
    *
    * @param initialState empty unless the file asks for one, such as PAUSED
    */
-  record Entry(Map<String, String> settings, Form form, String initialState) {
+  public record Entry(Map<String, String> settings, Form form, String initialState) {
     ConnectorState connector() {
       return ConnectorState.ofFile(settings);
     }
@@ -54,6 +55,14 @@ public final class ConnectorFile {
 
   /** Returns the settings of each connector, with a name and a class. */
   static List<Entry> read(TextFile saved) {
+    List<Entry> connectors = parse(saved);
+    // PUT /connectors/<name>/config takes the name from its path.
+    String name = String.valueOf(saved.file().getFileName()).replaceFirst("(?<=.)\\.[^.]*$", "");
+    connectors.forEach(entry -> entry.settings().putIfAbsent("name", name));
+    return connectors;
+  }
+
+  private static List<Entry> parse(TextFile saved) {
     Path file = saved.file();
     String text = saved.text();
     String start = text.stripLeading();
@@ -74,8 +83,6 @@ public final class ConnectorFile {
         throw new CommandFailure(
             file + " has no " + CLASS + ". babelqueue-connect init writes a complete connector.");
       }
-      // PUT /connectors/<name>/config takes the name from its path.
-      connector.putIfAbsent("name", name.replaceFirst("(?<=.)\\.[^.]*$", ""));
     }
     return connectors;
   }
@@ -139,7 +146,8 @@ public final class ConnectorFile {
     if (spec.has("tasksMax")) {
       settings.put("tasks.max", spec.path("tasksMax").asText());
     }
-    return new Entry(settings, Form.RESOURCE, "");
+    String state = spec.path("state").asText(spec.path("pause").asBoolean() ? "paused" : "");
+    return new Entry(settings, Form.RESOURCE, state.toUpperCase(Locale.ROOT));
   }
 
   private static Map<String, String> settings(Path file, JsonNode object) {
@@ -175,12 +183,12 @@ public final class ConnectorFile {
         file + " is not valid " + language + where + ". Check " + suspects + ".", e);
   }
 
-  /** The settings of a file's only connector, with its name. */
-  public static Map<String, String> only(Path file) {
-    List<Entry> entries = read(TextFile.read(file));
+  /** A file's only connector. It has a name only if the file gives it one. */
+  public static Entry only(TextFile saved) {
+    List<Entry> entries = parse(saved);
     if (entries.size() > 1) {
-      throw new CommandFailure(file + " has several connectors. Give each a file.");
+      throw new CommandFailure(saved.file() + " has several connectors. Give each a file.");
     }
-    return entries.get(0).settings();
+    return entries.get(0);
   }
 }

@@ -99,6 +99,12 @@ public abstract class SinkConfig extends BridgeConfig {
                   + " With message.format raw or auto, a record that a source made of a message without a"
                   + " body (header mq_body_kind=null) is always sent.");
 
+  public static final Setting<Boolean> SKIP_EMPTY =
+      Setting.flag("skip.empty.values", false)
+          .low(
+              "Skip empty values",
+              "Whether a record whose value is empty text or zero bytes is skipped, as a tombstone is by default.");
+
   public static final Setting<PoisonPolicy> POISON_POLICY =
       Setting.oneOf(
               "poison.policy",
@@ -236,7 +242,7 @@ public abstract class SinkConfig extends BridgeConfig {
   }
 
   private static void failure(ConfigDef def) {
-    new ConfigSection(def, "Failure").add(POISON_POLICY, REFUSED_TIMEOUT, NULL_VALUES);
+    new ConfigSection(def, "Failure").add(POISON_POLICY, REFUSED_TIMEOUT, NULL_VALUES, SKIP_EMPTY);
   }
 
   private static void retries(ConfigDef def) {

@@ -540,6 +540,14 @@ class RawMessageMapperTest {
     assertThat(error.detail()).contains("message.delay.ms").doesNotContain("soon");
   }
 
+  @Test
+  void anEmptyValueIsSkippedOnlyOnRequest() {
+    assertThat(raw(record("")).body()).isEmpty();
+    assertThat(raw(record(" "), "skip.empty.values", "true").body()).hasSize(1);
+    assertThat(map(record(""), "message.format", "raw", "skip.empty.values", "true"))
+        .isInstanceOf(MessageMappingResult.Skipped.class);
+  }
+
   private static SinkRecord record(Object value, Object... headers) {
     return Records.raw(ORDERS_0, 3, value, headers);
   }

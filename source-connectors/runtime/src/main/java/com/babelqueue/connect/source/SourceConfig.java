@@ -89,6 +89,12 @@ public abstract class SourceConfig extends BridgeConfig {
                   + "workers' config.storage.topic, offset.storage.topic and status.storage.topic if "
                   + "no default pattern matches them. Names that begin with __ are always refused.");
 
+  private static final Setting<String> KEY_FALLBACK =
+      Setting.text("kafka.key.fallback", KeySource.NONE, new KeySource.Validator())
+          .low(
+              "Fallback key",
+              "The key of a message that lacks the value of kafka.key, such as id. It has no effect with kafka.key=none.");
+
   public static final Setting<String> KEY =
       Setting.text(KeySource.SETTING_KEY, KeySource.NONE, new KeySource.Validator())
           .medium(
@@ -346,6 +352,7 @@ public abstract class SourceConfig extends BridgeConfig {
         .add(
             TOPIC_SANITIZE,
             KEY,
+            KEY_FALLBACK,
             TIMESTAMP,
             TIMESTAMP_MAX_AHEAD,
             MAX_RECORD_BYTES,
@@ -485,7 +492,10 @@ public abstract class SourceConfig extends BridgeConfig {
   }
 
   public final KeySource key() {
-    return KeySource.parse(KEY.of(this));
+    KeySource key = KeySource.parse(KEY.of(this));
+    return KEY.of(this).equals(KeySource.NONE)
+        ? key
+        : key.orElse(KeySource.parse(KEY_FALLBACK.of(this)));
   }
 
   public final TimestampSource timestamp() {

@@ -81,6 +81,7 @@ final class OperandCheck {
 
   private static Value keyBehind(Step step, Value key) {
     return step.name().contains(".")
+            || (step.name().equals("ToStruct") && !step.get("key.fields", "").isEmpty())
             || step.name().matches("ValueToKey|(HoistField|Cast|TimestampConverter)\\$Key")
         ? Value.UNKNOWN
         : key;

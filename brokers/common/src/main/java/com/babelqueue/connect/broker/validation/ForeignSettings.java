@@ -31,6 +31,8 @@ public final class ForeignSettings {
       sqs.credentials.provider.sts.role.arn sqs.role.arn
       sqs.credentials.provider.sts.role.session.name sqs.role.session.name
       sqs.credentials.provider.sts.role.external.id sqs.role.external.id
+      sqs.credentials.provider.sts.aws.access.key.id sqs.access.key.id
+      sqs.credentials.provider.sts.aws.secret.key.id sqs.secret.access.key
       sqs.message.attributes.include.list headers.include
       sqs.message.attributes.partition.key kafka.key -
       rabbitmq.host rabbitmq.addresses

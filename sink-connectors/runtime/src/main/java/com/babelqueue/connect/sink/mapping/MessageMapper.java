@@ -58,6 +58,7 @@ public final class MessageMapper {
   private final boolean goesByTopic;
 
   private final NullValues nullValues;
+  private final boolean skipsEmpty;
   private final PoisonPolicy poisonPolicy;
   private final OwnTopics own;
   private final SinkConfig config;
@@ -75,6 +76,7 @@ public final class MessageMapper {
     this.allowed = config.allowedDestinations();
     this.goesByTopic = takesTopic(destination) || (route != null && takesTopic(route));
     this.nullValues = config.nullValues();
+    this.skipsEmpty = SinkConfig.SKIP_EMPTY.of(config);
     this.poisonPolicy = config.poisonPolicy();
     this.config = config;
     this.own = new OwnTopics(config);
@@ -140,6 +142,9 @@ public final class MessageMapper {
       return poisonPolicy == PoisonPolicy.FAIL
           ? fatal(error)
           : new MessageMappingResult.Errant(error);
+    }
+    if (skipsEmpty && body.length == 0) {
+      return new MessageMappingResult.Skipped();
     }
     Envelope scanned = format.envelopeOf(body, scanner);
     if (scanned == null) {

@@ -42,6 +42,10 @@ public final class KeySource {
    * @throws ConfigException naming the setting
    */
   public static KeySource parse(String text) {
+    return parse(SETTING_KEY, text);
+  }
+
+  private static KeySource parse(String setting, String text) {
     if (text.startsWith(HEADER_PREFIX) && text.length() > HEADER_PREFIX.length()) {
       String name = text.substring(HEADER_PREFIX.length());
       // People write a space after the colon; a header's name hardly ever begins with one.
@@ -58,7 +62,7 @@ public final class KeySource {
           MessageProperty.withKey(text.substring(PROPERTY_PREFIX.length()).strip());
       if (property == null) {
         throw new ConfigException(
-            SETTING_KEY, text, "names no property; use one of " + MessageProperty.keys());
+            setting, text, "names no property; use one of " + MessageProperty.keys());
       }
       return new KeySource(false, message -> message.property(property));
     }
@@ -81,8 +85,18 @@ public final class KeySource {
                       ? message.property(MessageProperty.CORRELATION_ID)
                       : message.envelope().traceId());
       case "group" -> new KeySource(false, KeySource::group);
-      default -> throw new ConfigException(SETTING_KEY, text, "must be " + FORM);
+      default -> throw new ConfigException(setting, text, "must be " + FORM);
     };
+  }
+
+  /** This key, and another for the messages that lack it. */
+  public KeySource orElse(KeySource fallback) {
+    return new KeySource(
+        ofEnvelope,
+        message -> {
+          Object first = of(message);
+          return first == null ? fallback.of(message) : first;
+        });
   }
 
   /** The key of a record: a native value, or null for no key. */
@@ -124,7 +138,7 @@ public final class KeySource {
   public static final class Validator implements ConfigDef.Validator {
     @Override
     public void ensureValid(String name, Object value) {
-      parse((String) value);
+      parse(name, (String) value);
     }
 
     @Override

@@ -122,6 +122,15 @@ class RawRecordMapperTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"trace_id,c1", "header:absent,m1", "none,"})
+  void onlyAMessageWithoutTheKeyGetsTheFallback(String setting, String key) {
+    RecordMapper mapper =
+        mapper("kafka.key", setting, "kafka.key.fallback", "id", "message.format", "raw");
+
+    assertThat(produced(mapper.map(delivery(ORDER).build())).key()).isEqualTo(key);
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "id,m1",
     "trace_id,c1",

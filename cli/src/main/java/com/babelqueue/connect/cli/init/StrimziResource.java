@@ -1,0 +1,170 @@
+package com.babelqueue.connect.cli.init;
+
+import com.babelqueue.connect.cli.console.CommandFailure;
+import com.babelqueue.connect.cli.console.TextFile;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+
+/**
+ * Edits the KafkaConnector in a file's text, so that all else stays as it is: other fields and
+ * resources, comments and line endings. Used once.
+ */
+final class StrimziResource {
+  private record Edit(int start, int end, String text) {}
+
+  private final TextFile file;
+  private final String text;
+  private final Node resource;
+  private final List<Edit> edits = new ArrayList<>();
+
+  /** Takes a file that has one KafkaConnector, as YAML or JSON. */
+  StrimziResource(TextFile file) {
+    this.file = file;
+    this.text = file.text();
+    this.resource = parse();
+    if (find(resource, "spec", "version") != null) {
+      throw new CommandFailure(
+          file.file() + " has spec.version, which is that of the old plugin. Remove it.");
+    }
+    refuseAnchors(required("metadata", "name"));
+    refuseAnchors(required("spec"));
+  }
+
+  boolean isJson() {
+    return text.stripLeading().startsWith("{");
+  }
+
+  private Node parse() {
+    try {
+      // JSON is YAML, except that it may be indented with tabs.
+      for (Node document :
+          new Yaml().composeAll(new StringReader(isJson() ? text.replace('\t', ' ') : text))) {
+        if (find(document, "kind") instanceof ScalarNode kind
+            && kind.getValue().equals("KafkaConnector")) {
+          return document;
+        }
+      }
+    } catch (YAMLException e) {
+      throw new CommandFailure(
+          file.file() + " cannot be edited. Export it again with kubectl get -o yaml.", e);
+    }
+    throw new CommandFailure(file.file() + " has no resource of kind KafkaConnector.");
+  }
+
+  /** The reader of settings would take an alias for its own name. */
+  private void refuseAnchors(Node node) {
+    if (node.getAnchor() != null) {
+      throw new CommandFailure(
+          file.file()
+              + " has a YAML anchor in line "
+              + (node.getStartMark().getLine() + 1)
+              + ". Write its value out where it is used.");
+    }
+    if (node instanceof MappingNode mapping) {
+      mapping.getValue().forEach(entry -> refuseAnchors(entry.getValueNode()));
+    }
+  }
+
+  /**
+   * The file with another connector in it.
+   *
+   * @param cluster null keeps the file's
+   */
+  String with(String name, Map<String, String> config, @Nullable String cluster) {
+    Map<String, String> rest = new LinkedHashMap<>(config);
+    replace(required("metadata", "name"), name, quoted(name));
+    if (cluster != null) {
+      replace(required("metadata", "labels", "strimzi.io/cluster"), cluster, quoted(cluster));
+    }
+    String type = String.valueOf(rest.remove("connector.class"));
+    replace(required("spec", "class"), type, isJson() ? quoted(type) : type);
+    String tasks = rest.get("tasks.max");
+    if (tasks != null && find(resource, "spec", "config", "tasks.max") == null) {
+      replace(required("spec", "tasksMax"), tasks, tasks);
+      rest.remove("tasks.max");
+    }
+    replaceConfig(rest);
+    StringBuilder edited = new StringBuilder(text);
+    edits.sort(Comparator.comparingInt(Edit::start).reversed());
+    edits.forEach(edit -> edited.replace(edit.start(), edit.end(), edit.text()));
+    return edited.toString();
+  }
+
+  private void replaceConfig(Map<String, String> settings) {
+    if (!(required("spec", "config") instanceof MappingNode config)
+        || config.getValue().isEmpty()) {
+      throw new CommandFailure(file.file() + " has no settings in spec.config. Add them.");
+    }
+    boolean flow = config.getFlowStyle() == DumperOptions.FlowStyle.FLOW;
+    Mark first = config.getValue().get(0).getKeyNode().getStartMark();
+    Node last = config.getValue().get(config.getValue().size() - 1).getValueNode();
+    String separator =
+        (flow ? "," : "") + (text.contains("\r\n") ? "\r\n" : "\n") + " ".repeat(first.getColumn());
+    StringJoiner entries = new StringJoiner(separator);
+    settings.forEach(
+        (key, value) ->
+            entries.add(
+                (flow || !key.matches("[\\w.-]+") ? quoted(key) : key) + ": " + quoted(value)));
+    edits.add(new Edit(offset(first), end(last), entries.toString()));
+  }
+
+  private void replace(Node node, String value, String written) {
+    if (!(node instanceof ScalarNode scalar && scalar.getValue().equals(value))) {
+      edits.add(new Edit(offset(node.getStartMark()), end(node), written));
+    }
+  }
+
+  /** Without the line break that belongs to a block scalar. */
+  private int end(Node node) {
+    return text.substring(0, offset(node.getEndMark())).stripTrailing().length();
+  }
+
+  private int offset(Mark mark) {
+    return text.offsetByCodePoints(0, mark.getIndex());
+  }
+
+  private static String quoted(String value) {
+    return TextNode.valueOf(value).toString();
+  }
+
+  private Node required(String... path) {
+    Node node = find(resource, path);
+    if (node == null) {
+      throw new CommandFailure(file.file() + " has no " + String.join(".", path) + ". Add it.");
+    }
+    return node;
+  }
+
+  private static @Nullable Node find(Node root, String... path) {
+    Node node = root;
+    for (String name : path) {
+      if (!(node instanceof MappingNode mapping)) {
+        return null;
+      }
+      node =
+          mapping.getValue().stream()
+              .filter(
+                  entry ->
+                      entry.getKeyNode() instanceof ScalarNode key && key.getValue().equals(name))
+              .map(NodeTuple::getValueNode)
+              .findFirst()
+              .orElse(null);
+    }
+    return node;
+  }
+}

@@ -1,0 +1,311 @@
+package com.babelqueue.connect.cli.migration;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Apache Camel's connectors, those of components (up to 0.11) and those of Kamelets, from their
+ * source code. Options have the names that {@link CamelOptions} gives them.
+ */
+final class Camel implements Vendor {
+  /** Polling, logging, recovery, and how to create what exists by the time of a switch. */
+  private static final String NO_EFFECT =
+      """
+      camel.source.(maxBatchPollSize|maxPollDuration|maxNotCommittedRecords|pollingConsumer.+)
+      camel.(source|sink).(contentLogLevel|component) camel.error.handler.*
+      camel.aggregation.(size|timeout) camel.idempotency.(?!enabled).+
+      lazystartproducer bridgeerrorhandler autowiredenabled basicpropertybinding synchronous
+      delay initialdelay greedy usefixeddelay timeunit runlogginglevel backoff.+ maxmessagesperpoll
+      waittimeseconds (default)?visibilitytimeout extendmessagevisibility deleteiffiltered attributenames
+      autocreatequeue maximummessagesize messageretentionperiod receivemessagewaittimeseconds
+      (max)?concurrentconsumers threadpoolsize prefetch.+ autoack requeue consumertag channelpool.+
+      (automatic|topology)recoveryenabled networkrecoveryinterval requested(channelmax|framemax|heartbeat)
+      connectiontimeout publisheracknowledgements.* guaranteeddeliveries mandatory exchangetype
+      skip(exchange|dlq|queue)declare skipqueuebind deadletter.+ durable autodeclare(producer)?
+      servicebusreceivemode
+      """;
+
+  /** Camel's headers that can be a key, as regular expressions, and our {@code kafka.key}. */
+  private static final Map<String, String> KEYS =
+      Map.of(
+          "CamelAwsSqsMessageId", SqsConversion.MESSAGE_ID,
+          "rabbitmq.MESSAGE_ID|Camel(Rabbitmq|AzureServiceBus)MessageId", "id",
+          "rabbitmq.CORRELATIONID|Camel(Rabbitmq|AzureServiceBus)CorrelationId",
+              "property:correlation.id",
+          "rabbitmq.ROUTING_KEY|Camel(Spring)?RabbitmqRoutingKey", "header:rabbitmq.routing.key",
+          "CamelAzureServiceBusSessionId", "property:group");
+
+  private static final String OWN_GROUP = "${topic}-${partition}-${offset}";
+
+  @Override
+  public String classes() {
+    return "(org\\.apache\\.camel\\.kafkaconnector\\.\\w+\\.)?Camel(Aws2?sqs(fifo)?|Rabbitmq|Springrabbitmq|Azureservicebus)(source|sink)?(Source|Sink)Connector";
+  }
+
+  @Override
+  public void convert(Conversion conversion) {
+    boolean headers = conversion.flag("camel.map.headers", true);
+    switch (conversion.broker()) {
+      case "Sqs" -> sqs(conversion, headers);
+      case "RabbitMq" -> rabbitMq(conversion, headers);
+      default -> serviceBus(conversion);
+    }
+    conversion.old.ignore(NO_EFFECT);
+    conversion.old.take("camel.map.properties");
+    conversion.old.ignoreIf("camel.idempotency.enabled", "false");
+    if (conversion.source) {
+      source(conversion, headers);
+      return;
+    }
+    conversion.set("headers.exclude", headers ? "CamelHeader.Camel*,mq_*" : "*");
+    if (headers) {
+      conversion.set("headers.include", "CamelHeader.*");
+      conversion.set("headers.rename", "CamelHeader.*=*");
+    }
+    conversion.note(
+        "Camel's own headers no longer set a message's properties or delay, and camel.kafka.connector.record.key is not sent; see the message. settings in docs/messages.md.");
+    new Transforms(conversion)
+        .refuseThoseNaming("Camel(Header|Property)\\.(Camel|rabbitmq\\.)\\w+");
+    SinkRecords.keepText(conversion);
+  }
+
+  private static void source(Conversion conversion, boolean mapsHeaders) {
+    String topics = conversion.old.take("topics", "test");
+    if (OldSettings.split(topics).size() > 1) {
+      conversion.ask(
+          "Camel copied each message to all of its topics, and this source writes it to one. Add --set topics=TOPIC.");
+    }
+    conversion.set("kafka.topic", String.join(",", OldSettings.split(topics)));
+    conversion.shareQueues();
+    boolean sqs = conversion.broker().equals("Sqs");
+    // SQS gives only the attributes that are asked for.
+    String names =
+        sqs
+            ? conversion.old.take("messageattributenames").replaceFirst("^(All|\\.\\*)$", "*")
+            : "*";
+    boolean headers = mapsHeaders && !names.isEmpty();
+    conversion.set("headers.exclude", headers ? "mq_*" : "*");
+    if (headers) {
+      conversion.set("headers.include", names);
+      conversion.set("headers.rename", "*=CamelHeader.*");
+    }
+    conversion.note(
+        "Records lack the headers that Camel itself added: CamelProperty.*, and those for the message's id and properties.");
+    Shape key = key(conversion, names);
+    Shape value = sqs ? Shape.TEXT : Shape.BYTES;
+    Transforms transforms = new Transforms(conversion);
+    String onKey = transforms.firstOnKey().orElse("");
+    if (transforms.is(onKey, "SQSKeySetterTransforms")) {
+      transforms.remove(onKey);
+      key = Shape.plain(SqsConversion.MESSAGE_ID);
+      if (Converter.of(conversion, Converter.KEY) == Converter.WITH_SCHEMA) {
+        conversion.differs(Difference.key, "It has the schema of a string, and had none.");
+      }
+    }
+    String onValue = transforms.firstOnValue().orElse("");
+    if (transforms.is(onValue, "CamelTypeConverterTransform$Value")
+        && transforms.get(onValue, "target.type").equals("java.lang.String")) {
+      transforms.remove(onValue);
+      value = Shape.TEXT;
+    } else if (conversion.type.contains("Spring")) {
+      // Spring's message converter goes by the content type.
+      Converter converter = Converter.of(conversion, Converter.VALUE);
+      value = converter == Converter.TEXT ? Shape.TEXT : Shape.BYTES;
+      if (!converter.isPlain()) {
+        conversion.differs(
+            Difference.value,
+            "The converter gets every body as bytes; Camel gave it a string for some content types.");
+      }
+    }
+    transforms.refuseThoseNaming(
+        "SQSKeySetterTransforms|CamelProperty\\.\\w+|CamelHeader\\.(Camel|rabbitmq\\.)\\w+");
+    SourceRecords.keep(conversion, key, value);
+  }
+
+  private static Shape key(Conversion conversion, String received) {
+    String header = conversion.old.take("camel.source.camelMessageHeaderKey");
+    if (header.isEmpty()) {
+      return Shape.NO_KEY;
+    }
+    for (Map.Entry<String, String> known : KEYS.entrySet()) {
+      if (header.matches("(?i)" + known.getKey())) {
+        return Shape.plain(known.getValue());
+      }
+    }
+    if (header.matches("(?i)(Camel|rabbitmq\\.|aws\\.|\\$).*")
+        || conversion.broker().equals("ServiceBus")
+        || !(received.equals("*") || OldSettings.split(received).contains(header))) {
+      conversion.askFor(
+          "kafka.key",
+          "KEY",
+          "The header in camel.source.camelMessageHeaderKey has no known equivalent; docs/messages.md lists the keys.");
+    }
+    return Shape.plain("header:" + header);
+  }
+
+  private static void sqs(Conversion conversion, boolean headers) {
+    OldSettings old = conversion.old;
+    CamelOptions.read(conversion, "queueNameOrArn");
+    String queue = conversion.required("queuenameorarn");
+    String region = old.take("region");
+    // The oldest releases take the name of a Java constant.
+    region = region.matches("\\w+") ? region.toLowerCase(Locale.ROOT).replace('_', '-') : region;
+    if (!old.peek("queueownerawsaccountid").isEmpty()
+        && !region.isEmpty()
+        && !queue.startsWith("arn:")) {
+      queue =
+          "https://sqs.%s.amazonaws.com/%s/%s"
+              .formatted(region, old.take("queueownerawsaccountid"), queue);
+    }
+    String url = old.take("queueurl", queue);
+    // The Kamelet has this option, and does not use it.
+    SqsConversion.queue(
+        conversion, old.spelling("queueurl").startsWith("camel.kamelet.") ? queue : url);
+    conversion.set("sqs.region", region);
+    String endpoint = old.take("uriendpointoverride");
+    String host = old.take("amazonawshost", "amazonaws.com");
+    String protocol = old.take("protocol", "https");
+    if (conversion.flag("overrideendpoint", false)) {
+      conversion.set("sqs.endpoint", endpoint);
+    } else if (!host.startsWith("amazonaws.com")) {
+      conversion.set("sqs.endpoint", protocol + "://" + host);
+    }
+    if (!conversion.flag("usedefaultcredentialsprovider", false)) {
+      conversion.set("sqs.access.key.id", old.take("accesskey"));
+      conversion.set("sqs.secret.access.key", old.take("secretkey"));
+      conversion.set(
+          "sqs.session.token",
+          conversion.flag("usesessioncredentials", false) ? old.take("sessiontoken") : "");
+    }
+    old.ignore("accesskey secretkey sessiontoken usesessioncredentials proxy(port|protocol)");
+    List.of(
+            "useprofilecredentialsprovider",
+            "trustallcertificates",
+            "delayqueue",
+            "sendemptymessagewhenidle")
+        .forEach(option -> old.ignoreIf(option, "false"));
+    conversion.unsupported("proxyhost", SqsConversion.PROXY);
+    if (!conversion.flag("deleteafterread", true)) {
+      conversion.unsupported(
+          "deleteafterread", "this source deletes each message once Kafka has it");
+    }
+    if (!conversion.source) {
+      sqsSink(conversion, headers);
+    }
+  }
+
+  private static void sqsSink(Conversion conversion, boolean headers) {
+    String seconds = conversion.old.take("delayseconds", "0");
+    conversion.set("message.delay.ms", seconds.equals("0") ? "" : seconds + "000");
+    boolean byContent = conversion.flag("contentbaseddeduplication", false);
+    String ids =
+        conversion.choice(
+            "messagededuplicationidstrategy", "useexchangeid", "usecontentbaseddeduplication");
+    boolean grouped = !conversion.old.peek("messagegroupidstrategy").isEmpty();
+    String group =
+        switch (conversion.choice(
+            "messagegroupidstrategy", "useconstant", "useexchangeid", "usepropertyvalue")) {
+          case "useconstant" -> "CamelSingleMessageGroup";
+          case "useexchangeid" -> OWN_GROUP;
+          default -> "${header.CamelProperty.CamelAwsMessageGroupId}";
+        };
+    if (conversion.type.contains("fifo")) {
+      conversion.set("message.group", OWN_GROUP);
+      if (headers) {
+        conversion.set("sqs.message.group.id", "${header.CamelHeader.group}");
+        conversion.differs(
+            Difference.order,
+            "Only the header CamelHeader.group sets a message's group, and CamelHeader.ce-group no longer does.");
+      }
+    } else if (grouped && SqsConversion.isFifo(conversion, group)) {
+      conversion.set("sqs.message.group.id", group);
+    } else {
+      return;
+    }
+    if (byContent || !ids.equals("useexchangeid")) {
+      conversion.set("sqs.content.based.deduplication", "true");
+    }
+  }
+
+  private static void rabbitMq(Conversion conversion, boolean headers) {
+    OldSettings old = conversion.old;
+    CamelOptions.read(conversion, "exchangeName");
+    boolean spring = conversion.type.contains("Spring");
+    String host = old.take("hostname", old.take("host"));
+    String port = old.take("portnumber", old.take("port", "5672"));
+    if (!host.isEmpty()) {
+      RabbitMqConversion.address(conversion, host, port);
+    }
+    conversion.set("rabbitmq.addresses", old.take("addresses"));
+    conversion.askFor("rabbitmq.addresses", "HOST:PORT", "The file does not name the broker.");
+    conversion.set("rabbitmq.username", old.take("username"));
+    conversion.set("rabbitmq.password", old.take("password"));
+    conversion.set("rabbitmq.virtual.host", old.take("vhost"));
+    if (conversion.choice("protocol", "amqp", "amqps").equals("amqps")
+        || !old.take("sslprotocol").isEmpty()) {
+      RabbitMqConversion.verifiedTls(conversion, "true");
+    }
+    List.of("exclusive", "exclusiveconsumer", "passive", "immediate")
+        .forEach(option -> old.ignoreIf(option, "false"));
+    String exchange = old.take("exchangename").replaceFirst(spring ? "^default$" : "^$", "");
+    boolean declares = !spring && conversion.flag("declare", true);
+    boolean temporary =
+        conversion.flag("autodelete", true)
+            && declares
+            && !conversion.flag("skipqueuedeclare", false);
+    String queues = old.take("queues", old.take("queue"));
+    conversion.note(
+        "Exchanges, queues and bindings must exist: this connector declares none. See rabbitmq.queue.declare.");
+    if (conversion.source) {
+      old.take("routingkey");
+      RabbitMqConversion.queues(
+          conversion, queues.isEmpty() ? conversion.required("queue") : queues);
+      if (temporary || (spring && conversion.flag("autodeclare", false))) {
+        conversion.differs(
+            Difference.destination,
+            "RabbitMQ deletes a queue that Camel declared as auto-delete when the old connector stops, with its messages."
+                + " Bind a durable queue first, and name it with --set rabbitmq.queues=QUEUE.");
+      }
+      return;
+    }
+    RabbitMqConversion.destination(conversion, exchange, "routingkey");
+    if (!spring) {
+      RabbitMqConversion.notPersistent(conversion);
+    }
+    if (!conversion.flag("bridgeendpoint", false) && headers) {
+      conversion.differs(
+          Difference.destination,
+          "A record can no longer choose another exchange or routing key by one of Camel's headers.");
+    }
+  }
+
+  private static void serviceBus(Conversion conversion) {
+    CamelOptions.read(conversion, "topicOrQueueName");
+    String entity = conversion.required("topicorqueuename");
+    if (conversion.old.take("credentialtype").matches("(?i)|connection_string")) {
+      conversion.set("servicebus.connection.string", conversion.required("connectionstring"));
+    } else {
+      conversion.old.take("connectionstring");
+      conversion.set("servicebus.namespace", conversion.old.take("fullyqualifiednamespace"));
+      conversion.askFor(
+          "servicebus.namespace",
+          "HOST",
+          "Authentication with Microsoft Entra needs the namespace.");
+    }
+    conversion.old.ignoreIf("produceroperation", "sendMessages");
+    conversion.old.ignoreIf("consumeroperation", "receiveMessages");
+    boolean topic = conversion.choice("servicebustype", "queue", "topic").equals("topic");
+    if (!conversion.source) {
+      conversion.set("servicebus.entity", entity);
+    } else if (topic) {
+      conversion.set(
+          "servicebus.queues",
+          entity + "/subscriptions/" + conversion.required("subscriptionname"));
+    } else {
+      conversion.unsupported(
+          "subscriptionname", "it needs --set camel.source.endpoint.serviceBusType=topic");
+      conversion.set("servicebus.queues", entity);
+    }
+  }
+}

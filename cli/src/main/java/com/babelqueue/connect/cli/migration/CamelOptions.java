@@ -1,0 +1,87 @@
+package com.babelqueue.connect.cli.migration;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Gives each option of a Camel connector one name, in lower case and without a prefix, wherever the
+ * file has it: on the component, the endpoint, the URL or the Kamelet. Stateless.
+ */
+final class CamelOptions {
+  private static final Pattern URL =
+      Pattern.compile("[\\w-]+:(?://)?(?:([\\w.-]+)(?::(\\d+))?/)?([^?]*)\\??(.*)");
+  private static final Pattern PARAMETER = Pattern.compile("([^=&]+)=(RAW\\(.*?\\)(?=&|$)|[^&]*)");
+
+  private CamelOptions() {}
+
+  /**
+   * @param path the option that a URL's path stands for
+   */
+  static void read(Conversion conversion, String path) {
+    OldSettings old = conversion.old;
+    String side = conversion.source ? "camel.source." : "camel.sink.";
+    // A question for an option that the file lacks then names a setting that can answer it.
+    for (String option :
+        List.of(path, "queue", "routingKey", "connectionString", "subscriptionName")) {
+      String key = side + "endpoint." + option;
+      if (old.peek(key).isEmpty()) {
+        old.alias(option.toLowerCase(Locale.ROOT), key);
+      }
+    }
+    if (!old.peek(side + "url").isEmpty()) {
+      expandUrl(conversion, side, path);
+    }
+    String own = "[\\w-]*" + conversion.broker().toLowerCase(Locale.ROOT) + "[\\w-]*\\.";
+    // Each overrides those before it.
+    for (String prefix :
+        List.of(
+            "camel\\.component\\." + own + "(configuration\\.)?",
+            "camel\\.kamelet\\." + own,
+            side + "path\\.",
+            side + "endpoint\\.")) {
+      for (String key : old.keys(prefix + ".+")) {
+        String value = old.peek(key).replaceFirst("^RAW[({](.*)[)}]$", "$1");
+        if (value.matches("#(bean|class|type|property):.*|.*\\{\\{.*}}.*")) {
+          conversion.ask(
+              "%1$s refers to a property or bean of Camel's. Add --set %1$s=VALUE, or the same without a value to go without it."
+                  .formatted(key));
+        }
+        if (!value.isEmpty()) {
+          old.put(key, value);
+          old.alias(key.replaceFirst(prefix, "").replace("-", "").toLowerCase(Locale.ROOT), key);
+        }
+      }
+    }
+  }
+
+  private static void expandUrl(Conversion conversion, String side, String path) {
+    OldSettings old = conversion.old;
+    Matcher url = URL.matcher(old.take(side + "url"));
+    if (!url.matches()) {
+      conversion.ask(
+          "%1$surl is no URL that can be read here. Add --set %1$surl=URL.".formatted(side));
+      return;
+    }
+    // Beside a URL, Camel reads none of these.
+    old.keys(side + "(path|endpoint)\\..+").forEach(key -> old.put(key, ""));
+    String endpoint = side + "endpoint.";
+    old.put(endpoint + path, url.group(3));
+    old.put(endpoint + "hostname", Objects.requireNonNullElse(url.group(1), ""));
+    old.put(endpoint + "portNumber", Objects.requireNonNullElse(url.group(2), ""));
+    Matcher parameter = PARAMETER.matcher(url.group(4));
+    while (parameter.find()) {
+      String value = parameter.group(2);
+      old.put(
+          endpoint + parameter.group(1),
+          value.startsWith("RAW")
+              ? value
+              : URLDecoder.decode(
+                  value.replaceAll("%(?!\\p{XDigit}{2})", "%25"), StandardCharsets.UTF_8));
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package com.babelqueue.connect.cli.migration;
+
+import com.babelqueue.connect.broker.validation.ForeignSettings;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * One conversion in progress: the old settings, the new ones, and what the user has to know or
+ * decide. Its texts never hold a secret. Used by one thread.
+ */
+final class Conversion {
+  private static final int MOST_CONSUMERS = 100;
+
+  final OldSettings old;
+  final String type;
+  final boolean source;
+  final Map<String, String> ours = new LinkedHashMap<>();
+  final Set<String> questions = new LinkedHashSet<>();
+  final Map<Difference, String> differences = new EnumMap<>(Difference.class);
+  final Set<String> notes = new LinkedHashSet<>();
+
+  Conversion(OldSettings old) {
+    this.old = old;
+    this.type = old.take("connector.class");
+    this.source = type.matches(".*Source(Connector)?");
+  }
+
+  /** As in our class names. */
+  String broker() {
+    return type.matches("(?i).*sqs.*")
+        ? "Sqs"
+        : type.matches("(?i).*rabbit.*") ? "RabbitMq" : "ServiceBus";
+  }
+
+  /** One of our settings; empty if it is not set. */
+  String get(String key) {
+    return ours.getOrDefault(key, "").strip();
+  }
+
+  /** Sets one of ours, unless the value is empty. */
+  void set(String key, String value) {
+    if (!value.isEmpty()) {
+      ours.put(key, value);
+    }
+  }
+
+  /** Carries the settings that match under their names in {@link ForeignSettings}. */
+  void carry(String regex) {
+    for (String key : old.keys(regex)) {
+      ForeignSettings.ours(key, source).ifPresent(name -> set(name, old.take(key)));
+    }
+  }
+
+  String required(String key) {
+    String value = old.take(key);
+    if (value.isEmpty()) {
+      ask("The file has no %1$s. Add --set %1$s=VALUE.".formatted(old.spelling(key)));
+    }
+    return value;
+  }
+
+  /** A setting that the conversion depends on, in lower case. The first choice is the default. */
+  String choice(String key, String... choices) {
+    String value = old.take(key, choices[0]).toLowerCase(Locale.ROOT);
+    if (List.of(choices).contains(value)) {
+      return value;
+    }
+    ask(
+        "%1$s has a value that cannot be converted. Add --set %1$s=VALUE with one of: %2$s."
+            .formatted(old.spelling(key), String.join(", ", choices)));
+    return choices[0];
+  }
+
+  boolean flag(String key, boolean fallback) {
+    return Boolean.parseBoolean(
+        choice(key, Boolean.toString(fallback), Boolean.toString(!fallback)));
+  }
+
+  /** Stops at a setting that we have no equivalent of, until the user removes it. */
+  void unsupported(String key, String why) {
+    if (!old.take(key).isEmpty()) {
+      ask(
+          "%1$s cannot be converted: %2$s. To go without it, add --set %1$s="
+              .formatted(old.spelling(key), why));
+    }
+  }
+
+  /** Stops until {@code --set} has decided on one of our settings. */
+  void askFor(String key, String example, String why) {
+    if (get(key).isEmpty() && !old.isFlag(key)) {
+      ask("%s Add --set %s=%s".formatted(why, key, example));
+    }
+  }
+
+  void ask(String question) {
+    questions.add(question);
+  }
+
+  void differs(Difference difference, String how) {
+    differences.merge(difference, how, (first, second) -> first + " " + second);
+  }
+
+  void note(String text) {
+    notes.add(text);
+  }
+
+  /** For a source whose tasks each read every queue. */
+  void shareQueues() {
+    String tasks = get("tasks.max");
+    if (!tasks.equals("1") && !get("exactly.once.support").equalsIgnoreCase("required")) {
+      set(
+          "consumers.per.queue",
+          tasks.matches("\\d{3,}") ? Integer.toString(MOST_CONSUMERS) : tasks);
+    }
+  }
+}

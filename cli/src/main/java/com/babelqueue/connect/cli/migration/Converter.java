@@ -1,0 +1,93 @@
+package com.babelqueue.connect.cli.migration;
+
+import com.babelqueue.connect.broker.kafka.ConverterCheck;
+import java.util.List;
+import java.util.Map;
+
+/** What a key or value converter does, as far as a conversion depends on it. */
+enum Converter {
+  BYTES,
+  TEXT,
+  /** JSON without a schema. */
+  JSON,
+  /** Any other, whose bytes may depend on the schema. */
+  WITH_SCHEMA;
+
+  static final String KEY = "key.converter";
+  static final String VALUE = "value.converter";
+  static final String HEADER = "header.converter";
+  static final String BYTES_CLASS = "org.apache.kafka.connect.converters.ByteArrayConverter";
+  static final String TEXT_CLASS = "org.apache.kafka.connect.storage.StringConverter";
+  static final String JSON_CLASS = "org.apache.kafka.connect.json.JsonConverter";
+
+  boolean isPlain() {
+    return this == BYTES || this == TEXT;
+  }
+
+  /** As in Connect, a converter's options come from where its class comes from. */
+  static void inherit(Conversion conversion, Map<String, String> worker) {
+    for (String setting : List.of(KEY, VALUE, HEADER)) {
+      if (conversion.get(setting).isEmpty() && worker.containsKey(setting)) {
+        conversion
+            .ours
+            .keySet()
+            .removeIf(key -> key.startsWith(setting) && !conversion.old.isFlag(key));
+        worker.forEach(
+            (key, value) -> {
+              if (key.startsWith(setting)) {
+                conversion.ours.putIfAbsent(key, value.strip());
+              }
+            });
+      } else if (conversion.old.isAdded(setting)) {
+        conversion.ours.keySet().stream()
+            .filter(key -> key.startsWith(setting + ".") && !conversion.old.isFlag(key))
+            .forEach(
+                key ->
+                    conversion.ask(
+                        "Connect ignored %1$s, since the file has no %2$s. Add --set %1$s=VALUE with the worker's value, or with none."
+                            .formatted(key, setting)));
+      }
+    }
+  }
+
+  /** The converter of a setting. Asks for it if it came from the worker. */
+  static Converter of(Conversion conversion, String setting) {
+    String type = conversion.get(setting);
+    if (type.isEmpty()) {
+      conversion.ask(
+          ("The file has no %1$s, and the records depend on it. Add --worker-config FILE with the old worker's"
+                  + " properties, or --set %1$s=CLASS and each of its options, such as %1$s.schemas.enable.")
+              .formatted(setting));
+    } else if (OldSettings.hasPlaceholder(type)) {
+      conversion.ask("%1$s comes from a config provider. Add --set %1$s=CLASS.".formatted(setting));
+    }
+    if (ConverterCheck.isOne(type, "ByteArrayConverter")) {
+      return BYTES;
+    }
+    if (ConverterCheck.isOne(type, "StringConverter")) {
+      return TEXT;
+    }
+    return ConverterCheck.isOne(type, "JsonConverter")
+            && conversion.get(setting + ".schemas.enable").equalsIgnoreCase("false")
+        ? JSON
+        : WITH_SCHEMA;
+  }
+
+  /** Names the converters that no key or value depends on, since our connectors want all three. */
+  static void nameTheRest(Conversion conversion) {
+    if (conversion.get(KEY).isEmpty()) {
+      conversion.set(KEY, BYTES_CLASS);
+    }
+    if (conversion.get(HEADER).isEmpty()) {
+      // Kafka's transforms add headers as text.
+      conversion.set(HEADER, conversion.get("transforms").isEmpty() ? BYTES_CLASS : TEXT_CLASS);
+      if (!conversion.get("headers.exclude").equals("*")) {
+        conversion.note(
+            "Headers are plain text in Kafka, as with Connect's default header.converter."
+                + (conversion.source
+                    ? " If the worker has another, name it with --set header.converter=CLASS."
+                    : ""));
+      }
+    }
+  }
+}

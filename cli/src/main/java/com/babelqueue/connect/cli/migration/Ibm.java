@@ -1,0 +1,22 @@
+package com.babelqueue.connect.cli.migration;
+
+/** IBM's RabbitMQ source, from its source code. */
+final class Ibm implements Vendor {
+  @Override
+  public String classes() {
+    return "com\\.ibm\\.eventstreams\\.connect\\.rabbitmqsource\\.RabbitMQSourceConnector";
+  }
+
+  @Override
+  public void convert(Conversion conversion) {
+    RabbitMqConversion.connection(conversion);
+    RabbitMqConversion.queues(conversion, conversion.required("rabbitmq.queue"));
+    conversion.set("kafka.topic", conversion.required("kafka.topic"));
+    conversion.set("kafka.timestamp", "message");
+    conversion.set("headers.exclude", "mq_*");
+    conversion.shareQueues();
+    conversion.note(
+        "A body that is not UTF-8 becomes a dead letter; the old connector replaced its bad bytes.");
+    SourceRecords.keep(conversion, Shape.optionalKey("keyValue", true), Shape.TEXT);
+  }
+}

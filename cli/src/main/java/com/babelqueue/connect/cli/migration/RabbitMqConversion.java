@@ -1,0 +1,107 @@
+package com.babelqueue.connect.cli.migration;
+
+import com.babelqueue.connect.config.TopicTemplate;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** What the conversions of RabbitMQ connectors share. Stateless. */
+final class RabbitMqConversion {
+  private static final String NO_EFFECT =
+      """
+      rabbitmq.prefetch.(count|global) rabbitmq.requested.(channel|frame).max
+      rabbitmq.(handshake|shutdown).timeout.ms rabbitmq.(automatic|topology).recovery.enabled
+      rabbitmq.network.recovery.interval.ms
+      """;
+  private static final String UNROUTED = "from-queue.";
+
+  private RabbitMqConversion() {}
+
+  /** Carries the settings that jcustenborder's, Confluent's and IBM's connectors have in common. */
+  static void connection(Conversion conversion) {
+    OldSettings old = conversion.old;
+    address(conversion, old.take("rabbitmq.host", "localhost"), old.take("rabbitmq.port", "5672"));
+    conversion.carry(
+        "rabbitmq\\.(username|password|virtual\\.host|connection\\.timeout\\.ms|requested\\.heartbeat\\.seconds)");
+    // The client's "no limit" is our longest.
+    conversion.ours.replace("rabbitmq.connection.timeout.ms", "0", "600000");
+    old.ignore(NO_EFFECT);
+    // Files often have the settings of the other direction, which these connectors do not read.
+    old.ignore(
+        conversion.source
+            ? "rabbitmq.exchange rabbitmq.routing.key topics"
+            : "rabbitmq.queue kafka.topic");
+  }
+
+  static void address(Conversion conversion, String host, String port) {
+    conversion.set(
+        "rabbitmq.addresses",
+        (host.matches("\\p{XDigit}*(:\\p{XDigit}*){2,}") ? "[" + host + "]" : host) + ":" + port);
+  }
+
+  static void queues(Conversion conversion, String queues) {
+    conversion.set("rabbitmq.queues", String.join(",", OldSettings.split(queues)));
+    if (queues.contains("*")) {
+      conversion.askFor(
+          "rabbitmq.management.url",
+          "URL",
+          "A * in a queue's name is a wildcard here, which needs the management plugin.");
+      conversion.differs(Difference.destination, "Every queue that matches the * is read.");
+    }
+  }
+
+  /** Sends each queue's messages to its own topic, and those of other queues to the fallback. */
+  static void topics(Conversion conversion, Map<String, String> topics, String fallback) {
+    if (topics.isEmpty()) {
+      conversion.set("kafka.topic", fallback);
+      return;
+    }
+    Map<String, String> routes = new LinkedHashMap<>();
+    topics.forEach((queue, topic) -> routes.put(TopicTemplate.legalized(queue), topic));
+    for (String queue : OldSettings.split(conversion.get("rabbitmq.queues"))) {
+      String routed = routes.getOrDefault(TopicTemplate.legalized(queue), fallback);
+      if (!routed.equals(topics.getOrDefault(queue, fallback))) {
+        conversion.differs(
+            Difference.destination,
+            "The queue %s goes to %s, like one whose name differs only in special characters. A connector of its own avoids that."
+                .formatted(queue, routed));
+      }
+    }
+    conversion.set("kafka.topic", UNROUTED + "${queue}");
+    conversion.set("kafka.topic.sanitize", "true");
+    conversion.set(
+        "dead.letter.topic",
+        (fallback.isEmpty() ? topics.values().iterator().next() : fallback) + ".dlq");
+    new Transforms(conversion).route(0, UNROUTED, routes, fallback);
+  }
+
+  /**
+   * Sets where a sink publishes.
+   *
+   * @param exchange empty for the default exchange
+   * @param routingKey the name of the old setting
+   */
+  static void destination(Conversion conversion, String exchange, String routingKey) {
+    if (exchange.isEmpty()) {
+      conversion.set("rabbitmq.queue", conversion.required(routingKey));
+    } else {
+      conversion.set("rabbitmq.exchange", exchange);
+      conversion.set("rabbitmq.routing.key", conversion.old.take(routingKey));
+      conversion.note(
+          "A message without a bound queue is retried. To let RabbitMQ drop it, add --set rabbitmq.unroutable=drop");
+    }
+  }
+
+  /** For a sink whose messages had no delivery mode. */
+  static void notPersistent(Conversion conversion) {
+    conversion.set("message.persistent", "false");
+    conversion.note(
+        "Messages are transient, as before. To have them survive a broker's restart, add --set message.persistent=true");
+  }
+
+  /** For a connector whose TLS accepted any certificate. */
+  static void verifiedTls(Conversion conversion, String enabled) {
+    conversion.set("rabbitmq.ssl.enabled", enabled);
+    conversion.note(
+        "The broker's certificate is now verified. For a private CA, add --set rabbitmq.ssl.truststore.location=FILE");
+  }
+}

@@ -1,0 +1,50 @@
+package com.babelqueue.connect.cli.migration;
+
+/**
+ * The key or the value that an old source gave to its transforms and converter.
+ *
+ * @param content a plain value's type, a plain key's {@code kafka.key}, or a Struct's fields as
+ *     ToStruct takes them
+ * @param schemaName of a Struct; empty if it is unknown
+ * @param published whether the vendor says which of its fields are optional
+ * @param gap how our Struct differs with every converter; empty if it does not
+ */
+record Shape(Kind kind, String content, String schemaName, boolean published, String gap) {
+  static final Shape TEXT = plain("string");
+  static final Shape BYTES = plain("bytes");
+  static final Shape NO_KEY = plain("none");
+
+  enum Kind {
+    PLAIN,
+    /** A key whose schema is an optional string, even where it is null. */
+    OPTIONAL,
+    STRUCT
+  }
+
+  static Shape plain(String content) {
+    return new Shape(Kind.PLAIN, content, "", true, "");
+  }
+
+  static Shape optionalKey(String header, boolean published) {
+    return new Shape(Kind.OPTIONAL, "header:" + header, "", published, "");
+  }
+
+  /** Takes one field a line. */
+  static Shape struct(String schemaName, String fields, String gap) {
+    return new Shape(
+        Kind.STRUCT, fields.replace('\n', ','), schemaName, !schemaName.isEmpty(), gap);
+  }
+
+  boolean isStruct() {
+    return kind == Kind.STRUCT;
+  }
+
+  /** A field's type and origin, such as {@code string=body}; empty if there is no such field. */
+  String field(String name) {
+    return OldSettings.split(content).stream()
+        .filter(field -> isStruct() && field.startsWith(name + ":"))
+        .map(field -> field.substring(name.length() + 1))
+        .findFirst()
+        .orElse("");
+  }
+}

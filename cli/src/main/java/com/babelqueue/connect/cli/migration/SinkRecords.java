@@ -1,0 +1,65 @@
+package com.babelqueue.connect.cli.migration;
+
+/** Makes a sink read its records as the old one did. Stateless. */
+final class SinkRecords {
+  private static final String ISOLATION = "consumer.override.isolation.level";
+
+  private SinkRecords() {}
+
+  /** For an old sink that sent nothing but bytes. */
+  static void keepBytes(Conversion conversion) {
+    Transforms transforms = new Transforms(conversion);
+    if (conversion.get("topics.regex").isEmpty()) {
+      conversion.required("topics");
+    }
+    if (Converter.of(conversion, Converter.VALUE) == Converter.JSON
+        && transforms.firstOnValue().isEmpty()) {
+      // JsonConverter would wrap integers beyond 64 bits and round long decimals.
+      conversion.ours.keySet().removeIf(key -> key.startsWith(Converter.VALUE));
+      conversion.set(Converter.VALUE, Converter.BYTES_CLASS);
+      conversion.note("value.converter is now ByteArrayConverter, which sends the JSON unchanged.");
+    }
+    if (transforms.firstOnKey().isPresent()) {
+      Converter.of(conversion, Converter.KEY);
+    }
+    if (!conversion.get(Converter.HEADER).matches("|.*(String|ByteArray)(Converter)?")) {
+      conversion.ours.keySet().removeIf(key -> key.startsWith(Converter.HEADER));
+      conversion.note(
+          "header.converter is replaced: headers are sent as they are in Kafka, and not parsed as numbers or JSON.");
+    }
+    if (!conversion.old.isFlag(ISOLATION)
+        && conversion.ours.putIfAbsent(ISOLATION, "read_committed") == null) {
+      conversion.note(
+          "Records of aborted transactions are not sent. For the worker's own rule, add --set "
+              + ISOLATION
+              + "=");
+    }
+    Converter.nameTheRest(conversion);
+  }
+
+  /** For an old sink that took any value, and had Java make a body of it. */
+  static void keepText(Conversion conversion) {
+    Converter converter = Converter.of(conversion, Converter.VALUE);
+    boolean untouched = new Transforms(conversion).firstOnValue().isEmpty();
+    if (!converter.isPlain() || !untouched) {
+      conversion.differs(
+          Difference.value,
+          "A map or Struct is sent as JSON, and not in Java's form, such as {id=7} or Struct{id=7}. "
+              + (converter == Converter.JSON && untouched
+                  ? "A JSON string keeps its quotes."
+                  : "A string stays the same."));
+    }
+    keepBytes(conversion);
+  }
+
+  /** The template for the record's key, where the old sink sent Java's text for it. */
+  static String keyAsText(Conversion conversion) {
+    if (Converter.of(conversion, Converter.KEY) != Converter.TEXT
+        || new Transforms(conversion).firstOnKey().isPresent()) {
+      conversion.differs(
+          Difference.key,
+          "A key of bytes is sent as text and one with fields as JSON, and not in Java's form, such as Struct{id=7}. A string or an integer stays the same.");
+    }
+    return "${key}";
+  }
+}

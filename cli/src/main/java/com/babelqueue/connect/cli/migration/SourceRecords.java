@@ -1,0 +1,150 @@
+package com.babelqueue.connect.cli.migration;
+
+import java.util.Map;
+
+/** Makes a source hand the old keys and values to the old transforms and converters. Used once. */
+final class SourceRecords {
+  private static final String OTHER_SCHEMA =
+      "Its schema may differ in name, documentation and which fields are optional. That changes the bytes, and a schema registry may refuse it.";
+  private static final String FROM_HEADER = "string=header.";
+  private static final Map<String, String> SHORT_KEYS =
+      Map.of("header:mq_id", "id", "header:sqs.group.id", "group");
+
+  private final Conversion conversion;
+  private final Transforms transforms;
+
+  private SourceRecords(Conversion conversion) {
+    this.conversion = conversion;
+    this.transforms = new Transforms(conversion);
+  }
+
+  static void keep(Conversion conversion, Shape key, Shape value) {
+    SourceRecords records = new SourceRecords(conversion);
+    records.build(records.key(key), records.value(value));
+    Converter.nameTheRest(conversion);
+  }
+
+  /** The simplest key that gives the old bytes. */
+  private Shape key(Shape former) {
+    Shape key = former;
+    String first = transforms.firstOnKey().orElse("");
+    if (key.isStruct() && transforms.is(first, "ExtractField$Key")) {
+      String field = key.field(transforms.get(first, "field"));
+      if (field.startsWith(FROM_HEADER)) {
+        key = Shape.optionalKey(field.substring(FROM_HEADER.length()), key.published());
+        transforms.remove(first);
+      } else if (field.isEmpty()) {
+        conversion.ask(
+            "The transform %1$s names no known field of the key. Add --set transforms.%1$s.field=NAME with one of: %2$s."
+                .formatted(first, key.content().replaceAll(":[^,]*", "")));
+      }
+    }
+    if (conversion.old.isFlag("kafka.key")) {
+      key = Shape.plain(conversion.old.take("kafka.key", "none"));
+    } else if (transforms.is(first, "ValueToKey")) {
+      key = Shape.NO_KEY;
+    }
+    boolean untouched = transforms.firstOnKey().isEmpty();
+    if (key.equals(Shape.NO_KEY) && untouched) {
+      return key;
+    }
+    Converter converter = Converter.of(conversion, Converter.KEY);
+    if (key.isStruct() && converter == Converter.BYTES && untouched) {
+      conversion.differs(
+          Difference.key,
+          "It is the bare message id, since ByteArrayConverter cannot write the old Struct.");
+      return Shape.plain("id");
+    }
+    if (!key.gap().isEmpty()) {
+      conversion.differs(Difference.key, key.gap());
+    }
+    if (converter == Converter.WITH_SCHEMA && (key.isStruct() || !key.published())) {
+      conversion.differs(Difference.key, OTHER_SCHEMA);
+    }
+    boolean schemaCounts =
+        converter == Converter.WITH_SCHEMA || (!untouched && converter != Converter.BYTES);
+    return key.isStruct() || schemaCounts ? key : Shape.plain(key.content());
+  }
+
+  /** The simplest value that gives the old bytes. */
+  private Shape value(Shape former) {
+    Converter converter = Converter.of(conversion, Converter.VALUE);
+    String first = transforms.firstOnValue().orElse("");
+    String field = former.field(transforms.get(first, "field"));
+    boolean bodyOnly = transforms.is(first, "ExtractField$Value") && field.endsWith("=body");
+    if (converter == Converter.WITH_SCHEMA
+        && former.isStruct()
+        && !(bodyOnly && former.published())) {
+      conversion.differs(Difference.value, OTHER_SCHEMA);
+    }
+    if (bodyOnly) {
+      transforms.remove(first);
+      return Shape.plain(field.replace("=body", ""));
+    }
+    if (former.isStruct() && converter.isPlain()) {
+      if (first.isEmpty()) {
+        conversion.differs(
+            Difference.value,
+            "It is the bare body. The old value was a Struct, which StringConverter writes as Struct{...}.");
+        return converter == Converter.TEXT ? Shape.TEXT : Shape.BYTES;
+      }
+      if (transforms.aliases().stream()
+          .map(alias -> transforms.get(alias, "type"))
+          .allMatch(
+              type -> type.startsWith(Transforms.KAFKAS) && !type.endsWith("ExtractField$Value"))) {
+        conversion.ask(
+            "value.converter would garble the Struct that the transforms leave. To write JSON, add --set value.converter="
+                + Converter.JSON_CLASS);
+      }
+    }
+    if (!former.gap().isEmpty()) {
+      conversion.differs(Difference.value, former.gap());
+    }
+    return former;
+  }
+
+  private void build(Shape key, Shape value) {
+    if (!key.equals(Shape.NO_KEY)) {
+      conversion.set(
+          "kafka.key",
+          key.isStruct() ? "id" : SHORT_KEYS.getOrDefault(key.content(), key.content()));
+    }
+    Converter converter = Converter.of(conversion, Converter.VALUE);
+    boolean bare = converter.isPlain() && transforms.firstOnValue().isEmpty();
+    if (bare && converter == Converter.TEXT && value.equals(Shape.BYTES)) {
+      conversion.note(
+          "The value is the body as text, where StringConverter wrote only an address such as [B@1b6d3586.");
+    }
+    String keyFields =
+        switch (key.kind()) {
+          case PLAIN -> "";
+          case OPTIONAL -> "key:" + key.content().replaceFirst("header:", FROM_HEADER);
+          case STRUCT -> key.content();
+        };
+    if (bare && keyFields.isEmpty()) {
+      return;
+    }
+    if (key.kind() == Shape.Kind.OPTIONAL) {
+      transforms.add(0, "formerKey", Transforms.KAFKAS + "ExtractField$Key", "field", "key");
+    }
+    if (!value.isStruct()) {
+      transforms.add(0, "formerValue", Transforms.KAFKAS + "ExtractField$Value", "field", "body");
+    }
+    Shape body = !bare ? value : converter == Converter.TEXT ? Shape.TEXT : Shape.BYTES;
+    // A body that is not UTF-8 becomes a dead letter, as it does without the transform.
+    transforms.add(
+        0,
+        "formerRecord",
+        "com.babelqueue.connect.transforms.ToStruct",
+        "fields",
+        value.isStruct() ? value.content() : "body:" + body.content() + "=body",
+        "schema.name",
+        value.schemaName(),
+        "key.fields",
+        keyFields,
+        "key.schema.name",
+        key.schemaName(),
+        "behavior",
+        body.equals(Shape.TEXT) ? "route" : "");
+  }
+}

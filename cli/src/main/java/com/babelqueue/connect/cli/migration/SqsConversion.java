@@ -1,0 +1,64 @@
+package com.babelqueue.connect.cli.migration;
+
+/** What the conversions of SQS connectors share. Stateless. */
+final class SqsConversion {
+  /** Unlike {@code id}, this is never the id that a message had on another broker. */
+  static final String MESSAGE_ID = "header:sqs.message.id";
+
+  static final String PROXY =
+      "a proxy is set by the worker's system properties http.proxyHost and http.proxyPort";
+
+  private static final String PROVIDER = "sqs.credentials.provider.class";
+  private static final String PROVIDERS_OWN = "sqs\\.credentials\\.provider\\..+";
+
+  private SqsConversion() {}
+
+  static void queue(Conversion conversion, String queue) {
+    conversion.set(conversion.source ? "sqs.queues" : "sqs.queue", queue);
+    if (conversion.source) {
+      conversion.set("sqs.unwrap.sns", "false");
+    }
+    conversion.note(
+        "Before the switch, allow sqs:GetQueueAttributes"
+            + (conversion.source ? ", sqs:ChangeMessageVisibility" : "")
+            + (queue.startsWith("http") ? "" : ", sqs:GetQueueUrl")
+            + " on the queue. The old connector's IAM policy may lack this.");
+  }
+
+  /**
+   * Carries the region, the endpoint and the credentials.
+   *
+   * @param providers a regular expression for the vendor's classes that take a key or a role
+   */
+  static void access(Conversion conversion, String providers) {
+    OldSettings old = conversion.old;
+    conversion.carry("aws\\..+|sqs\\.(region|endpoint\\.url)");
+    if (!old.isFlag(PROVIDER)
+        && old.peek(PROVIDER).matches("|.*\\.Default(AWS)?CredentialsProvider(Chain)?")) {
+      // The default chain takes no options.
+      old.ignore(PROVIDERS_OWN);
+      return;
+    }
+    conversion.carry(PROVIDERS_OWN);
+    if (old.peek(PROVIDER).matches(providers)) {
+      old.take(PROVIDER);
+    } else {
+      conversion.unsupported(
+          PROVIDER,
+          "credentials come from sqs.access.key.id, sqs.role.arn or the AWS SDK's default chain");
+    }
+  }
+
+  /** Whether a sink's queue is a FIFO queue. Asks if the file does not show it. */
+  static boolean isFifo(Conversion conversion, String group) {
+    String queue = conversion.get("sqs.queue");
+    if (!queue.endsWith("}")) {
+      return queue.endsWith(".fifo");
+    }
+    conversion.askFor(
+        "sqs.message.group.id",
+        "'" + group + "' for a FIFO queue, and the same without a value for a standard queue.",
+        "The queue's name comes from a config provider.");
+    return !conversion.old.peek("sqs.message.group.id").isEmpty();
+  }
+}

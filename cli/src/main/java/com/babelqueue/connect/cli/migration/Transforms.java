@@ -1,0 +1,135 @@
+package com.babelqueue.connect.cli.migration;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The transforms of the new connector: the old one's, and those that a conversion adds. */
+final class Transforms {
+  static final String KAFKAS = "org.apache.kafka.connect.transforms.";
+
+  private final Conversion conversion;
+
+  Transforms(Conversion conversion) {
+    this.conversion = conversion;
+  }
+
+  List<String> aliases() {
+    return OldSettings.split(conversion.get("transforms")).stream()
+        .filter(alias -> !get(alias, "type").isEmpty())
+        .toList();
+  }
+
+  String get(String alias, String option) {
+    return conversion.get("transforms." + alias + "." + option);
+  }
+
+  /** The first that may read or change the key. */
+  Optional<String> firstOnKey() {
+    return firstBut(KAFKAS + ".*\\$Value|.*\\.kafkaconnector\\..*\\$Value");
+  }
+
+  /** The first that may read or change the value. */
+  Optional<String> firstOnValue() {
+    return firstBut(KAFKAS + ".*\\$Key");
+  }
+
+  private Optional<String> firstBut(String others) {
+    String neither =
+        "(" + KAFKAS + ")?(RegexRouter|TimestampRouter|Filter|InsertHeader|DropHeaders)";
+    return aliases().stream()
+        .filter(alias -> !get(alias, "type").matches(neither + "|" + others))
+        .findFirst();
+  }
+
+  /** Whether it is of this type and applies to every record. */
+  boolean is(String alias, String type) {
+    return ("." + get(alias, "type")).endsWith("." + type) && get(alias, "predicate").isEmpty();
+  }
+
+  /** Removes those whose type {@code --set} has removed. */
+  void removeUntyped() {
+    for (String alias : OldSettings.split(conversion.get("transforms"))) {
+      if (get(alias, "type").isEmpty() && conversion.old.isFlag("transforms." + alias + ".type")) {
+        remove(alias);
+      }
+    }
+  }
+
+  void remove(String alias) {
+    conversion.ours.keySet().removeIf(key -> key.startsWith("transforms." + alias + "."));
+    List<String> rest = aliases();
+    conversion.ours.compute(
+        "transforms", (key, all) -> rest.isEmpty() ? null : String.join(",", rest));
+  }
+
+  /**
+   * Inserts a transform. Options that {@code --set} gave it stay.
+   *
+   * @param options names and values in turn; an empty value is left out
+   */
+  void add(int position, String alias, String type, String... options) {
+    List<String> all = new ArrayList<>(aliases());
+    all.add(position, alias);
+    conversion.set("transforms", String.join(",", all));
+    conversion.set("transforms." + alias + ".type", type);
+    for (int i = 0; i < options.length; i += 2) {
+      if (get(alias, options[i]).isEmpty()) {
+        conversion.set("transforms." + alias + "." + options[i], options[i + 1]);
+      }
+    }
+  }
+
+  /**
+   * Inserts routers that rename topics by a map.
+   *
+   * @param prefix begins each topic that is not renamed yet, so that none is renamed twice
+   * @param fallback for all other topics; empty for none
+   */
+  void route(int position, String prefix, Map<String, String> names, String fallback) {
+    Map<String, String> routes = new LinkedHashMap<>();
+    names.forEach((from, to) -> routes.put(Pattern.quote(prefix + from), to));
+    if (!fallback.isEmpty()) {
+      routes.put(Pattern.quote(prefix) + ".*", fallback);
+    }
+    int count = 0;
+    for (Map.Entry<String, String> route : routes.entrySet()) {
+      String to = route.getValue();
+      add(
+          position + count,
+          "formerRoute" + (count + 1),
+          KAFKAS + "RegexRouter",
+          "regex",
+          route.getKey(),
+          "replacement",
+          OldSettings.hasPlaceholder(to) ? to : Matcher.quoteReplacement(to));
+      count++;
+    }
+  }
+
+  /**
+   * Stops at each transform that names a class, field or header that only the old connector had.
+   */
+  void refuseThoseNaming(String regex) {
+    Pattern gone = Pattern.compile("(?<!\\w)(" + regex + ")(?!\\w)");
+    for (String alias : aliases()) {
+      String own = "transforms." + alias + ".";
+      String predicate = "predicates." + get(alias, "predicate") + ".";
+      conversion.ours.forEach(
+          (key, value) -> {
+            Matcher name = gone.matcher(value);
+            if ((key.startsWith(own) || key.startsWith(predicate))
+                && !key.matches(".*\\.(regex|replacement|pattern|predicate|exclude|blacklist)")
+                && name.find()) {
+              conversion.ask(
+                  "The transform %s needs %s, which only the old connector has. Change it in the file, or go without it: --set %stype="
+                      .formatted(alias, name.group(), own));
+            }
+          });
+    }
+  }
+}

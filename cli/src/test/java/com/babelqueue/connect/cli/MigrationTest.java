@@ -1,0 +1,329 @@
+package com.babelqueue.connect.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.babelqueue.connect.config.TopicTemplate;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.storage.Converter;
+import org.apache.kafka.connect.transforms.Transformation;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code init --from} keeps records the same, or stops and names the flag that lets it go on. */
+class MigrationTest {
+  /** What the tables' words with an @ stand for. A later setting overrides an earlier one. */
+  private static final String WORDS =
+      """
+      @nordstromSource @class=com.nordstrom.kafka.connect.sqs.SqsSourceConnector sqs.queue.url=http://q/1/in topics=t
+      @nordstromSink @class=com.nordstrom.kafka.connect.sqs.SqsSinkConnector sqs.queue.url=http://q/1/out topics=t
+      @confluentSqs @class=io.confluent.connect.sqs.source.SqsSourceConnector sqs.url=http://q/1/in kafka.topic=t @jsonValues
+      @confluentSource @class=io.confluent.connect.rabbitmq.RabbitMQSourceConnector @rabbit
+      @confluentSink @class=io.confluent.connect.rabbitmq.sink.RabbitMQSinkConnector topics=a,b rabbitmq.exchange=x rabbitmq.routing.key=k
+      @jcustenborder @class=com.github.jcustenborder.kafka.connect.rabbitmq.RabbitMQSourceConnector @rabbit
+      @fork @class=com.github.themeetgroup.kafka.connect.rabbitmq.source.RabbitMQSourceConnector message.converter=com.github.themeetgroup.data.StringSourceMessageConverter
+      @ibm @class=com.ibm.eventstreams.connect.rabbitmqsource.RabbitMQSourceConnector @rabbit
+      @camel topics=t @class=org.apache.camel.kafkaconnector
+      @cloud name=n kafka.auth.mode=KAFKA_API_KEY kafka.api.secret=hunter2 connector.class
+      @class name=n key.converter=@text value.converter=@text connector.class
+      @rabbit rabbitmq.queue=q kafka.topic=t rabbitmq.password=hunter2
+      @jsonValues value.converter=@json value.converter.schemas.enable=false
+      @json org.apache.kafka.connect.json.JsonConverter
+      @text org.apache.kafka.connect.storage.StringConverter
+      @smt transforms=x transforms.x.type=org.apache.kafka.connect.transforms
+      """;
+
+  private static final String RESOURCE =
+      """
+      kind: ConfigMap # 📦 stays
+      ---
+      apiVersion: kafka.strimzi.io/v1beta2
+      kind: KafkaConnector
+      metadata:
+        name: out
+        namespace: shop
+        labels: {strimzi.io/cluster: main}
+      spec:
+        class: com.nordstrom.kafka.connect.sqs.SqsSinkConnector # ours now
+        tasksMax: 2
+        config:
+          topics: t
+          value.converter: org.apache.kafka.connect.storage.StringConverter
+          sqs.queue.url: >-
+            http://q/1/out
+        state: paused
+        autoRestart:
+          enabled: true
+      """;
+
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    @nordstromSink sqs.queue.url=http://q/1/out.fifo | sqs.message.group.id=${key} message.group=${topic}
+    @nordstromSink key.converter= | skip.empty.values=true headers.exclude=* sqs.message.group.id=
+    @nordstromSource tasks.max=2 | consumers.per.queue=2 transforms= sqs.unwrap.sns=false
+    @nordstromSource sqs.message.attributes.partition.key=k | kafka.key=header:sqs.message.id
+    @nordstromSource sqs.message.attributes.partition.key=k sqs.message.attributes.enabled=TRUE | kafka.key=header:k kafka.key.fallback=header:sqs.message.id
+    @confluentSqs @smt.ExtractField$Key transforms.x.field=MessageGroupId | kafka.key=group transforms=formerRecord
+    @confluentSink rabbitmq.forward.kafka.key=true rabbitmq.forward.kafka.headers=false | message.correlation.id=${key} headers.exclude=*
+    @confluentSink rabbitmq.forward.kafka.metadata=true | headers.set=KAFKA_TOPIC=${topic},KAFKA_PARTITION=${partition},KAFKA_OFFSET=${offset} headers.exclude=*
+    @confluentSource rabbitmq.https.ssl.truststore.location=/unused tasks.max=2 | rabbitmq.ssl.truststore.location= consumers.per.queue=2
+    @jcustenborder @smt.ExtractField$Value transforms.x.field=body | kafka.timestamp=message
+    @fork rabbitmq.queue.topic.mapping=a:x,b:y | rabbitmq.queues=a,b dead.letter.topic=x.dlq
+    @ibm | kafka.key=header:keyValue kafka.timestamp=message transforms=
+    @cloud=RabbitMQSource @rabbit | kafka.key=id key.converter=@text kafka.api.secret=
+    @camel.aws2sqs.CamelAws2sqsSinkConnector camel.sink.url=aws2-sqs://q?delaySeconds=5&secretKey=RAW(a+b&c) camel.sink.endpoint.region=unread camel.component.aws2-sqs.configuration.region=EU_WEST_1 \
+    | sqs.queue=q message.delay.ms=5000 sqs.secret.access.key=a+b&c sqs.region=eu-west-1
+    @camel.awssqssource.CamelAwssqssourceSourceConnector camel.kamelet.aws-sqs-source.queueNameOrArn=q key.converter= | sqs.queues=q kafka.key=
+    @camel.springrabbitmqsource.CamelSpringrabbitmqsourceSourceConnector camel.kamelet.spring-rabbitmq-source.host=h camel.kamelet.spring-rabbitmq-source.queues=q | rabbitmq.addresses=h:5672 rabbitmq.queues=q
+    @camel.azureservicebussink.CamelAzureservicebussinkSinkConnector camel.kamelet.azure-servicebus-sink.topicOrQueueName=q camel.kamelet.azure-servicebus-sink.connectionString=${env:C} \
+    | servicebus.entity=q servicebus.connection.string=${env:C} connector.class=com.babelqueue.connect.sink.servicebus.ServiceBusSinkConnector
+    """)
+  void carriesSettingsAndDefaults(String theirs, String ours) throws IOException {
+    assertHas(convert(theirs, ""), ours);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    @nordstromSource value.converter= | --set value.converter= | @json | value.converter=@json
+    @nordstromSource key.converter= | --set key.converter= | @text | key.converter=@text
+    @nordstromSource sqs.novel=hunter2 | --set sqs.novel= | '' | sqs.novel=
+    @nordstromSink sqs.queue.url=${env:URL} | --set sqs.message.group.id= | ${key} | message.group=${topic}
+    @nordstromSink sqs.queue.url=${env:URL} | --set sqs.message.group.id= | '' | message.group=
+    @nordstromSink @jsonValues | --accept value | '' | value.converter.schemas.enable=
+    @jcustenborder @jsonValues | --accept value | '' | transforms=formerRecord
+    @fork @rabbit @smt.DropHeaders transforms.x.headers=amqp | --set transforms.x.type= | '' | transforms= transforms.x.headers=
+    @confluentSqs | --accept key | '' | transforms=formerRecord
+    @confluentSource rabbitmq.password=******** | --set rabbitmq.password= | p | rabbitmq.password=p
+    @confluentSource rabbitmq.queue.topic.map=q:u | --set rabbitmq.queue.topic.map= | {"q":"u"} | transforms.formerRoute1.replacement=u
+    @confluentSink rabbitmq.topic.queue.map={"a":"q"} | --set topics=a | '' | rabbitmq.queue=q rabbitmq.exchange=
+    @confluentSink rabbitmq.topic.queue.map={"a":"q"} | --set topics=b --name | ' m' | rabbitmq.exchange=x consumer.override.group.id=connect-n
+    @confluentSink rabbitmq.topic.queue.map={"a":"q"} | --set rabbitmq.exchange= --set rabbitmq.routing.key= | r | transforms.formerRoute2.replacement=r rabbitmq.routing.key=
+    @cloud=RabbitMQSink topics=t rabbitmq.exchange=x | --set consumer.override.group.id= | g | consumer.override.group.id=g
+    @cloud=SqsSource sqs.url=u kafka.topic=t | --set key.converter= | @text --accept key | @jsonValues
+    @cloud=AzureServiceBusSource azure.servicebus.connection.string=a;EntityPath=q kafka.topic=t key.converter=@text output.data.format=AVRO \
+    | --set value.converter.schema.registry.url= | u --accept value | value.converter=io.confluent.connect.avro.AvroConverter
+    @camel.rabbitmq.CamelRabbitmqSourceConnector camel.source.url=rabbitmq://h:1/x?queue=q | --accept destination | '' | rabbitmq.addresses=h:1
+    @camel.rabbitmq.CamelRabbitmqSourceConnector camel.source.url=rabbitmq://h/x?autoDelete=false | --set camel.source.endpoint.queue= | q | rabbitmq.queues=q camel.source.endpoint.queue=
+    @camel.aws2sqs.CamelAws2sqsSourceConnector camel.source.url=aws2-sqs:q?deleteAfterRead=false | --set camel.source.endpoint.deleteAfterRead= | '' | sqs.queues=q
+    @camel.awssqsfifosink.CamelAwssqsfifosinkSinkConnector camel.kamelet.aws-sqs-fifo-sink.queueNameOrArn=q.fifo | --accept order | '' | sqs.message.group.id=${header.CamelHeader.group}
+    """)
+  void stopsAndNamesAFlagThatWorks(String theirs, String flag, String answer, String ours)
+      throws IOException {
+    assertThat(convert(theirs, "").failure(1)).contains(flag).doesNotContain("hunter2");
+
+    assertHas(convert(theirs, flag + answer), ours);
+  }
+
+  @Test
+  void acceptingOneDifferenceAcceptsNoOther() throws IOException {
+    assertThat(convert("@confluentSqs value.converter=@text", "--accept key").failure(1))
+        .contains("--accept value");
+  }
+
+  @Test
+  void neverNamesAConnectorAfterItsFile() throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("old.json"),
+            """
+        {"connector.class": "com.nordstrom.kafka.connect.sqs.SqsSinkConnector",
+         "topics": "t", "sqs.queue.url": "u", "value.converter": "StringConverter"}""");
+
+    assertThat(InProcess.piped("init", "--from", file).failure(1)).contains("--name");
+    Run named = InProcess.piped("init", "--from", file, "--name", "out");
+    assertHas(named, "consumer.override.group.id=");
+    assertThat(named.json().path("name").asText()).isEqualTo("out");
+  }
+
+  @Test
+  void namesThePermissionsThatAreNew() throws IOException {
+    assertThat(convert("@nordstromSource", "").err())
+        .contains("GetQueueAttributes", "ChangeMessageVisibility");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    @nordstromSource value.converter= value.converter.schemas.enable=false | value | {"schema":{"type":"string","optional":false},"payload":"hello"}
+    @nordstromSource @jsonValues | value | "hello"
+    @nordstromSource @jsonValues @smt.HoistField$Value transforms.x.field=f | value | {"f":"hello"}
+    @confluentSource @jsonValues | value | "aGVsbG8="
+    @ibm key.converter= | key | {"schema":{"type":"string","optional":true},"payload":null}
+    @jcustenborder @smt.ExtractField$Value transforms.x.field=body | key | Struct{messageId=7}
+    @confluentSqs | key | Struct{QueueUrl=http://q/1/in,MessageId=8}
+    """)
+  void writesTheOldBytes(String theirs, String part, String bytes) throws Exception {
+    Path worker =
+        Files.writeString(
+            folder.resolve("worker.properties"),
+            expand("key.converter=@json\nvalue.converter=@json"));
+    Map<String, String> config =
+        config(
+            InProcess.piped(
+                "init", "--from", save(theirs), "--worker-config", worker, "--accept", "key"));
+
+    SourceRecord record = transformed(config, "t");
+
+    boolean key = part.equals("key");
+    Converter converter = Utils.newInstance(config.get(part + ".converter"), Converter.class);
+    converter.configure(Utils.entriesWithPrefix(config, part + ".converter."), key);
+    assertThat(
+            converter.fromConnectData(
+                "t",
+                key ? record.keySchema() : record.valueSchema(),
+                key ? record.key() : record.value()))
+        .asString(UTF_8)
+        .isEqualTo(bytes);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a,b", "b,a", "c:d.e,f", "c:d-e,t"})
+  void eachQueueKeepsItsTopic(String queue, String topic) throws Exception {
+    Map<String, String> config =
+        config(
+            convert(
+                "@confluentSource rabbitmq.queue=a,b,c:d.e,c:d-e rabbitmq.queue.topic.map={\"a\":\"b\",\"b\":\"a\",\"c:d.e\":\"f\"}",
+                ""));
+
+    String first = TopicTemplate.legalized(config.get("kafka.topic").replace("${queue}", queue));
+    assertThat(transformed(config, first).topic()).isEqualTo(topic);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a,b", "b,$1"})
+  void eachTopicKeepsItsQueue(String topic, String queue) throws Exception {
+    Map<String, String> config =
+        config(convert("@confluentSink rabbitmq.topic.queue.map={\"a\":\"b\",\"b\":\"$1\"}", ""));
+
+    assertThat(config)
+        .containsEntry("rabbitmq.queue", "${topic}")
+        .doesNotContainKey("rabbitmq.exchange");
+    assertThat(transformed(config, topic).topic()).isEqualTo(queue);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\n", "\r\n"})
+  void onlyClassAndConfigurationOfAResourceChange(String newline) throws IOException {
+    String old = RESOURCE.replace("\n", newline);
+
+    String converted =
+        InProcess.piped("init", "--from", Files.writeString(folder.resolve("old.yaml"), old))
+            .exits(0)
+            .out();
+
+    assertThat(converted)
+        .startsWith(
+            old.substring(0, old.indexOf("topics:"))
+                .replace("nordstrom.kafka.connect", "babelqueue.connect.sink"))
+        .contains("    sqs.queue: \"http://q/1/out\"" + newline)
+        .doesNotContain("tasks.max", "sqs.queue.url")
+        .endsWith("\"" + old.substring(old.indexOf(newline + "  state:")));
+  }
+
+  @Test
+  void aYamlAliasIsNotTakenForItsName() throws IOException {
+    String old =
+        RESOURCE
+            .replace("namespace: shop", "namespace: &n shop")
+            .replace("topics: t", "topics: *n");
+
+    assertThat(
+            InProcess.piped("init", "--from", Files.writeString(folder.resolve("old.yaml"), old))
+                .failure(1))
+        .contains("anchor");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  void aFileFromWindowsWithTrailingSpacesConvertsAlike(String charset) throws IOException {
+    String theirs = "@nordstromSink sqs.queue.url=http://q/1/out.fifo";
+    Path file =
+        Files.writeString(
+            folder.resolve("windows.txt"),
+            "\uFEFF" + expand(theirs).replace(" ", " \r\n") + " ",
+            Charset.forName(charset));
+
+    assertThat(InProcess.piped("init", "--from", file).exits(0).json())
+        .isEqualTo(convert(theirs, "").json());
+  }
+
+  @SuppressWarnings("unchecked") // Each transform takes any record.
+  private static SourceRecord transformed(Map<String, String> config, String topic)
+      throws ClassNotFoundException {
+    SourceRecord record =
+        new SourceRecord(null, null, topic, Schema.BYTES_SCHEMA, "hello".getBytes(UTF_8));
+    record.headers().addString("mq_id", "7").addString("sqs.message.id", "8");
+    for (String alias : config.get("transforms").split(",", -1)) {
+      Map<String, String> options = Utils.entriesWithPrefix(config, "transforms." + alias + ".");
+      try (Transformation<SourceRecord> transform =
+          Utils.newInstance(options.get("type"), Transformation.class)) {
+        transform.configure(options);
+        record = transform.apply(record);
+      }
+    }
+    return record;
+  }
+
+  /** An empty value stands for a setting that is not there. */
+  private static void assertHas(Run run, String settings) {
+    Map<String, String> config = config(run);
+    for (String setting : expand(settings).split(" ", -1)) {
+      String key = setting.substring(0, setting.indexOf('='));
+      assertThat(key + "=" + config.getOrDefault(key, "")).isEqualTo(setting);
+    }
+    assertThat(run.err()).doesNotContain("hunter2");
+  }
+
+  private static Map<String, String> config(Run run) {
+    Map<String, String> config = new LinkedHashMap<>();
+    run.exits(0)
+        .json()
+        .path("config")
+        .properties()
+        .forEach(one -> config.put(one.getKey(), one.getValue().asText()));
+    return config;
+  }
+
+  private Run convert(String settings, String flags) throws IOException {
+    return InProcess.piped(
+        Stream.concat(
+                Stream.of("init", "--from", save(settings).toString()),
+                Stream.of(expand(flags).split(" ", -1)).filter(word -> !word.isEmpty()))
+            .toArray());
+  }
+
+  private Path save(String settings) throws IOException {
+    return Files.writeString(folder.resolve("old.properties"), expand(settings).replace(' ', '\n'));
+  }
+
+  private static String expand(String text) {
+    String expanded = text;
+    for (String line : WORDS.lines().toList()) {
+      String[] word = line.split(" ", 2);
+      expanded = expanded.replace(word[0], word[1]);
+    }
+    return expanded;
+  }
+}
