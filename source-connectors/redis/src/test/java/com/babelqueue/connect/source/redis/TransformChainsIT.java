@@ -197,6 +197,30 @@ class TransformChainsIT {
     assertThat(values(name + ".dlq")).containsExactlyInAnyOrder("a", "b");
   }
 
+  /** Base64 makes the dead letter too large for one record, and Connect compacts its topic. */
+  @ParameterizedTest
+  @CsvSource({"parse, all", "parse, all once", "route, ''", "route, once"})
+  void aLargeBodyThatIsNoJsonBecomesOneDeadLetter(String chain, String flags) {
+    String large = "0123456789".repeat(85_000);
+    kafka.createTopic(name, 1, Map.of());
+    broker.send(name, List.of("{\"a\":1}", large, "{\"a\":2}"));
+    Map<String, String> settings = settings(chain, "Json", flags);
+    put(
+        settings,
+        "topic.creation.default.",
+        "partitions=3 replication.factor=1 cleanup.policy=compact");
+    rest.put(name, settings);
+
+    Await.until("the queue is empty", LIMIT, () -> broker.unsettled(name) == 0);
+
+    assertThat(values(name)).containsExactly("{\"a\":1}", "{\"a\":2}");
+    assertThat(
+            values(name + ".dlq").stream()
+                .map(part -> new String(Base64.getDecoder().decode(part.replace("\"", "")), UTF_8))
+                .reduce("", String::concat))
+        .isEqualTo(large);
+  }
+
   /** CONNECT-15: such a worker says nothing of dropped records until it has written another. */
   @Test
   void moreDroppedRecordsInARowThanMayBeInFlightDoNotStopTheTask() {

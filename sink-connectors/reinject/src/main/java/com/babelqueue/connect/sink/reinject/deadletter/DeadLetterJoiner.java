@@ -68,6 +68,10 @@ public final class DeadLetterJoiner {
   /** Takes the next record of the partition. A negative timestamp is none. */
   public void add(long offset, @Nullable Long timestamp, CarriedRecord stored) {
     CarriedRecord plain = ConvertedLetter.withPlainHeaders(stored);
+    if (hasGeneratedKey(plain)) {
+      add(offset, timestamp, CarriedRecord.of(null, stored.value(), stored.headers()));
+      return;
+    }
     CarriedRecord original = ConvertedLetter.original(plain);
     CarriedRecord record = original == null ? plain : original;
     Written written =
@@ -106,6 +110,13 @@ public final class DeadLetterJoiner {
     }
   }
 
+  /** A key converter may have put quotes or a schema around it. */
+  private static boolean hasGeneratedKey(CarriedRecord record) {
+    String id = record.header(DeadLetterHeaders.ID);
+    byte[] key = record.key();
+    return id != null && key != null && new String(key, UTF_8).contains(id);
+  }
+
   /** Gives out the dead letters whose remaining parts did not come. */
   public void finish() {
     List.copyOf(open.keySet()).forEach(this::close);
@@ -116,8 +127,12 @@ public final class DeadLetterJoiner {
     return open.isEmpty() ? Long.MAX_VALUE : open.values().iterator().next().offsets.get(0);
   }
 
-  /** Parts have the same key and headers, and one of those names the size of the whole. */
+  /** Parts have the same id, or else the same key and headers. */
   private static List<Object> identity(CarriedRecord record, int count) {
+    String id = record.header(DeadLetterHeaders.ID);
+    if (id != null) {
+      return List.of(count, id);
+    }
     List<Object> identity = new ArrayList<>();
     identity.add(count);
     identity.add(Arrays.hashCode(record.key()));

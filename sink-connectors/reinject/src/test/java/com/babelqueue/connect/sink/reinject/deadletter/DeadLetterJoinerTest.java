@@ -233,18 +233,36 @@ class DeadLetterJoinerTest {
     assertThat(letters.get(0).converted()).isNotNull();
   }
 
+  @ParameterizedTest
+  @CsvSource({"own, own", "id-7/1,", "\"id-7/1\","})
+  void joinsPartsWithKeysOfTheirOwnAndForgetsAGeneratedKey(String first, String kept) {
+    addKeyed(first, "a", "bq-error-id=id-7", "bq-error-part=1/2");
+    addKeyed("id-7/2", "b", "bq-error-id=id-7", "bq-error-part=2/2");
+    addKeyed(first, "whole", "bq-error-id=id-7");
+
+    assertThat(letters).extracting(DeadLetterJoinerTest::body).containsExactly("ab", "whole");
+    assertThat(letters)
+        .allSatisfy(
+            letter ->
+                assertThat(letter.stored().key())
+                    .isEqualTo(kept == null ? null : kept.getBytes(UTF_8)));
+  }
+
   private void part(String id, String body, String part) {
     add(body, "bq-error-message-id=" + id, "bq-error-part=" + part);
   }
 
   private void add(String body, String... headers) {
+    addKeyed("delivery-1", body, headers);
+  }
+
+  private void addKeyed(String key, String body, String... headers) {
     List<Header> parsed =
         Stream.of(headers)
             .map(header -> header.split("=", 2))
             .map(pair -> CarriedRecord.header(pair[0], pair[1].getBytes(UTF_8)))
             .toList();
-    joiner.add(
-        offset++, 1L, CarriedRecord.of("delivery-1".getBytes(UTF_8), body.getBytes(UTF_8), parsed));
+    joiner.add(offset++, 1L, CarriedRecord.of(key.getBytes(UTF_8), body.getBytes(UTF_8), parsed));
   }
 
   private static String body(StoredDeadLetter letter) {
