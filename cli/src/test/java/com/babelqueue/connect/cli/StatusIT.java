@@ -9,6 +9,7 @@ import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConnectWorker;
 import com.babelqueue.connect.harness.HarnessException;
 import com.babelqueue.connect.harness.KafkaServer;
+import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TopicReader;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -424,6 +426,38 @@ class StatusIT {
     sink.assertNothingIsLost();
     assertThat(cli.run("dlq list applied-sink").exits(0).toString())
         .contains("1 record, none marked", "Did you mean applied-sink.dlq?");
+  }
+
+  @Test
+  void namesAMissingDeadLetterTopicBeforehandAndWhenTheSourceWaitsForIt() throws Exception {
+    Bridge source = new Bridge("parsed-source");
+    source.settings.putAll(
+        Map.of(
+            "message.format", "raw",
+            "errors.tolerance", "all",
+            "value.converter", "org.apache.kafka.connect.json.JsonConverter",
+            "dead.letter.topic", "${queue}.bad",
+            "kafka.bootstrap.servers", kafka.bootstrapServers(),
+            "transforms", "parse",
+            "transforms.parse.type", "com.babelqueue.connect.transforms.ParseJson"));
+    source.save();
+    String warning = "Kafka has no topic parsed-source.bad";
+
+    assertThat(cli.run("check parsed-source.json").exits(0).out()).contains("1 warning", warning);
+    try (LogCapture log = LogCapture.of(warning)) {
+      source.start();
+      Await.until("the task warns", LIMIT, () -> !log.lines().isEmpty());
+    }
+    redis.send(
+        source.name, IntStream.range(0, 51).mapToObj(n -> n == 5 ? "no JSON" : "{}").toList());
+    Await.until(
+        "status names the topic",
+        LIMIT,
+        () -> said(cli.run("status --json")).get(source.name).contains("topic parsed-source.bad;"));
+
+    kafka.createTopic("parsed-source.bad", 1, Map.of());
+    assertThat(source.read(source.name, 50)).hasSize(50);
+    assertThat(source.read("parsed-source.bad", 1)).hasSize(1);
   }
 
   /** Waits until status says of each connector what is expected. */

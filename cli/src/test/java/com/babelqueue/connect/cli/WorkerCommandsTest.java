@@ -371,6 +371,26 @@ class WorkerCommandsTest {
             .collect(Collectors.joining(",", "{", "}"));
   }
 
+  @Test
+  void checkWarnsOfWhatASourceWouldRunInto() throws IOException {
+    refuse("cli.check.jmx", "The worker has no JMX metrics");
+    String file =
+        """
+        connector.class=RedisSourceConnector
+        message.format=raw
+        exactly.once.support=required
+        transforms=mask
+        transforms.mask.type=org.apache.kafka.connect.transforms.MaskField$Value
+        """;
+
+    assertThat(check("a.properties", file.getBytes(UTF_8)).exits(0).out())
+        .contains(
+            "errors.tolerance (warning)",
+            "poison.policy (warning)",
+            "transaction.boundary (warning)");
+    assertThat(request).contains("cli.check.jmx");
+  }
+
   private void refuse(String key, String error) {
     validation =
         "{\"configs\":[{\"value\":{\"name\":\"%s\",\"errors\":[\"%s\"]}}]}".formatted(key, error);

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.worker;
 
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
+import com.babelqueue.connect.broker.kafka.DeadLetterTopics;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.kafka.TransformChain;
 import com.babelqueue.connect.config.TopicTemplate;
@@ -161,7 +162,7 @@ record ConnectorState(String name, JsonNode status, Map<String, String> config) 
 
   /** Whether Connect creates the topics that a source writes. */
   boolean createsTopics() {
-    return !setting("topic.creation.default.replication.factor").isEmpty();
+    return new DeadLetterTopics(config).areCreated();
   }
 
   boolean hasOwnClients() {
@@ -205,7 +206,7 @@ record ConnectorState(String name, JsonNode status, Map<String, String> config) 
   }
 
   boolean writesDeadLetters() {
-    return !setting("poison.policy").matches("(?i)reject|fail");
+    return new DeadLetterTopics(config).takePoison();
   }
 
   /** May still have variables. */

@@ -2,6 +2,7 @@ package com.babelqueue.connect.cli.worker;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.kafka.SourceWarnings;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Secrets;
 import com.babelqueue.connect.cli.console.Terminal;
@@ -69,6 +70,7 @@ final class FileCheck {
         Map<String, String> config = new HashMap<>(connector.config());
         if (connector.isOurs()) {
           config.put(KafkaSettings.CHECK_TOPICS, "true");
+          config.put(SourceWarnings.CHECK_JMX, "true");
         }
         problems.addAll(validate(servers.worker(), config));
         readable.add(connector);
@@ -95,6 +97,7 @@ final class FileCheck {
       throws BrokerException, InterruptedException {
     Set<String> named = new TreeSet<>();
     connectors.forEach(connector -> named.addAll(connector.namedTopics().keySet()));
+    connectors.forEach(connector -> named.addAll(TopicRules.deadLetterTopics(connector).keySet()));
     OffsetSnapshot topics = OffsetSnapshot.take(kafka, named, Set.of());
     List<ConnectorState> neighbours = new ArrayList<>(connectors);
     try {
@@ -106,6 +109,7 @@ final class FileCheck {
     for (ConnectorState connector : connectors) {
       List<Problem> found = new ArrayList<>(rules.missing(connector));
       found.addAll(rules.limits(connector));
+      found.addAll(rules.deadLetters(connector));
       // With kafka.bootstrap.servers the worker has looked, too.
       found.removeIf(
           problem -> !problem.isWarning() && hasProblem(problem.connector(), problem.setting()));
@@ -170,6 +174,10 @@ final class FileCheck {
       for (JsonNode error : setting.path("value").path("errors")) {
         // Our messages begin with their setting, for whoever sees them alone.
         String message = error.asText().replaceFirst("^" + Pattern.quote(key + ": "), "");
+        if (key.equals(SourceWarnings.CHECK_JMX)) {
+          problems.add(Problem.warning(name, "errors.tolerance", message, ""));
+          continue;
+        }
         // Connect validates null in place of a value that it could not parse.
         if (!message.startsWith("Invalid value null") || setting.at("/value/errors").size() == 1) {
           problems.add(Problem.of(name, key, message, remedy(config.get(key), message, setting)));

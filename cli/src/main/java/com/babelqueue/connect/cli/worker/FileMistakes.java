@@ -2,6 +2,7 @@ package com.babelqueue.connect.cli.worker;
 
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.kafka.ProducerAdvice;
+import com.babelqueue.connect.broker.kafka.SourceWarnings;
 import com.babelqueue.connect.broker.validation.JobIdLists;
 import com.babelqueue.connect.broker.validation.MisreadValues;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
@@ -62,6 +63,10 @@ final class FileMistakes {
           .map(text -> Problem.warning(connector.name(), ProducerAdvice.IN_FLIGHT, text, ""))
           .ifPresent(problems::add);
       ConverterCheck.warnings(connector.config())
+          .forEach((key, text) -> problems.add(Problem.warning(connector.name(), key, text, "")));
+    }
+    if (connector.isOurs() && connector.isSource()) {
+      SourceWarnings.of(connector.config())
           .forEach((key, text) -> problems.add(Problem.warning(connector.name(), key, text, "")));
     }
     return problems;

@@ -1,9 +1,12 @@
 package com.babelqueue.connect.cli.worker;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.DeadLetterTopics;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.kafka.SourceWarnings;
 import com.babelqueue.connect.broker.kafka.TopicReaders;
+import com.babelqueue.connect.broker.kafka.TopicState;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
 import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
 import com.babelqueue.connect.config.NearestName;
@@ -75,8 +78,44 @@ final class TopicRules {
     return problems;
   }
 
+  /** The dead-letter topics of a source that its file names, each with its setting. */
+  static Map<String, String> deadLetterTopics(ConnectorState connector) {
+    if (!connector.isOurs() || !connector.isSource()) {
+      return Map.of();
+    }
+    List<String> queues =
+        connector.config().keySet().stream()
+            .filter(key -> key.matches("\\w+\\.queues|pulsar\\.topics"))
+            .flatMap(key -> connector.list(key).stream())
+            .toList();
+    return new DeadLetterTopics(connector.config()).named(queues);
+  }
+
+  /** The warnings of those topics, but for what {@link #missing} reports. */
+  List<Problem> deadLetters(ConnectorState source) throws BrokerException, InterruptedException {
+    List<Problem> problems = new ArrayList<>();
+    for (Map.Entry<String, String> named : deadLetterTopics(source).entrySet()) {
+      String topic = named.getKey();
+      TopicState state =
+          staysMissing(source, topic) && !source.namedTopics().containsKey(topic)
+              ? TopicState.MISSING
+              : value(topic, TopicConfig.CLEANUP_POLICY_CONFIG)
+                  .map(
+                      policy -> policy.contains("compact") ? TopicState.COMPACTED : TopicState.OPEN)
+                  .orElse(TopicState.UNKNOWN);
+      SourceWarnings.ofDeadLetterTopic(source.config(), topic, state)
+          .ifPresent(
+              text -> problems.add(Problem.warning(source.name(), named.getValue(), text, "")));
+    }
+    return problems;
+  }
+
+  private boolean staysMissing(ConnectorState source, String topic) {
+    return topics.isMissing(topic) && !source.createsTopics() && !brokersCreate.orElse(false);
+  }
+
   private Optional<Problem> written(ConnectorState source, String topic, String setting) {
-    if (!topics.isMissing(topic) || source.createsTopics() || brokersCreate.orElse(false)) {
+    if (!staysMissing(source, topic)) {
       return Optional.empty();
     }
     return Optional.of(
