@@ -296,6 +296,35 @@ class RabbitMqRetryIT {
         .forEach(stage.rest()::delete);
   }
 
+  /** Connect's own dead letters name the connector, and not its group. */
+  @Test
+  void aRedriveFindsASinkThatHasItsOwnGroup() throws Exception {
+    String name = "regrouped";
+    stage.createTopic(name);
+    stage.createTopic(name + ".dlq");
+    broker.createQueue(name);
+    Map<String, String> sink = Stage.sinkSettings(name, 100, broker.sink(name, broker.address()));
+    sink.put("consumer.override.group.id", "billing");
+    sink.put("errors.tolerance", "all");
+    sink.put("errors.deadletterqueue.topic.name", name + ".dlq");
+    sink.put("errors.deadletterqueue.context.headers.enable", "true");
+    stage.rest().put(name, sink);
+    for (int i = 0; i < 3; i++) {
+      stage.feed(name, null, Envelopes.of(i), Map.of("bq-delay", "no number"));
+    }
+    read(name + ".dlq", 3);
+
+    Map<String, String> reinjector =
+        Stage.settings(Map.of("connector.class", "ReinjectSinkConnector"));
+    stage
+        .rest()
+        .put(name + "-redrive", with(reinjector, "topics", name + ".dlq", "mode", "redrive"));
+
+    assertThat(broker.receive(name, 3, LIMIT)).hasSize(3);
+    stage.rest().delete(name + "-redrive");
+    stage.rest().delete(name);
+  }
+
   @Test
   void aFullQueuePausesOnlyItsOwnTopic() throws Exception {
     stage.createTopic("jammed");
