@@ -11,6 +11,7 @@ import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.broker.sqs.internal.ResponseGate;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.UnreadableQueues;
 import com.babelqueue.connect.source.flow.ByteBudget;
 import java.time.Duration;
 import java.util.Collections;
@@ -69,8 +70,7 @@ final class ReceiveCalls implements AutoCloseable {
   private final UnreadResponses unread;
   private final Set<String> named;
 
-  /** The queues that are skipped, each with the cause. Any thread. */
-  final Map<String, String> unreadable = new ConcurrentHashMap<>();
+  final UnreadableQueues unreadable = new UnreadableQueues();
 
   private final LongSupplier ticker;
   private final MessageReader messages;
@@ -162,9 +162,7 @@ final class ReceiveCalls implements AutoCloseable {
                     Causes.find(failure, SdkException.class)
                         .orElseThrow(() -> new IllegalStateException(failure)));
                 return nothingAfter(
-                    slowed.get(queue.name()) == Slowdown.UNREADABLE
-                        ? UNREADABLE_PAUSE
-                        : THROTTLED_PAUSE);
+                    unreadable.contains(queue.name()) ? UNREADABLE_PAUSE : THROTTLED_PAUSE);
               } catch (BrokerException e) {
                 return CompletableFuture.failedFuture(e);
               }
@@ -354,15 +352,12 @@ final class ReceiveCalls implements AutoCloseable {
       if (!failure.isOfPlace()) {
         throw failure;
       }
-      unreadable.put(queue.name(), failure.getMessage());
-      if (named.contains(queue.name()) && unreadable.size() >= config.queues().size()) {
-        throw failure;
-      }
-      if (isNews(Slowdown.UNREADABLE)) {
-        LOG.warn(
-            "Queue {} cannot be read and is skipped until it can: {}",
-            queue.name(),
-            failure.getMessage());
+      synchronized (unreadable) {
+        int others = unreadable.size() - (unreadable.contains(queue.name()) ? 1 : 0);
+        if (named.contains(queue.name()) && others == config.queues().size() - 1) {
+          throw failure;
+        }
+        unreadable.add(queue.name(), failure);
       }
     }
 
@@ -388,7 +383,6 @@ final class ReceiveCalls implements AutoCloseable {
 
   private enum Slowdown {
     THROTTLED,
-    NO_CAPACITY,
-    UNREADABLE
+    NO_CAPACITY
   }
 }

@@ -159,7 +159,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
   @Override
   public Map<String, String> unreadable() {
     Session current = session;
-    return current == null ? Map.of() : current.receives().unreadable;
+    return current == null ? Map.of() : current.receives().unreadable.causes();
   }
 
   @Override
