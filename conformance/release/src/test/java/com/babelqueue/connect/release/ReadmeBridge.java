@@ -206,6 +206,15 @@ final class ReadmeBridge implements AutoCloseable {
     return to.take("demo", 1, LIMIT).get(0).text();
   }
 
+  /** How many messages SQS still has, in flight or not. */
+  long unsettledAtSource(String queue) throws Exception {
+    return from.unsettled(queue);
+  }
+
+  RabbitMqTestBroker destination() {
+    return to;
+  }
+
   Map<String, String> sinkOf(String name) throws IOException {
     return settings(connector(1).replace("orders", name), to.connection(to.address()));
   }

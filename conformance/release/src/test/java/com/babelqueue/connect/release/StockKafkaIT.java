@@ -50,6 +50,9 @@ class StockKafkaIT {
       System.out.println("[release] crossed Kafka " + kafka.getFileName() + " on " + java);
 
       // Here, since another start of each Kafka would take longer than all of this.
+      TransformGuards guards = new TransformGuards(stock, bridge);
+      guards.assertATolerantSourceDropsOnlyWhatIsFiltered();
+      guards.assertASinkDeadLettersWhatItConsumed();
       SmallTopics small = new SmallTopics(stock, bridge);
       small.assertTheExampleDelivers();
       if (isNewest) {
