@@ -10,6 +10,7 @@ import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.PullReceiver;
 import com.babelqueue.connect.source.Receiver;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -267,6 +269,43 @@ public abstract class ReceiverContract {
       broker.send(busy, numbers(0, 40));
       assertBodies(receiveAndAccept(40, 12), numbers(0, 40));
     }
+  }
+
+  /** SOURCE-18. Optional, so a receiver that ignores the pause only has to lose nothing. */
+  @Test
+  void aPausedQueueLeavesCapacityForOthersAndResumesInOrder() throws Exception {
+    String other = queue + "-other";
+    broker.createQueue(other);
+    broker.send(queue, numbers(0, 100));
+    open(queue + "," + other, 20);
+    List<Delivery> held = receive(1, 1);
+    for (int i = 0; i < 10 && held.size() < 20; i++) {
+      held.addAll(receiver.receive(20 - held.size(), Long.MAX_VALUE, WAIT));
+    }
+
+    receiver.pauseQueues(Set.of(queue));
+    broker.send(other, numbers(0, 30));
+    for (int passed = 0; passed < 30 && pausesQueues(); ) {
+      List<Delivery> next = receive(1, 1);
+      if (next.get(0).queue().equals(queue)) {
+        held.addAll(next);
+        assertThat(held).as("what the paused queue has delivered").hasSizeLessThanOrEqualTo(22);
+      } else {
+        assertThat(receiver.accept(next)).isEmpty();
+        passed++;
+      }
+    }
+
+    receiver.pauseQueues(Set.of());
+    assertThat(receiver.accept(held)).isEmpty();
+    held.addAll(receiveAndAccept((pausesQueues() ? 100 : 130) - held.size(), 20));
+    held.removeIf(delivery -> delivery.queue().equals(other));
+    assertBodies(held, numbers(0, 100));
+  }
+
+  /** Whether the receiver heeds {@link Receiver#pauseQueues}, as each {@link PullReceiver} does. */
+  protected boolean pausesQueues() {
+    return receiver instanceof PullReceiver;
   }
 
   private void assumeAQueue() {

@@ -167,6 +167,13 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
   }
 
   @Override
+  public void pauseQueues(Set<String> queues) {
+    if (threads != null) {
+      threads.pause(queues);
+    }
+  }
+
+  @Override
   public final List<Delivery> late() throws BrokerException {
     return handOver(credit.takeBuffered(Integer.MAX_VALUE));
   }

@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.Causes;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.flow.PullCredit;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -55,9 +56,19 @@ final class PullThreads {
   /** Queues whose last pull brought nothing, on their way to {@link #watch}. */
   private final BlockingQueue<String> emptied = new LinkedBlockingQueue<>();
 
+  /** What deliveries call the {@link #queues}. */
+  private final List<String> deliveryQueues;
+
+  /** By those names. Written by the engine's thread, under this. */
+  private volatile Set<String> paused = Set.of();
+
+  /** The pulls that wait for their queue to be resumed; guarded by this. */
+  private final List<QueuePulls> parked = new ArrayList<>();
+
   PullThreads(PullReceiver<?> receiver, List<String> queues, PullCredit credit, String name) {
     this.receiver = receiver;
     this.queues = queues;
+    this.deliveryQueues = receiver.config.deliveryQueues();
     this.credit = credit;
     this.name = name;
     this.takesTurns = receiver.pullThreads() < queues.size();
@@ -76,6 +87,30 @@ final class PullThreads {
     } else {
       queues.forEach(queue -> begin(new QueuePulls(queue), 1));
     }
+  }
+
+  /** See {@link Receiver#pauseQueues}. */
+  synchronized void pause(Set<String> names) {
+    if (!names.equals(paused)) {
+      paused = names;
+      parked.forEach(pulls -> begin(pulls, 0));
+      parked.clear();
+    }
+  }
+
+  /** Ends the pull of a paused queue before it asks, and returns its credit. */
+  private boolean parks(QueuePulls pulls, int slots) {
+    if (paused.isEmpty()) {
+      return false;
+    }
+    synchronized (this) {
+      if (!paused.contains(deliveryQueues.get(queues.indexOf(pulls.queue())))) {
+        return false;
+      }
+      parked.add(pulls);
+    }
+    credit.complete(slots, List.of());
+    return true;
   }
 
   private boolean watches() {
@@ -111,7 +146,7 @@ final class PullThreads {
   private void pull(QueuePulls pulls, int first) throws BrokerException, InterruptedException {
     for (int inVain = first; ; inVain = 0) {
       int slots = inVain == 0 ? credit.acquire(batch) : credit.acquireForEmptyQueue(batch);
-      if (slots == PullCredit.CLOSED) {
+      if (slots == PullCredit.CLOSED || parks(pulls, slots)) {
         return;
       }
       boolean othersWait = takesTurns || (inVain == 0 && credit.waiting() > 0);
@@ -136,7 +171,7 @@ final class PullThreads {
   private void await(PullReceiver.LongPoll poll, QueuePulls pulls, int inVain)
       throws InterruptedException {
     int slots = credit.acquireForEmptyQueue(batch);
-    if (slots == PullCredit.CLOSED) {
+    if (slots == PullCredit.CLOSED || parks(pulls, slots)) {
       return;
     }
     // Short waits are for a quiet stop; of many queues each would be paid for many times.

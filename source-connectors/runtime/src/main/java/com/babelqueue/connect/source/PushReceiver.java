@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.source.flow.CreditAllocator;
 import com.babelqueue.connect.source.flow.CreditTerms;
 import com.babelqueue.connect.source.flow.WakeupSignal;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +76,11 @@ public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushRece
   @Override
   public final synchronized void isolate(boolean oneAtATime) {
     credit.isolate(oneAtATime);
+  }
+
+  @Override
+  public void pauseQueues(Set<String> queues) {
+    credit.pause(queues);
   }
 
   @Override

@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -206,6 +207,15 @@ public interface Receiver extends AutoCloseable {
    * messages is in flight.
    */
   default void pauseGroup(Delivery held, boolean paused) {}
+
+  /**
+   * Fetches no more from these queues, whose records are refused, so that the others keep their
+   * capacity (SOURCE-18). What is in transit may still come. Called before each {@link #receive},
+   * mostly with none; makes no call. Does nothing by default.
+   *
+   * @param queues as {@link Delivery#queue()} names them
+   */
+  default void pauseQueues(Set<String> queues) {}
 
   /**
    * Releases the lock on a message's {@link Delivery#orderedGroup}. That requeues all its messages

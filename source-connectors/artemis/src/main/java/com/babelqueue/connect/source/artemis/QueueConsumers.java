@@ -14,10 +14,12 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -71,6 +73,9 @@ final class QueueConsumers {
 
   /** Those that have a consumer. */
   private final Map<MessageConsumer, Link> byConsumer = new LinkedHashMap<>();
+
+  /** Paused queues whose consumer may have something. */
+  private final Set<Link> skipped = new HashSet<>();
 
   private boolean open;
 
@@ -264,6 +269,12 @@ final class QueueConsumers {
     long until = ticker.getAsLong() + LONGEST_LOOK;
     List<Delivery> taken = new ArrayList<>();
     long bytes = 0;
+    for (Link link : skipped) {
+      if (link.consumer != null) {
+        signals.setAvailable(link.consumer);
+      }
+    }
+    skipped.clear();
     // The client acknowledges to itself each message that is taken, which is what grants credit.
     WriteBatch batch = WriteBatch.open();
     try {
@@ -273,7 +284,9 @@ final class QueueConsumers {
           break;
         }
         Link link = byConsumer.get(next);
-        if (link != null) {
+        if (link != null && credit.isPaused(link.queue)) {
+          skipped.add(link);
+        } else if (link != null) {
           bytes += take(next, link, Math.min(TURN, max - taken.size()), maxBytes - bytes, taken);
         }
       }
@@ -329,8 +342,12 @@ final class QueueConsumers {
         leftInTurn = TURN;
       }
       Link link = link(queues.get(turn));
+      boolean paused = credit.isPaused(link.queue);
+      if (paused && signals.signal.await(Duration.ofMillis(millis))) {
+        break;
+      }
       try {
-        Message message = link.consumer == null ? null : link.consumer.receive(millis);
+        Message message = link.consumer == null || paused ? null : link.consumer.receive(millis);
         leftInTurn = message == null ? 0 : leftInTurn - 1;
         if (message != null) {
           add(link, message, taken);

@@ -148,7 +148,8 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     }
     // One credit of each queue may be more than half, and something has to be left to receive into.
     int reserved = consumers.areWithoutPrefetch() ? 0 : Math.min(credit.reserved(), slots / 2);
-    int free = slots - unsettled - reserved;
+    // A paused queue may have taken all of that, and the engine then allows the others some more.
+    int free = credit.hasPaused() ? maxMessages : slots - unsettled - reserved;
     if (free <= 0) {
       signals.signal.await(wait);
       return List.of();

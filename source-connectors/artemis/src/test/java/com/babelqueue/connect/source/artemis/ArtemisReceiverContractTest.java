@@ -18,4 +18,9 @@ class ArtemisReceiverContractTest extends ReceiverContract {
   protected Receiver receiver(Map<String, String> settings) {
     return new ArtemisReceiver(new ArtemisSourceConfig(settings), System::nanoTime);
   }
+
+  @Override
+  protected boolean pausesQueues() {
+    return true;
+  }
 }

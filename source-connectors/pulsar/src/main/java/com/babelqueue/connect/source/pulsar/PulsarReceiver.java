@@ -138,9 +138,14 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
     open.beginTaking();
     List<Delivery> taken = take(maxMessages, maxBytes);
     if (taken.isEmpty() && asks) {
-      open.ask(unsettled.size());
+      open.ask(counted());
     }
     return taken;
+  }
+
+  /** The messages that keep topics from getting permits, which a paused topic's must not. */
+  private int counted() {
+    return credit.hasPaused() ? 0 : unsettled.size();
   }
 
   private synchronized Duration longestWait() throws BrokerException {
@@ -181,7 +186,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
         left -= delivery.body().length;
       }
     }
-    session().allow(unsettled.size(), ticker.getAsLong());
+    session().allow(counted(), ticker.getAsLong());
     return deliveries;
   }
 
@@ -207,7 +212,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   /** A failure must wait until what was taken before it has been handed over. */
   private @Nullable Taken next(boolean first) throws BrokerException {
     try {
-      return session().take(unsettled.size());
+      return session().take(counted());
     } catch (BrokerException e) {
       if (first) {
         throw e;

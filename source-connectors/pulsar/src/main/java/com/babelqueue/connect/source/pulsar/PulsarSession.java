@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.pulsar;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.pulsar.PulsarClients;
+import com.babelqueue.connect.broker.pulsar.PulsarTopic;
 import com.babelqueue.connect.broker.pulsar.internal.ClientQueue;
 import com.babelqueue.connect.broker.pulsar.internal.PermitRotation;
 import com.babelqueue.connect.source.PushReceiver;
@@ -319,6 +320,10 @@ final class PulsarSession implements PushReceiver.Session {
     for (int i = 0; i < subscriptions.size(); i++) {
       int source = (turn + i) % subscriptions.size();
 
+      if (credit.hasPaused()
+          && credit.isPaused(PulsarTopic.of(subscriptions.get(source).name().strip()).queue())) {
+        continue;
+      }
       Message<byte[]> message = subscriptions.get(source).take(clients);
       if (message != null && !overflow.taken(message)) {
         return null;

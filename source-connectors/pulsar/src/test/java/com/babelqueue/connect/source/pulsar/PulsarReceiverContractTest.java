@@ -18,4 +18,9 @@ class PulsarReceiverContractTest extends ReceiverContract {
   protected Receiver receiver(Map<String, String> settings) {
     return new PulsarReceiver(new PulsarSourceConfig(settings), System::nanoTime);
   }
+
+  @Override
+  protected boolean pausesQueues() {
+    return true;
+  }
 }

@@ -22,4 +22,9 @@ class RabbitMqReceiverContractTest extends ReceiverContract {
   /** It is shared, and ends with the JVM. */
   @Override
   protected void stopBroker(TestBroker broker) {}
+
+  @Override
+  protected boolean pausesQueues() {
+    return true;
+  }
 }

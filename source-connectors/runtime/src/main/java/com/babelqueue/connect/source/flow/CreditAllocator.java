@@ -31,6 +31,7 @@ public final class CreditAllocator<Q> {
   private final Windows<Q> windows;
   private final WindowSharing<Q> sharing;
   private final Turns<Q> turns;
+  private Set<?> paused = Set.of();
 
   /**
    * An allocator without queues.
@@ -83,6 +84,21 @@ public final class CreditAllocator<Q> {
       windows.remove(window);
       sharing.remove(window);
     }
+  }
+
+  /** Takes the names of the queues from which the receiver is to fetch no more. */
+  public void pause(Set<String> queues) {
+    paused = queues;
+  }
+
+  /** See {@link #pause}. */
+  public boolean isPaused(String queue) {
+    return paused.contains(queue);
+  }
+
+  /** See {@link #pause}. */
+  public boolean hasPaused() {
+    return !paused.isEmpty();
   }
 
   /** Allows one message at a time, or ends that (SOURCE-15). */
@@ -183,6 +199,8 @@ public final class CreditAllocator<Q> {
       turns.propose(held, now, grants);
     } else {
       sharing.propose(held, now, grants);
+      // Where settlements refill a window, a new one would bring a paused queue more messages.
+      grants.removeIf(grant -> paused.contains(grant.queue()) && window(grant.queue()) > 0);
     }
     return grants;
   }

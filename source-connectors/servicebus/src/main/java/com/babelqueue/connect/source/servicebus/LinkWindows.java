@@ -93,7 +93,8 @@ final class LinkWindows {
         lacking.remove(link);
         continue;
       }
-      if (stream.isPaused()) {
+      if (stream.isPaused()
+          || (allocator.hasPaused() && allocator.isPaused(stream.entity().toString()))) {
         continue;
       }
       int expected = inbox.expected(stream);

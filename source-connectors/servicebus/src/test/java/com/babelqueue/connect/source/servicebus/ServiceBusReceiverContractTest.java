@@ -20,4 +20,9 @@ class ServiceBusReceiverContractTest extends ReceiverContract {
     return new ServiceBusReceiver(
         new ServiceBusSourceConfig(settings), Clock.systemUTC(), System::nanoTime);
   }
+
+  @Override
+  protected boolean pausesQueues() {
+    return true;
+  }
 }
