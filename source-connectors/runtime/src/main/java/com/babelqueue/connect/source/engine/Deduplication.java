@@ -43,6 +43,7 @@ final class Deduplication {
   private final @Nullable Deduplicator<InFlightMessage> deduplicator;
 
   private final RecordHandoff handoff;
+  private final StoppedQueues stopped;
   private final Settlements settlements;
   private final StoreRetries store;
   private final SourceMetrics metrics;
@@ -67,6 +68,7 @@ final class Deduplication {
       String name,
       @Nullable Deduplicator<InFlightMessage> deduplicator,
       RecordHandoff handoff,
+      StoppedQueues stopped,
       Settlements settlements,
       Supplier<Backoff> backoffs,
       SourceMetrics metrics,
@@ -74,6 +76,7 @@ final class Deduplication {
     this.name = name;
     this.deduplicator = deduplicator;
     this.handoff = handoff;
+    this.stopped = stopped;
     this.settlements = settlements;
     this.store =
         new StoreRetries(name, backoffs, ticker, metrics.idempotencyStoreFailures::increment);
@@ -147,7 +150,7 @@ final class Deduplication {
         settlements.acknowledge(message);
       }
     }
-    handoff.add(admitted);
+    stopped.write(admitted);
   }
 
   /** Those that waited behind it are looked up again, before any that came later. */
@@ -205,7 +208,7 @@ final class Deduplication {
         deduplicator == null ? null : deduplicator.failed(message.idempotencyKey());
     if (next != null) {
       endWait(next);
-      handoff.add(List.of(next));
+      stopped.write(List.of(next));
     }
   }
 
@@ -214,7 +217,8 @@ final class Deduplication {
    * flight, and their redeliveries will wait behind them.
    */
   void dropClosed() {
-    List<InFlightMessage> unseen = handoff.removeClosed();
+    List<InFlightMessage> unseen = handoff.takeBack(message -> !message.isOpen());
+    unseen.forEach(stopped::remove);
     if (deduplicator == null) {
       return;
     }

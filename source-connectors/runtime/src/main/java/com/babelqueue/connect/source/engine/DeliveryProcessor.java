@@ -3,7 +3,7 @@ package com.babelqueue.connect.source.engine;
 import com.babelqueue.connect.broker.retry.RepeatedWarnings;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.source.Delivery;
-import com.babelqueue.connect.source.engine.DropPolicy.Outcome;
+import com.babelqueue.connect.source.SourceConfig.DroppedRecords;
 import com.babelqueue.connect.source.engine.Hold.Reason;
 import com.babelqueue.connect.source.engine.InFlightMessage.State;
 import com.babelqueue.connect.source.mapping.Poison;
@@ -17,16 +17,19 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Takes what the broker delivered and acts on the mapper's decision: write to Kafka, reject, hold,
- * requeue or fail. Owned by the engine's thread.
+ * Decides what becomes of a message at each event of its life: it is delivered ({@link #take}),
+ * Connect reports its record ({@link #reported}), its hold ends ({@link #endHold}), or its turn
+ * comes in a {@link StoppedQueue}. Owned by the engine's thread.
  */
 final class DeliveryProcessor {
   /**
-   * How long a message too large for Kafka is held. A restart with a higher limit can deliver it
-   * until then; some brokers close a connection over a message that is unacknowledged for half an
-   * hour.
+   * How long a message too large for Kafka is held, or a refused one that nothing else shows to be
+   * at fault. A restart with a higher limit can deliver it until then; some brokers close a
+   * connection over a message that is unacknowledged for half an hour.
    */
   static final Duration HOLD = Duration.ofMinutes(10);
 
@@ -36,12 +39,10 @@ final class DeliveryProcessor {
   /** With the backoff between them, so many attempts take about as long as a {@link #HOLD}. */
   private static final int ATTEMPTS_IN_A_GROUP = 10;
 
-  /** A refused record waits up to 32 s for its next attempt. */
-  private static final int RETRY_DOUBLINGS = 5;
-
   private final String name;
   private final RecordMapper mapper;
-  private final DropPolicy drops;
+  private final DroppedRecords drops;
+  private final StoppedQueues stopped;
   private final InFlightMessages inFlight;
   private final LockRenewal renewal;
   private final Settlements settlements;
@@ -54,10 +55,14 @@ final class DeliveryProcessor {
   private final RepeatedWarnings warnings;
   private final SourceMetrics metrics;
 
+  /** How many messages are in Kafka, not counting dead letters. */
+  long delivered;
+
   DeliveryProcessor(
       String name,
       RecordMapper mapper,
-      DropPolicy drops,
+      DroppedRecords drops,
+      StoppedQueues stopped,
       InFlightMessages inFlight,
       LockRenewal renewal,
       Settlements settlements,
@@ -71,6 +76,7 @@ final class DeliveryProcessor {
     this.name = name;
     this.mapper = mapper;
     this.drops = drops;
+    this.stopped = stopped;
     this.inFlight = inFlight;
     this.renewal = renewal;
     this.settlements = settlements;
@@ -138,6 +144,7 @@ final class DeliveryProcessor {
     List<InFlightMessage> mapped = new ArrayList<>();
     failOnError(
         () -> {
+          stopped.advance(this);
           groups.advance(
               message -> {
                 if (!handoff.hasFailed()) {
@@ -156,7 +163,7 @@ final class DeliveryProcessor {
     if (deduplication.isOn()) {
       deduplication.offer(mapped);
     } else {
-      handoff.add(mapped);
+      stopped.write(mapped);
     }
     mapped.clear();
   }
@@ -173,13 +180,148 @@ final class DeliveryProcessor {
     inFlight.add(delivery);
   }
 
+  /** Connect is done with all records of a message. */
+  void reported(InFlightMessage message) {
+    if (!message.isInKafka()) {
+      metrics.dropped.increment();
+    }
+    if (message.isRefused() && !message.isOpen() && !message.mayAwaitKafka()) {
+      // Its broker takes it back sooner than Connect responds.
+      failAtLimit(message);
+    }
+    if (stopped.keeps(message)) {
+      return;
+    }
+    if (message.isInKafka()) {
+      written(message);
+    } else {
+      deduplication.failed(message);
+      dropped(message);
+    }
+  }
+
+  /** Kafka has all records of the message, and it need not be written again. */
+  void written(InFlightMessage message) {
+    metrics.written();
+    settlements.acknowledge(message);
+    if (!message.deadLetter && !message.replaced) {
+      delivered++;
+      deduplication.succeeded(message);
+      return;
+    }
+    // A dead letter's id is not remembered, so that its message can be sent again.
+    deduplication.failed(message);
+    if (!message.deadLetter || message.wasStopped) {
+      metrics.deadLettered.increment();
+      warn(
+          message,
+          Objects.requireNonNullElse(message.poison, Poison.OF_REFUSED),
+          "went to its dead-letter topic");
+    }
+  }
+
+  /** Whether a refused record is tried again; otherwise {@code dropped.records} decides. */
+  boolean awaitsKafka() {
+    return drops == DroppedRecords.SETTLE;
+  }
+
+  /** Their turn has come in a stopped queue. */
+  void writeAgain(List<InFlightMessage> messages) {
+    List<InFlightMessage> again = new ArrayList<>();
+    for (InFlightMessage message : messages) {
+      RecordMappingResult result = mapper.mapAgain(message.delivery(), message.retries);
+      if (result instanceof RecordMappingResult.Produce produced && produced.poison() == null) {
+        message.mapped(List.of(produced.record()), message.idempotencyKey());
+        again.add(message);
+      } else {
+        leaveStop(message);
+        mapAgain(message, same -> result);
+      }
+    }
+    handoff.add(again);
+  }
+
+  /** Its record is refused alone, and no outage is the cause. */
+  void blamed(InFlightMessage message) {
+    leaveStop(message);
+    if (awaitsKafka()) {
+      mapAgain(message, mapper::refused);
+    } else {
+      dropped(message);
+    }
+  }
+
+  /**
+   * It has held up its queue for a {@link #HOLD}. An outage may be the cause, so it keeps its place
+   * until Kafka has its dead letter.
+   */
+  void overdue(InFlightMessage message) {
+    RecordMappingResult result = mapper.refused(message.delivery());
+    if (!recordsOf(result).isEmpty()) {
+      message.mapped(recordsOf(result), message.idempotencyKey());
+      handoff.add(List.of(message));
+    } else if (!(result instanceof RecordMappingResult.Return)) {
+      blamed(message);
+    }
+  }
+
+  /** The messages of a stopped queue are about to wait. */
+  void awaitKafka(List<InFlightMessage> messages, Duration delay) {
+    for (InFlightMessage message : messages) {
+      if (!message.mayAwaitKafka()) {
+        leaveStop(message);
+        deadLetterAtLimit(message);
+      }
+    }
+    if (messages.get(0).mayAwaitKafka()) {
+      warn(
+          messages.get(0),
+          Poison.OF_REFUSED,
+          "stays unacknowledged, holds up its queue and is tried again in "
+              + delay.toSeconds()
+              + " s");
+    }
+  }
+
+  /** A message of a stopped queue has lost its lock or connection, and will be delivered again. */
+  void lost(InFlightMessage message) {
+    leaveStop(message);
+    if (message.isOpen()) {
+      settlements.requeue(message);
+    }
+  }
+
+  private void leaveStop(InFlightMessage message) {
+    message.alone = false;
+    stopped.remove(message);
+    deduplication.failed(message);
+  }
+
+  private void deadLetterAtLimit(InFlightMessage message) {
+    RecordMappingResult result = mapper.atDeliveryLimit(message.delivery());
+    if (result instanceof RecordMappingResult.Return) {
+      failAtLimit(message);
+    } else {
+      mapAgain(message, same -> result);
+    }
+  }
+
+  private void failAtLimit(InFlightMessage message) {
+    handoff.fail(
+        ConnectErrors.data(
+            "Task %s stops at %s, which stays on its queue: it has used %d of %d deliveries, and neither its record nor a dead letter can be written. Fix the cause, which the log has with errors.log.enable=true, before you restart the task"
+                .formatted(
+                    name,
+                    message,
+                    message.delivery().deliveryCount(),
+                    message.delivery().deliveryLimit())));
+  }
+
   /**
    * Kafka will never have the record: it was filtered, or its failure was tolerated (CONNECT-5).
    */
-  void dropped(InFlightMessage message) {
-    metrics.dropped.increment();
-    Outcome outcome = drops.of(message);
-    if (outcome == Outcome.SETTLE) {
+  private void dropped(InFlightMessage message) {
+    if (drops == DroppedRecords.SETTLE && !message.isRefused()) {
       if (message.drop == Drop.UNKNOWN) {
         warnings.warn(
             "unknown drop",
@@ -189,29 +331,32 @@ final class DeliveryProcessor {
       }
       settlements.acknowledge(message);
     } else if (settlements.isCurrent(message)) {
-      keep(message, outcome);
+      keep(message);
     }
   }
 
-  private void keep(InFlightMessage message, Outcome outcome) {
-    if (outcome == Outcome.REJECT) {
-      settlements.reject(message, "dropped");
-    } else if (outcome == Outcome.ISOLATE) {
+  private void writeLetterAgain(InFlightMessage message) {
+    if (!message.wasStopped) {
+      mapAgain(message, mapper::map);
+    } else if (message.mayAwaitKafka()) {
+      mapAgain(message, mapper::refused);
+    } else {
+      deadLetterAtLimit(message);
+    }
+  }
+
+  private void keep(InFlightMessage message) {
+    if (message.isRefused() && !message.isRefusedAlone()) {
       message.alone = true;
-      held.hold(message, Reason.BATCH_REFUSED, Duration.ZERO, Duration.ZERO);
-    } else if (outcome == Outcome.POISON) {
-      held.hold(message, Reason.BLAMED, Duration.ZERO, Duration.ZERO);
-    } else if (outcome == Outcome.RETRY) {
-      Duration delay =
-          HeldMessages.FIRST_DELAY.multipliedBy(1L << Math.min(message.retries++, RETRY_DOUBLINGS));
-      held.hold(message, Reason.REFUSED, delay, delay);
-      metrics.droppedForNow(delay);
+      writeLetterAgain(message);
+    } else if (drops == DroppedRecords.REJECT) {
+      settlements.reject(message, "dropped");
+    } else if (drops == DroppedRecords.SETTLE) {
+      metrics.droppedForNow(held.backOff(message, Reason.LETTER_REFUSED));
       warn(
           message,
           Poison.OF_REFUSED,
-          "stays unacknowledged and is tried again in "
-              + delay.toSeconds()
-              + " s; max.deliveries can end that");
+          "stays unacknowledged, since topic " + message.topic() + " did not get its dead letter");
     } else if (message.delivery().isNearDeliveryLimit(message.retries)) {
       // A transform may drop the dead letter too, so each attempt waits longer.
       metrics.droppedForNow(held.backOff(message, Reason.DELIVERY_LIMIT));
@@ -231,25 +376,31 @@ final class DeliveryProcessor {
     if (hold == null || message.state() != State.HELD) {
       return;
     }
+    if (!message.mayBeHeld(hold.reason())) {
+      if (message.deadLetter
+          || !message.delivery().isWhole()
+          || hold.reason() == Reason.NOT_REJECTED) {
+        failAtLimit(message);
+      } else {
+        deadLetterAtLimit(message);
+      }
+      return;
+    }
     switch (hold.reason()) {
       case TOO_LARGE ->
           mapAgain(message, same -> mapper.afterHold(same, Objects.requireNonNull(message.poison)));
       case MAYBE_REDELIVERED -> redeliveries.decide(message, fresh -> mapAgain(fresh, mapper::map));
       case BEFORE_REQUEUE, NOT_REJECTED -> settlements.requeue(message);
       case FIRST_OF_GROUP -> retry(message);
-      case NO_REQUEUE, BATCH_REFUSED -> mapAgain(message, mapper::map);
+      case NO_REQUEUE -> mapAgain(message, mapper::map);
       case DELIVERY_LIMIT -> mapAgain(message, mapper::atDeliveryLimit);
-      case BLAMED -> mapAgain(message, mapper::refused);
-      case REFUSED -> mapAgain(message, same -> mapper.mapAgain(same, message.retries));
-    }
-  }
-
-  /** Kafka has all records of the message. */
-  void written(InFlightMessage message) {
-    drops.written(message);
-    if (message.replaced && !message.deadLetter) {
-      metrics.deadLettered.increment();
-      warn(message, Poison.OF_REFUSED, "went to its dead-letter topic");
+      case LETTER_REFUSED -> {
+        if (held.endedCrowded() && !message.delivery().isNearDeliveryLimit(1)) {
+          settlements.requeue(message);
+        } else {
+          writeLetterAgain(message);
+        }
+      }
     }
   }
 
@@ -298,16 +449,12 @@ final class DeliveryProcessor {
       message.mapped(List.of(produced.record()), produced.idempotencyKey());
       tracking.record(message, produced.idempotencyKey());
       mapped.add(message);
-      if (produced.poison() != null) {
-        metrics.deadLettered.increment();
-        warn(message, produced.poison(), "goes to topic " + message.topic());
-      }
+      deadLettered(message, produced.poison(), "goes to topic ");
     } else if (result instanceof RecordMappingResult.InParts inParts) {
       message.mapped(inParts.records(), "");
       tracking.record(message, "");
       mapped.add(message);
-      metrics.deadLettered.increment();
-      warn(message, inParts.poison(), "goes in parts to topic " + message.topic());
+      deadLettered(message, inParts.poison(), "goes in parts to topic ");
     } else if (result instanceof RecordMappingResult.Reject reject) {
       warn(message, reject.poison(), "is rejected");
       settlements.reject(message, reject.poison().code());
@@ -318,6 +465,22 @@ final class DeliveryProcessor {
     } else if (result instanceof RecordMappingResult.Fail fail) {
       fail(message, fail.poison(), mapped);
     }
+  }
+
+  /** That of a refused record may well be refused too, so it counts only once it is written. */
+  private void deadLettered(InFlightMessage message, @Nullable Poison poison, String way) {
+    message.poison = poison;
+    if (poison != null && !message.wasStopped) {
+      metrics.deadLettered.increment();
+      warn(message, poison, way + message.topic());
+    }
+  }
+
+  private static List<SourceRecord> recordsOf(RecordMappingResult result) {
+    if (result instanceof RecordMappingResult.Produce produced) {
+      return List.of(produced.record());
+    }
+    return result instanceof RecordMappingResult.InParts parts ? parts.records() : List.of();
   }
 
   /**

@@ -94,6 +94,7 @@ final class GroupOrder {
   private boolean blocks(InFlightMessage first) {
     return switch (first.state()) {
       case HELD -> !first.overtaken;
+      case STOPPED -> oneAtATime && !first.overtaken;
       case RECEIVED, WRITING -> oneAtATime && !first.isWritten() && !first.overtaken;
       case DECIDED, SETTLING, CLOSED -> false;
     };

@@ -63,10 +63,16 @@ final class HeldMessages {
     this.ticker = ticker;
   }
 
-  /** Keeps a message for a time, or for a shorter one if others need the capacity. */
+  /**
+   * Keeps a message for a time, or for a shorter one if others need the capacity. A hold that its
+   * delivery limit does not allow is over at once.
+   */
   void hold(InFlightMessage message, Reason reason, Duration time, Duration ifCrowded) {
     long now = ticker.getAsLong();
-    Hold hold = new Hold(reason, now + time.toNanos(), now + ifCrowded.toNanos());
+    Hold hold =
+        message.mayBeHeld(reason)
+            ? new Hold(reason, now + time.toNanos(), now + ifCrowded.toNanos())
+            : new Hold(reason, now, now);
     remove(message);
     message.held();
     held.put(message, hold);
@@ -147,7 +153,7 @@ final class HeldMessages {
   }
 
   /** What a message is known by when it is redelivered; two that share it only wait longer. */
-  private record Identity(String queue, @Nullable String messageId, int body) {
+  record Identity(String queue, @Nullable String messageId, int body) {
     static Identity of(Delivery delivery) {
       return new Identity(delivery.queue(), delivery.messageId(), Arrays.hashCode(delivery.body()));
     }

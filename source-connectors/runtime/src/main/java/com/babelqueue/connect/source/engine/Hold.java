@@ -16,9 +16,7 @@ record Hold(Reason reason, long until, long untilIfCrowded) {
     NO_REQUEUE("cannot be written yet, and its delivery limit allows no requeue"),
     DELIVERY_LIMIT("is near its delivery limit and will be dead-lettered"),
     NOT_REJECTED("could not be moved to the broker's dead-letter queue"),
-    BATCH_REFUSED("was refused with its batch"),
-    BLAMED("was refused while others were written"),
-    REFUSED("was refused by Kafka or a converter");
+    LETTER_REFUSED("has a dead letter that Kafka, a converter or a transform refuses");
 
     final String text;
 

@@ -4,7 +4,9 @@ import com.babelqueue.connect.envelope.PutAsideHeaders;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.mapping.Poison;
 import com.babelqueue.connect.source.watch.WatchedMessage;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,8 @@ final class InFlightMessage extends WatchedMessage {
     HELD,
     /** Its records wait for a poll or are with Connect, see {@link RecordHandoff}. */
     WRITING,
+    /** Waits in a {@link StoppedQueue} to be written, perhaps again. */
+    STOPPED,
     /** Waits for its batch in {@link Settlements}. */
     DECIDED,
     /** The broker has been told and has not answered. */
@@ -35,6 +39,10 @@ final class InFlightMessage extends WatchedMessage {
     /** Settled, or lost with its connection. Connect may still report the record of a lost one. */
     CLOSED
   }
+
+  /** By difference, since the numbers wrap around. */
+  static final Comparator<InFlightMessage> AS_RECEIVED =
+      (one, other) -> Integer.signum(one.number - other.number);
 
   private final int number;
   private final long receivedAt;
@@ -47,6 +55,7 @@ final class InFlightMessage extends WatchedMessage {
   private String idempotencyKey = "";
   private int unreported;
   private boolean inKafka;
+  private boolean sentAlone;
 
   /**
    * How many records Connect had taken with its last one; 0 before. Written by the task's thread.
@@ -62,8 +71,14 @@ final class InFlightMessage extends WatchedMessage {
    */
   boolean alone;
 
-  /** {@link #takenAs} of its last record that was refused; 0 without one. */
-  long refusedAs;
+  /** Whether it has been in a {@link StoppedQueue}. */
+  boolean wasStopped;
+
+  /** How often in a row it was refused alone. */
+  int refusals;
+
+  /** The topic of its ordinary record, as of its last time in a {@link StoppedQueue}. */
+  String refusedTopic = "";
 
   /** Ticker value at which its lock is renewed next. */
   long renewAt;
@@ -106,6 +121,15 @@ final class InFlightMessage extends WatchedMessage {
   /** Its wait is over, or the call that was to settle it did not. */
   void resumed() {
     moveTo(State.RECEIVED);
+  }
+
+  void stopped() {
+    records = List.of();
+    wasStopped = true;
+    refusedTopic = deadLetter ? refusedTopic : Objects.requireNonNullElse(destination(), topic);
+    refusals = isInKafka() ? 0 : refusals + (isRefusedAlone() ? 1 : 0);
+    alone = !isWritten() && (alone || drop == Drop.BATCH_REFUSED);
+    moveTo(State.STOPPED);
   }
 
   void decided() {
@@ -151,6 +175,8 @@ final class InFlightMessage extends WatchedMessage {
     topic = made.get(0).topic();
     idempotencyKey = key;
     unreported = made.size();
+    attempt++;
+    sentAlone = alone;
     inKafka = true;
     takenAs = 0;
     drop = Drop.FILTERED;
@@ -189,6 +215,59 @@ final class InFlightMessage extends WatchedMessage {
   /** Whether Kafka has all its records. */
   boolean isWritten() {
     return inKafka && unreported == 0;
+  }
+
+  /** Whether Connect dropped its record, and not because a filter was meant to. */
+  boolean isRefused() {
+    // No filter was meant for the dead letter of a refused record.
+    boolean lastResort = replaced || (deadLetter && wasStopped);
+    return !inKafka && (lastResort || hasFailed());
+  }
+
+  boolean isRefusedAlone() {
+    return isRefused() && (sentAlone || drop != Drop.BATCH_REFUSED);
+  }
+
+  /** Any thread, once Connect has reported its record. */
+  boolean stopsItsQueue() {
+    return !deadLetter && hasFailed();
+  }
+
+  private boolean hasFailed() {
+    return drop == Drop.REFUSED || drop == Drop.BATCH_REFUSED;
+  }
+
+  /**
+   * Any wait can end in a redelivery. A first delivery may wait even so if the broker would keep
+   * it, or a limit of 2 would allow no outage at all.
+   */
+  boolean mayAwaitKafka() {
+    Delivery delivery = delivery();
+    return !delivery.isNearDeliveryLimit()
+        || (delivery.isKeptAtLimit() && delivery.deliveryCount() <= 1);
+  }
+
+  /**
+   * The task's own requeues bring a message near its limit, so most holds allow one more delivery.
+   */
+  boolean mayBeHeld(Hold.Reason reason) {
+    Delivery delivery = delivery();
+    return switch (reason) {
+      case MAYBE_REDELIVERED -> true;
+      case LETTER_REFUSED -> mayAwaitKafka();
+      default ->
+          delivery.isKeptAtLimit()
+              || delivery.deliveryCount() <= 1
+              || !delivery.isNearDeliveryLimit(-1);
+    };
+  }
+
+  /** As the transforms have named the topics, where both are known. */
+  boolean sharesTopicWith(InFlightMessage other) {
+    String own = destination();
+    return own == null || other.destination() == null
+        ? topic.equals(other.topic)
+        : own.equals(other.destination());
   }
 
   String topic() {

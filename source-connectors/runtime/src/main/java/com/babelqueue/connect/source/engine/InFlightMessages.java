@@ -23,6 +23,9 @@ final class InFlightMessages {
 
   private int received;
 
+  /** Whether the limits are a tenth higher, since paused queues may have taken all of them. */
+  boolean extended;
+
   /** Ticker value. */
   private long now;
 
@@ -90,7 +93,7 @@ final class InFlightMessages {
   }
 
   int freeMessages() {
-    return maxMessages - count();
+    return maxMessages - count() + (extended ? Math.min(count(), maxMessages / 10 + 1) : 0);
   }
 
   /** How many there are in all. */
@@ -100,12 +103,12 @@ final class InFlightMessages {
 
   /** Whether every slot is free. */
   boolean isIdle() {
-    return freeMessages() == maxMessages;
+    return count() == 0;
   }
 
   /** Zero or less when the bound is reached. */
   long freeBytes() {
-    return maxBytes - bytes;
+    return maxBytes - bytes + (extended ? Math.min(bytes, maxBytes / 10) : 0);
   }
 
   /** Whether the limits leave room for as much again as is in flight. */

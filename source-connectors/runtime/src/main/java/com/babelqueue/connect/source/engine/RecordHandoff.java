@@ -19,6 +19,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -93,15 +95,16 @@ public final class RecordHandoff {
 
   // Filled by any thread.
 
-  private final Queue<InFlightMessage> acknowledged = new ConcurrentLinkedQueue<>();
+  /** With the refusals among them, so that a queue stops before a later message is settled. */
+  private final Queue<BridgeSourceRecord> acknowledged = new ConcurrentLinkedQueue<>();
 
   /**
    * Connect also reports as dropped what a stop cuts off (CONNECT-2), so a drop counts only once a
    * poll follows.
    */
-  private final Queue<InFlightMessage> droppedSincePoll = new ConcurrentLinkedQueue<>();
+  private final Queue<BridgeSourceRecord> droppedSincePoll = new ConcurrentLinkedQueue<>();
 
-  private final Queue<InFlightMessage> dropped = new ConcurrentLinkedQueue<>();
+  private final Queue<BridgeSourceRecord> dropped = new ConcurrentLinkedQueue<>();
   private final AtomicInteger reports = new AtomicInteger();
 
   /** How many records Connect has reported since the start. */
@@ -167,19 +170,19 @@ public final class RecordHandoff {
   }
 
   /**
-   * Takes back the records of closed messages before Connect sees them, and returns those messages.
+   * Takes back the records of some messages before Connect sees them, and returns those messages.
    * Engine's thread.
    */
-  List<InFlightMessage> removeClosed() {
+  List<InFlightMessage> takeBack(Predicate<InFlightMessage> which) {
     List<InFlightMessage> removed = new ArrayList<>();
     lock.lock();
     try {
       for (BridgeSourceRecord record : records) {
-        if (!messageOf(record).isOpen() && unreported.remove(messageOf(record))) {
+        if (which.test(messageOf(record)) && unreported.remove(messageOf(record))) {
           removed.add(messageOf(record));
         }
       }
-      records.removeIf(record -> !messageOf(record).isOpen());
+      records.removeIf(record -> which.test(messageOf(record)));
       return removed;
     } finally {
       lock.unlock();
@@ -202,7 +205,7 @@ public final class RecordHandoff {
 
   boolean confirmDrops() {
     boolean wake = false;
-    for (InFlightMessage gone = droppedSincePoll.poll();
+    for (BridgeSourceRecord gone = droppedSincePoll.poll();
         gone != null;
         gone = droppedSincePoll.poll()) {
       dropped.add(gone);
@@ -332,7 +335,8 @@ public final class RecordHandoff {
     if (!(record instanceof BridgeSourceRecord own) || own.isReplaced()) {
       return false;
     }
-    (inKafka ? acknowledged : droppedSincePoll).add(messageOf(own));
+    boolean counts = inKafka || messageOf(own).stopsItsQueue();
+    (counts ? acknowledged : droppedSincePoll).add(own);
     if (answered.incrementAndGet() >= taken && awaitsAnswers) {
       lock.lock();
       try {
@@ -341,7 +345,7 @@ public final class RecordHandoff {
         lock.unlock();
       }
     }
-    return inKafka && reports.incrementAndGet() == wakeAt;
+    return counts && reports.incrementAndGet() == wakeAt;
   }
 
   /** Gives out each message of which all records are reported, once. Engine's thread. */
@@ -353,28 +357,38 @@ public final class RecordHandoff {
     }
     if (known > drained) {
       drained = known;
-      drain(silentUpTo(known), false, done);
+      silentUpTo(known).forEach(message -> reported(message, false, done));
     }
   }
 
   private void drain(
-      Queue<InFlightMessage> reported, boolean inKafka, Consumer<InFlightMessage> done) {
-    for (InFlightMessage message = reported.poll(); message != null; message = reported.poll()) {
-      if (message.reported(inKafka) && unreported.remove(message)) {
-        done.accept(message);
+      Queue<BridgeSourceRecord> reported, boolean inKafka, Consumer<InFlightMessage> done) {
+    for (BridgeSourceRecord record = reported.poll(); record != null; record = reported.poll()) {
+      if (!record.isOutdated()) {
+        reported(messageOf(record), inKafka && !messageOf(record).stopsItsQueue(), done);
       }
     }
   }
 
-  private Queue<InFlightMessage> silentUpTo(long count) {
-    Queue<InFlightMessage> silent = new ArrayDeque<>();
-    for (InFlightMessage message : unreported) {
-      if (!message.isWithConnect() || message.takenAs() > count) {
-        break;
-      }
-      silent.add(message);
+  private void reported(InFlightMessage message, boolean inKafka, Consumer<InFlightMessage> done) {
+    if (message.reported(inKafka) && unreported.remove(message)) {
+      done.accept(message);
     }
-    return silent;
+  }
+
+  private List<InFlightMessage> silentUpTo(long count) {
+    return unreportedMessages()
+        .takeWhile(one -> one.isWithConnect() && one.takenAs() <= count)
+        .toList();
+  }
+
+  /** What waits here or is with Connect, in order. Engine's thread. */
+  Stream<InFlightMessage> unreportedMessages() {
+    return unreported.stream();
+  }
+
+  boolean has(InFlightMessage message) {
+    return unreported.contains(message);
   }
 
   /**

@@ -8,11 +8,13 @@ import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
+import com.babelqueue.connect.source.SourceConfig.DroppedRecords;
 import com.babelqueue.connect.source.assignment.QueueSearch;
 import com.babelqueue.connect.source.mapping.RecordMapper;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -52,6 +54,8 @@ public final class SourceEngine {
   private final Deduplication deduplication;
   private final DeliveryProcessor processor;
   private final HeldMessages held;
+  private final StoppedQueues stopped;
+  private final boolean severalQueues;
   private final ReceiverConnection connection;
   private final ProducerWatch watch;
   private final RepeatedWarnings warnings;
@@ -64,9 +68,6 @@ public final class SourceEngine {
 
   /** Ticker value. */
   private long postponedAt;
-
-  /** How many messages are in Kafka, not counting dead letters. */
-  private long delivered;
 
   SourceEngine(
       SourceConfig config,
@@ -96,18 +97,22 @@ public final class SourceEngine {
             SourceConfig.MAX_IN_FLIGHT_BYTES.of(config),
             metrics);
     this.held = new HeldMessages(inFlight, ticker);
+    this.stopped = new StoppedQueues(handoff, ticker);
+    this.severalQueues = search != null || config.queues().size() > 1;
 
     this.settlements =
         new Settlements(receiver, settlers, inFlight, held, tracking, warnings, metrics, ticker);
     this.renewal = new LockRenewal(receiver, inFlight, warnings, metrics, ticker);
     this.deduplication =
-        new Deduplication(name, deduplicator, handoff, settlements, backoffs, metrics, ticker);
-    DropPolicy drops = new DropPolicy(config);
+        new Deduplication(
+            name, deduplicator, handoff, stopped, settlements, backoffs, metrics, ticker);
+    DroppedRecords drops = config.droppedRecords();
     this.processor =
         new DeliveryProcessor(
             name,
             mapper,
             drops,
+            stopped,
             inFlight,
             renewal,
             settlements,
@@ -115,7 +120,13 @@ public final class SourceEngine {
             deduplication,
             held,
             new GroupOrder(
-                receiver, drops.mayRelease(), inFlight, held, settlements, metrics, ticker),
+                receiver,
+                drops == DroppedRecords.RELEASE,
+                inFlight,
+                held,
+                settlements,
+                metrics,
+                ticker),
             handoff,
             warnings,
             metrics);
@@ -158,9 +169,7 @@ public final class SourceEngine {
       }
       deduplication.decide();
       settle();
-      metrics.holds = held.describe();
-      metrics.outcomes(delivered, metrics.getAcknowledged() - delivered + metrics.getRejected());
-      handoff.wakeAt(settlements.missing());
+      publish();
       inFlight.now(ticker.getAsLong());
       if (postponed != null) {
         tracking.mayDeliver(queue -> false);
@@ -271,31 +280,32 @@ public final class SourceEngine {
   }
 
   private void drainReports() {
-    handoff.drainReports(this::reported);
+    handoff.drainReports(
+        message -> {
+          watch.progress();
+          processor.reported(message);
+        });
+    stopped.drainWritten(processor::written);
   }
 
-  /** Connect is done with all records of a message. */
-  private void reported(InFlightMessage message) {
-    watch.progress();
-    if (message.isInKafka()) {
-      metrics.written();
-      delivered += message.deadLetter || message.replaced ? 0 : 1;
-      processor.written(message);
-      settlements.acknowledge(message);
-    } else {
-      processor.dropped(message);
-    }
-    // A dead letter's id is not remembered, so that its message can be sent again.
-    if (message.isInKafka() && !message.replaced) {
-      deduplication.succeeded(message);
-    } else {
-      deduplication.failed(message);
-    }
+  /** Tells the metrics, the handoff and the receiver what waits now. */
+  private void publish() {
+    metrics.holds = held.describe();
+    metrics.stoppedAt = stopped.describe();
+    long delivered = processor.delivered;
+    metrics.outcomes(delivered, metrics.getAcknowledged() - delivered + metrics.getRejected());
+    handoff.wakeAt(stopped.isEmpty() ? settlements.missing() : 1);
+    Set<String> paused = severalQueues ? stopped.crowding(inFlight) : Set.of();
+    receiver.pauseQueues(paused);
+    inFlight.extended = !paused.isEmpty();
   }
 
   /** A failed task settles nothing, but can still spare the next one a duplicate. */
   private void rememberIfInKafka(InFlightMessage message) {
-    if (message.isInKafka() && !message.replaced) {
+    if (!stopped.keeps(message)
+        && message.isInKafka()
+        && !message.deadLetter
+        && !message.replaced) {
       deduplication.succeeded(message);
     }
   }
@@ -371,7 +381,7 @@ public final class SourceEngine {
   private Duration untilDue() {
     return bounded(
         Math.min(
-            Math.min(deduplication.nanosToDue(), held.nanosToDue()),
+            Math.min(deduplication.nanosToDue(), Math.min(held.nanosToDue(), stopped.nanosToDue())),
             Math.min(settlements.nanosToDue(), renewal.nanosToDue())));
   }
 

@@ -71,6 +71,9 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   /** See {@link HeldMessages#describe}. Likewise. */
   volatile String holds = "";
 
+  /** See {@link StoppedQueues#describe}. Likewise. */
+  volatile String stoppedAt = "";
+
   /** Set before JMX shows it. */
   private volatile LongSupplier inDoubt = () -> 0;
 

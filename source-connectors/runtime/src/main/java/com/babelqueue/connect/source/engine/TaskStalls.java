@@ -79,11 +79,22 @@ public final class TaskStalls {
               + " s: "
               + task.getLastFailure());
     }
+    String head = PrintableText.of(task.stoppedAt);
+    if (!head.isEmpty() && task.getOldestInFlightSeconds() >= DROP_PATIENCE.toSeconds()) {
+      return new Finding(
+          Code.DROPPING,
+          "waits at "
+              + head
+              + ", since Kafka or a converter refuses its record; check the topic's permissions and"
+              + " limits and the schema registry, and set errors.log.enable=true to log the cause");
+    }
+    String holds = PrintableText.of(task.holds);
     if (task.dropping().compareTo(DROP_PATIENCE) >= 0) {
       return new Finding(
           Code.DROPPING,
           "writes nothing, since Connect drops its records, and retries their messages; check the"
-              + " schema registry and the transforms, and set errors.log.enable=true to log the cause");
+              + " schema registry and the transforms, and set errors.log.enable=true to log the cause"
+              + (holds.isEmpty() ? "" : ". It holds messages " + holds));
     }
     String topic = task.awaitedTopic;
     if (!topic.isEmpty()) {
@@ -102,7 +113,6 @@ public final class TaskStalls {
               + ": "
               + unreadable.values().iterator().next());
     }
-    String holds = PrintableText.of(task.holds);
     if (!holds.isEmpty() && task.getOldestInFlightSeconds() >= DROP_PATIENCE.toSeconds()) {
       return new Finding(
           Code.HELD, "holds messages that it cannot write " + holds + "; see the worker's log");

@@ -206,9 +206,7 @@ public final class RecordMapper implements RecordOrigin {
                 + delivery.deliveryCount()
                 + ", and the broker allows "
                 + delivery.deliveryLimit());
-    return poisonPolicy == PoisonPolicy.REJECT
-        ? new RecordMappingResult.Reject(limit)
-        : withoutHold(deadLetter(delivery, limit), delivery, limit);
+    return withoutHold(refuse(delivery, limit), delivery, limit);
   }
 
   /** Decides about a message whose record is refused while others are written. */

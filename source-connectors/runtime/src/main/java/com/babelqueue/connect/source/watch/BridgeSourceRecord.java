@@ -18,6 +18,7 @@ public final class BridgeSourceRecord extends SourceRecord {
   private final WatchedMessage message;
   private final SourceRecord content;
   private final boolean last;
+  private final int attempt;
 
   /** Whether a dead letter has taken its place; owned by the task's thread. */
   private boolean replaced;
@@ -44,6 +45,7 @@ public final class BridgeSourceRecord extends SourceRecord {
     this.message = message;
     this.content = content;
     this.last = last;
+    this.attempt = message.attempt;
   }
 
   public WatchedMessage message() {
@@ -96,6 +98,11 @@ public final class BridgeSourceRecord extends SourceRecord {
     if (content instanceof MessageRecord own) {
       own.refusedByKafka();
     }
+  }
+
+  /** Whether its message has newer records; a drop may be reported that late (CONNECT-15). */
+  public boolean isOutdated() {
+    return attempt != message.attempt;
   }
 
   public boolean isReplaced() {

@@ -49,6 +49,7 @@ public final class MessageRecord extends SourceRecord {
     this.progress = progress;
     this.deadLetter = PutAsideHeaders.areOf(content);
     progress.saw(super.value());
+    progress.letter = deadLetter;
     progress.topic = content.topic();
     progress.keylessLetter = deadLetter && content.key() == null;
   }
@@ -104,6 +105,7 @@ public final class MessageRecord extends SourceRecord {
     if (progress.step == Step.TRANSFORMS
         && (!mapper.hasTransforms() || Callers.transform().isEmpty())) {
       progress.step = Step.CONVERTERS;
+      progress.transformed = true;
     }
     return content.headers();
   }

@@ -34,6 +34,12 @@ public final class RecordProgress {
   /** Where the latest copy goes; the engine's thread reads it too. */
   volatile String topic = "";
 
+  /** Whether the latest copy is a dead letter. */
+  boolean letter;
+
+  /** Whether a copy was seen to leave the transforms. */
+  boolean transformed;
+
   /** Whether the latest copy is a dead letter without a key. */
   boolean keylessLetter;
 

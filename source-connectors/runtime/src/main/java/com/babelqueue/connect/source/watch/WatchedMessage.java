@@ -34,6 +34,9 @@ public abstract class WatchedMessage extends TrackedDelivery {
   /** Whether Connect has not gone on from that record yet. */
   volatile boolean sending;
 
+  /** How often it was given records. Written by the engine's thread while Connect has none. */
+  protected int attempt;
+
   protected WatchedMessage(Delivery delivery) {
     super(delivery);
   }
@@ -48,5 +51,17 @@ public abstract class WatchedMessage extends TrackedDelivery {
         .findFirst()
         .map(message -> message.sent)
         .map(progress -> progress.topic);
+  }
+
+  /** Whether its last record was a dead letter, also one that a transform made. */
+  public final boolean wasSentAsLetter() {
+    RecordProgress last = sent;
+    return last != null && last.letter;
+  }
+
+  /** The topic with which its last record left the transforms; null if unknown or a dead letter. */
+  public final @Nullable String destination() {
+    RecordProgress last = sent;
+    return last != null && last.transformed && !last.letter ? last.topic : null;
   }
 }

@@ -1,0 +1,205 @@
+package com.babelqueue.connect.source.engine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.Receiver;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/**
+ * Queues that take a message back after a time, and drop it at their delivery limit. One thread.
+ */
+final class LimitedQueues implements Receiver {
+  /** What is neither settled nor dropped, in order. */
+  final List<Message> messages = new ArrayList<>();
+
+  final List<Message> rejected = new ArrayList<>();
+
+  /** 0 for a broker that neither counts nor limits deliveries. */
+  int limit;
+
+  Duration timeout = Duration.ofMinutes(30);
+
+  /** Whether the timeout ends a message's lock, as on SQS, and not the connection. */
+  boolean locks;
+
+  /** Whether keys are FIFO groups, of which ten messages come at a time. */
+  boolean groups;
+
+  private final Set<String> paused = new HashSet<>();
+  private final LongSupplier ticker;
+  private long epoch;
+
+  LimitedQueues(LongSupplier ticker) {
+    this.ticker = ticker;
+  }
+
+  static final class Message {
+    final int number;
+    final String queue;
+    final String key;
+    int deliveries;
+    private Delivery delivery;
+    private long deliveredAt;
+
+    Message(int number, String queue, String key) {
+      this.number = number;
+      this.queue = queue;
+      this.key = key;
+    }
+
+    @Override
+    public String toString() {
+      return queue + "/" + key + "/" + number;
+    }
+  }
+
+  @Override
+  public void open() {
+    epoch++;
+  }
+
+  @Override
+  public List<Delivery> receive(int max, long maxBytes, Duration wait) throws BrokerException {
+    List<Delivery> taken = new ArrayList<>(late());
+    Set<String> locked = new HashSet<>();
+    for (Message message : messages) {
+      if (taken.size() == (groups ? Math.min(10, max) : max)) {
+        break;
+      }
+      if (message.delivery != null) {
+        locked.add(message.key);
+      } else if (!paused.contains(message.queue) && !(groups && locked.contains(message.key))) {
+        taken.add(deliver(message));
+      }
+    }
+    return taken;
+  }
+
+  private Delivery deliver(Message message) {
+    message.deliveries++;
+    message.deliveredAt = ticker.getAsLong();
+    String body =
+        "{\"job\":\"urn:a\",\"trace_id\":\"t\",\"data\":{},\"meta\":{\"id\":\"#%d#\",\"schema_version\":1},\"attempts\":0}"
+            .formatted(message.number);
+    message.delivery =
+        Delivery.of(message.queue, body.getBytes(UTF_8), message, epoch)
+            .messageId("m" + message.number)
+            .identity("m" + message.number)
+            .lockedGroup(groups ? message.key : null)
+            .redelivered(message.deliveries > 1)
+            .deliveryCount(limit == 0 ? 0 : message.deliveries)
+            .deliveryLimit(limit)
+            .keptAtLimit(locks)
+            .build();
+    return message.delivery;
+  }
+
+  @Override
+  public List<Delivery> late() throws BrokerException {
+    List<Message> expired =
+        messages.stream()
+            .filter(
+                one ->
+                    one.delivery != null
+                        && ticker.getAsLong() - one.deliveredAt > timeout.toNanos())
+            .toList();
+    if (!locks && !expired.isEmpty()) {
+      throw BrokerException.outage("consumer timeout", null);
+    }
+    expired.forEach(this::requeue);
+    return List.of();
+  }
+
+  private void requeue(Message message) {
+    message.delivery = null;
+    if (limit > 0 && message.deliveries >= limit) {
+      messages.remove(message);
+    }
+  }
+
+  private static boolean isValid(Delivery delivery) {
+    return delivery.equals(((Message) delivery.handle()).delivery);
+  }
+
+  private static List<Message> valid(List<Delivery> deliveries) {
+    return deliveries.stream()
+        .filter(LimitedQueues::isValid)
+        .map(one -> (Message) one.handle())
+        .toList();
+  }
+
+  @Override
+  public List<Unsettled> accept(List<Delivery> deliveries) {
+    messages.removeAll(valid(deliveries));
+    return List.of();
+  }
+
+  @Override
+  public List<Unsettled> reject(List<Delivery> deliveries, String reason) {
+    rejected.addAll(valid(deliveries));
+    return accept(deliveries);
+  }
+
+  @Override
+  public List<Unsettled> release(List<Delivery> deliveries) {
+    valid(deliveries).forEach(this::requeue);
+    return List.of();
+  }
+
+  @Override
+  public Duration lockDuration() {
+    return Duration.ofMinutes(locks ? 5 : 0);
+  }
+
+  @Override
+  public List<Unsettled> renew(List<Delivery> deliveries) {
+    return deliveries.stream()
+        .filter(one -> !isValid(one))
+        .map(one -> new Unsettled(one, "expired"))
+        .toList();
+  }
+
+  @Override
+  public void pauseQueues(Set<String> queues) {
+    paused.clear();
+    paused.addAll(queues);
+  }
+
+  @Override
+  public void close() {
+    messages.stream().filter(one -> one.delivery != null).toList().forEach(this::requeue);
+  }
+
+  @Override
+  public boolean mayBeStalled() {
+    return false;
+  }
+
+  @Override
+  public void wakeup() {}
+
+  @Override
+  public void suspend() {}
+
+  @Override
+  public List<Delivery> drain(Duration wait) {
+    return List.of();
+  }
+
+  @Override
+  public long epoch() {
+    return epoch;
+  }
+
+  @Override
+  public int settlementBatch() {
+    return 1;
+  }
+}

@@ -1,0 +1,226 @@
+package com.babelqueue.connect.source.engine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.babelqueue.connect.broker.retry.Backoff;
+import com.babelqueue.connect.source.SourceConfig;
+import com.babelqueue.connect.source.TestSourceConfig;
+import com.babelqueue.connect.source.TestTicker;
+import com.babelqueue.connect.source.engine.LimitedQueues.Message;
+import com.babelqueue.connect.source.mapping.RecordMapper;
+import com.babelqueue.connect.source.offsets.DeliveryTracking;
+import com.babelqueue.connect.source.watch.RecordWatch;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceRecord;
+
+/**
+ * A task with {@code errors.tolerance=all} on a virtual clock, between {@link LimitedQueues} and a
+ * Connect and Kafka that refuse what a test says. Each queue has a topic of its name.
+ */
+final class RefusalSimulation {
+  private static final RecordMetadata WRITTEN =
+      new RecordMetadata(new TopicPartition("any", 0), 0, 0, 0, 0, 100);
+
+  private final TestTicker ticker = new TestTicker();
+  final LimitedQueues broker = new LimitedQueues(ticker);
+  final SourceMetrics metrics = new SourceMetrics(ticker);
+  final List<Message> sent = new ArrayList<>();
+  final List<Message> records = new ArrayList<>();
+  final List<Message> letters = new ArrayList<>();
+
+  Predicate<Attempt> filtered = attempt -> false;
+  Predicate<Attempt> converterRefuses = attempt -> false;
+
+  /** Together with its whole batch. */
+  Predicate<Attempt> kafkaRefuses = attempt -> false;
+
+  /** A transform that chooses the topic of ordinary records. */
+  Function<Message, String> router = message -> message.queue;
+
+  /** Whether Connect reports a drop only with a later record (CONNECT-15). */
+  boolean transactional;
+
+  int batchSize = 50;
+  int partitions = 1;
+  int roundTrips;
+
+  /** Null while the task runs. */
+  ConnectException failure;
+
+  private final Map<String, List<Attempt>> producer = new TreeMap<>();
+  private final List<SourceRecord> unreported = new ArrayList<>();
+  private final SourceConfig config;
+  private RecordHandoff handoff;
+  private RecordWatch watch;
+  private SourceEngine engine;
+
+  /** A record on its way. */
+  record Attempt(Message message, String topic, SourceRecord record) {
+    boolean isLetter() {
+      return topic.endsWith(".dlq");
+    }
+  }
+
+  RefusalSimulation(String... pairs) {
+    Map<String, String> settings = TestSourceConfig.settings(pairs);
+    settings.putAll(Map.of("errors.tolerance", "all", "kafka.topic", "${queue}"));
+    settings.putIfAbsent("scripted.queues", "a,b");
+    // Without Connect's metrics, only this lets a filter drop a record.
+    settings.putIfAbsent("dropped.records", "settle");
+    config = new TestSourceConfig(settings);
+    start();
+  }
+
+  void start() {
+    Clock clock = Clock.systemUTC();
+    DeliveryTracking tracking = DeliveryTracking.of(config, null, null, clock);
+    failure = null;
+    handoff = new RecordHandoff(tracking, ticker);
+    watch = new RecordWatch(config, tracking);
+    engine =
+        new SourceEngine(
+            config,
+            null,
+            broker,
+            new RecordMapper(config, EngineWalk.BINDING, null, clock),
+            handoff,
+            tracking,
+            config.idempotency().deduplicator(ticker),
+            () -> new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1), () -> 0),
+            Runnable::run,
+            metrics,
+            ticker);
+  }
+
+  void stop() throws InterruptedException {
+    while (!producer.isEmpty()) {
+      respond();
+    }
+    engine.shutDown();
+  }
+
+  Message send(String queue, String key) {
+    Message message = new Message(sent.size(), queue, queue + key);
+    sent.add(message);
+    broker.messages.add(message);
+    return message;
+  }
+
+  void send(String queue, int count) {
+    for (int i = 0; i < count; i++) {
+      send(queue, "");
+    }
+  }
+
+  /** A round trip takes 5 ms, and idle time passes in growing steps. */
+  void run(Duration time) throws InterruptedException {
+    long end = ticker.getAsLong() + time.toNanos();
+    long longest = Math.min(broker.timeout.toMillis(), time.toMillis()) / 8;
+    long millis = 5;
+    while (failure == null && end - ticker.getAsLong() > 0) {
+      millis = roundTrip() ? 5 : Math.max(5, Math.min(longest, 8 * millis));
+      ticker.advance(Duration.ofNanos(Math.min(millis * 1_000_000, end - ticker.getAsLong())));
+    }
+  }
+
+  private boolean roundTrip() throws InterruptedException {
+    handoff.pollBegins();
+    engine.step();
+    engine.step();
+    List<SourceRecord> polled;
+    try {
+      polled = Objects.requireNonNullElse(handoff.take(100, Duration.ZERO), List.of());
+    } catch (ConnectException e) {
+      failure = e;
+      stop();
+      return false;
+    }
+    handoff.pollEnds();
+    if (!polled.isEmpty()) {
+      watch.watch(polled).forEach(this::convert);
+    }
+    boolean busy = !polled.isEmpty() || !producer.isEmpty();
+    do {
+      respond();
+    } while (transactional && !producer.isEmpty());
+    if (transactional) {
+      handoff.transactionEnded();
+    }
+    // The engine may hear of Kafka's responses before the next poll.
+    engine.step();
+    return busy;
+  }
+
+  /** In the order of CONNECT-28. */
+  private void convert(SourceRecord record) {
+    Message message =
+        sent.get(Integer.parseInt(new String((byte[]) record.value(), UTF_8).split("#", -1)[1]));
+    String topic = record.topic().endsWith(".dlq") ? record.topic() : router.apply(message);
+    Attempt attempt = new Attempt(message, topic, record);
+    SourceRecord routed =
+        record.newRecord(
+            topic, null, null, null, record.valueSchema(), record.value(), 0L, List.of());
+    if (!filtered.test(attempt) && routed.headers() != null && !converterRefuses.test(attempt)) {
+      Long unused = routed.timestamp();
+      producer
+          .computeIfAbsent(
+              topic + Math.floorMod(message.key.hashCode(), partitions),
+              partition -> new ArrayList<>())
+          .add(attempt);
+    } else if (transactional) {
+      unreported.add(record);
+    } else {
+      report(record, false, true);
+    }
+  }
+
+  /** Kafka responds to one batch of each partition. */
+  private void respond() {
+    roundTrips += producer.isEmpty() ? 0 : 1;
+    for (List<Attempt> waiting : producer.values()) {
+      unreported.forEach(record -> report(record, false, true));
+      unreported.clear();
+      List<Attempt> batch = waiting.subList(0, Math.min(batchSize, waiting.size()));
+      boolean taken = batch.stream().noneMatch(kafkaRefuses);
+      for (Attempt attempt : batch) {
+        if (taken) {
+          (attempt.isLetter() ? letters : records).add(attempt.message());
+        }
+        report(attempt.record(), taken, transactional);
+      }
+      batch.clear();
+    }
+    producer.values().removeIf(List::isEmpty);
+  }
+
+  private void report(SourceRecord record, boolean taken, boolean onTaskThread) {
+    if (watch.accepts(record, taken ? WRITTEN : null, onTaskThread)) {
+      handoff.report(record, taken);
+    }
+  }
+
+  /** What is neither in Kafka nor with the broker. */
+  List<Message> lost() {
+    List<Message> lost = new ArrayList<>(sent);
+    List.of(records, letters, broker.messages, broker.rejected).forEach(lost::removeAll);
+    return lost;
+  }
+
+  /** By key, what a compacted topic keeps of these. */
+  static Map<String, Message> compacted(List<Message> messages) {
+    Map<String, Message> last = new TreeMap<>();
+    messages.forEach(message -> last.put(message.key, message));
+    return last;
+  }
+}
