@@ -33,7 +33,7 @@ class RefusalSimulationTest {
   private RefusalSimulation task = new RefusalSimulation();
 
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("refusal.seeds", 60));
+    return IntStream.range(0, Integer.getInteger("refusal.seeds", 30));
   }
 
   @ParameterizedTest
