@@ -3,16 +3,21 @@ package com.babelqueue.connect.broker.redis.internal;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.JedisSocketFactory;
 import redis.clients.jedis.Protocol;
+import redis.clients.jedis.args.Rawable;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.util.RedisInputStream;
 
 /**
  * A connection that can read past large values without holding them: Redis cannot be asked for the
- * size of a list element before it sends it. A {@link SkippedValue} stands in their place. Used by
+ * size of a list element before it sends it. A {@link SkippedValue} stands in their place.
+ *
+ * <p>It also waits longer for the responses to large requests. A write returns once buffers on the
+ * way have the bytes, and giving up what the server then still receives would duplicate it. Used by
  * one thread at a time.
  */
 public class BoundedConnection extends Connection {
@@ -20,6 +25,17 @@ public class BoundedConnection extends Connection {
   private static final int ALWAYS_READ = 128;
 
   private static final int SKIP_BUFFER = 64 * 1024;
+
+  /** A network that carries so many bytes a second causes no timeout. */
+  private static final int SLOWEST_RATE = 250_000;
+
+  private static final int MOST_TRANSIT_SECONDS = 60;
+
+  /** Bytes of the requests since the last read. */
+  private long written;
+
+  /** What the socket timeout now has added for the latest requests. */
+  private int transitMillis;
 
   /** Null for no limit, as while the superclass's constructor logs in. */
   private @Nullable Long largest;
@@ -45,7 +61,27 @@ public class BoundedConnection extends Connection {
   }
 
   @Override
+  public void sendCommand(CommandArguments command) {
+    super.sendCommand(command);
+    for (Rawable argument : command) {
+      written += argument.getRaw().length;
+    }
+  }
+
+  private void allowForTransit() {
+    int millis = 1_000 * (int) Math.min(MOST_TRANSIT_SECONDS, written / SLOWEST_RATE);
+    written = 0;
+    if (millis != transitMillis) {
+      setSoTimeout(getSoTimeout() - transitMillis + millis);
+      transitMillis = millis;
+    }
+  }
+
+  @Override
   protected @Nullable Object protocolRead(RedisInputStream in) {
+    if (written > 0) {
+      allowForTransit();
+    }
     return largest == null ? Protocol.read(in) : read(in, largest);
   }
 
