@@ -324,7 +324,9 @@ final class SinkEngine {
     return backPressure.hasCapacityFor(flowing(), pipeline.blocked());
   }
 
-  /** A destination that is careful, or does not answer, is not to keep new records for others. */
+  /**
+   * A destination whose window is full, or does not answer, is not to keep new records for others.
+   */
   private Duration putWait() {
     if (pipeline.waitsForCapacity()) {
       return PUT_WAIT;
@@ -383,12 +385,13 @@ final class SinkEngine {
    * Connect calls by itself only when it has records.
    *
    * @param gathering whether this call has not waited for confirmations, in case Connect has more
-   *     records. The next one does, so that a message behind an unconfirmed one is sent at once
+   *     records. The next one does, so that a message behind an unconfirmed one is sent at once.
+   *     The same goes for a full window, for which each call waits only briefly
    */
   private void callAgain(boolean gathering) {
     if (failure.isPresent()
         || connection.hasUnreadAnswers()
-        || (gathering && pipeline.waitsForConfirmations())) {
+        || (pipeline.waitsForConfirmations() && (gathering || !pipeline.waitsForCapacity()))) {
       nextCall.atOnce();
     } else if (hasPendingWork()) {
       nextCall.soon();

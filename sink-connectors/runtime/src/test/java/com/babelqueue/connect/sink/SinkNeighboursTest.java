@@ -67,7 +67,7 @@ class SinkNeighboursTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "1s,2s"})
-  void aSlowQueueGetsOneMessageAtATimeAndCostsNoAttempt(String tiers) {
+  void aSlowQueueKeepsANarrowWindowAndCostsNoAttempt(String tiers) {
     walk =
         SinkWalk.writingTo(kafka, "message.format", "raw", "retry.tiers", tiers)
             .open(Records.ORDERS_0);
@@ -86,7 +86,7 @@ class SinkNeighboursTest {
     }
     assertThat(walk.sender.holds)
         .isEqualTo(IntStream.range(0, 3_000).mapToObj(i -> "orders:" + i).toList());
-    assertThat(walk.sender.calls.stream().skip(1)).allMatch(call -> call.size() == 1);
+    assertThat(walk.sender.calls.stream().skip(2)).allMatch(call -> call.size() <= 10);
     assertThat(kafka.holds).isEmpty();
   }
 

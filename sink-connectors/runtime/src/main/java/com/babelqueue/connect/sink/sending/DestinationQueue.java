@@ -35,7 +35,7 @@ final class DestinationQueue {
   private final boolean holdsBack;
 
   private final SendOrder waiting = new SendOrder();
-  private final SendWindow window = new SendWindow();
+  private final SendWindow window;
 
   private int waitingMessages;
   private long waitingBytes;
@@ -66,6 +66,7 @@ final class DestinationQueue {
 
   DestinationQueue(String name, DestinationHistory history, Backoff backoff, boolean holdsBack) {
     this.history = history;
+    this.window = history.window;
     this.name = name;
     this.backoff = backoff;
     this.holdsBack = holdsBack;
@@ -128,14 +129,11 @@ final class DestinationQueue {
     blocked = false;
     progressing = true;
     backoff.reset();
-    window.succeeded();
   }
 
   /** Whether its head may be sent, if there is capacity. */
   boolean isSendable(long now) {
-    if (waiting.isEmpty()
-        || !window.isOpen(inFlight)
-        || (inFlight > 0 && !holdsBack && history.isNearlyFull(now))) {
+    if (waiting.isEmpty() || !window.isOpen(inFlight)) {
       return false;
     }
     if (held) {
@@ -187,7 +185,10 @@ final class DestinationQueue {
    * Whether it refuses messages, takes them only as its consumers make space, or does not respond.
    */
   boolean isBlocked(long now) {
-    return blocked || history.isNearlyFull(now) || (inFlight > 0 && now - sentAt >= SILENCE);
+    return blocked
+        || recoverUpTo != NOT_RECOVERING
+        || window.isNarrowed()
+        || (inFlight > 0 && now - sentAt >= SILENCE);
   }
 
   /** A message that failed is not sent again, and so what is behind it has no reason to wait. */

@@ -150,6 +150,8 @@ final class DestinationQueues {
   void cameBack(PendingMessage pending) {
     DestinationQueue queue = queue(pending);
     queue.cameBack(pending);
+    // Also for what goes to a retry or dead-letter topic, which a narrow window would only slow.
+    queue.history.window.succeeded();
     dropIfIdle(queue);
   }
 

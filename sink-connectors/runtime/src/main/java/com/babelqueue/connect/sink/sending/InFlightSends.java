@@ -27,7 +27,10 @@ final class InFlightSends {
   private final boolean shared;
 
   private final SinkMetrics metrics;
-  private final SendWindow window = new SendWindow();
+
+  /** Narrow only after a lost connection, so that {@link Suspects} sees one message alone. */
+  private final SendWindow window = new SendWindow(SendWindow.WIDE);
+
   private final Set<SendAttempt> attempts = new LinkedHashSet<>();
   private long bytes;
 

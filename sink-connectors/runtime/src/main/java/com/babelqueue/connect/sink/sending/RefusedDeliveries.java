@@ -73,9 +73,6 @@ final class RefusedDeliveries {
     long now = ticker.getAsLong();
     DestinationHistory history = queues.history(pending);
     boolean toTier = errant.haveRetryTopics() && !history.tookWithin(patience(pending), now);
-    if (!toTier) {
-      history.refused(now);
-    }
     refused(pending, error, chooser == Chooser.RECORD, toTier);
   }
 
