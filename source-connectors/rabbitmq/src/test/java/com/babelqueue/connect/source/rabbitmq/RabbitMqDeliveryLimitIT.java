@@ -88,6 +88,37 @@ class RabbitMqDeliveryLimitIT {
         "3");
   }
 
+  /**
+   * A compacted topic refuses all records without a key. Restarts stand in for consumer timeouts.
+   */
+  @Test
+  void refusedMessagesBecomeDeadLettersBeforeTheLimit() throws Exception {
+    String name = "all-refused";
+    fixture.broker().createQueue(name, Map.of("x-queue-type", "quorum", "x-delivery-limit", 4));
+    fixture.kafka().createTopic(name, 1, Map.of("cleanup.policy", "compact"));
+    fixture.kafka().createTopic(name + ".dlq", 1, Map.of());
+    fixture.broker().send(name, Envelopes.range(0, 100));
+    fixture
+        .rest()
+        .put(
+            name,
+            ConnectFixture.sourceSettings(fixture.broker(), name, name, "errors.tolerance", "all"));
+
+    for (int restarts = 0; restarts < 2; restarts++) {
+      fixture.rest().awaitRunning(name, 1, ConnectFixture.LIMIT);
+      Await.until(
+          "all are refused",
+          ConnectFixture.LIMIT,
+          () -> TaskCounters.of(name).get("Dropped") instanceof Long dropped && dropped > 100);
+      fixture.rest().restartTask(name, 0);
+    }
+
+    assertThat(fixture.records(name + ".dlq", 100))
+        .map(letter -> new String(letter.value(), UTF_8))
+        .containsExactlyInAnyOrderElementsOf(Envelopes.range(0, 100));
+    fixture.rest().delete(name);
+  }
+
   /** The others run while Kafka is slow for this one. */
   @Test
   @Order(1)

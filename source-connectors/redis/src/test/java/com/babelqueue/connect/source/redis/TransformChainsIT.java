@@ -174,9 +174,14 @@ class TransformChainsIT {
 
     Await.until("the queue is empty", LIMIT, () -> broker.unsettled(name) == 0);
 
-    assertThat(values(name))
-        .containsExactlyInAnyOrderElementsOf(
-            bodies.stream().filter(body -> !body.endsWith("x")).toList());
+    List<String> written = values(name);
+    // What Kafka took behind a refused batch is written again.
+    assertThat(
+            IntStream.range(0, written.size())
+                .filter(
+                    at -> !value.equals("compact") || written.lastIndexOf(written.get(at)) == at)
+                .mapToObj(written::get))
+        .containsExactlyElementsOf(bodies.stream().filter(body -> !body.endsWith("x")).toList());
     assertThat(values(name + ".dlq"))
         .containsExactlyInAnyOrderElementsOf(
             bodies.stream().filter(body -> body.endsWith("x")).toList());
