@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.pulsar;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.Causes;
 import com.babelqueue.connect.broker.pulsar.PulsarClients;
 import com.babelqueue.connect.broker.pulsar.PulsarTopic;
 import com.babelqueue.connect.broker.pulsar.internal.ClientQueue;
@@ -17,10 +18,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.PulsarClient;
+import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.common.api.EncryptionContext;
 import org.jspecify.annotations.Nullable;
@@ -121,11 +124,18 @@ final class PulsarSession implements PushReceiver.Session {
       try {
         subscription.await(clients, OPEN_LIMIT);
       } catch (BrokerException e) {
-        throw e.isRetriable() ? e : e.ofQueue(topic);
+        throw !e.isRetriable() || timedOutAlone(e) ? e.ofQueue(topic) : e;
       }
       subscription.warnIfEmpty();
     }
     clients.failures().prove();
+  }
+
+  /** No probe subscribes, so only this shows that one topic does not respond while others do. */
+  private boolean timedOutAlone(BrokerException failure) {
+    return (Causes.find(failure, TimeoutException.class).isPresent()
+            || Causes.find(failure, PulsarClientException.TimeoutException.class).isPresent())
+        && subscriptions.stream().anyMatch(other -> other.isSubscribed() && other.isConnected());
   }
 
   /** Begins to subscribe, without permits. */
