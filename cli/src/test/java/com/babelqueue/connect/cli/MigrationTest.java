@@ -89,7 +89,7 @@ class MigrationTest {
     @ibm | kafka.key=header:keyValue kafka.timestamp=message transforms=
     @cloud=RabbitMQSource @rabbit | kafka.key=id key.converter=@text kafka.api.secret=
     @camel.aws2sqs.CamelAws2sqsSinkConnector camel.sink.url=aws2-sqs://q?delaySeconds=5&secretKey=RAW(a+b&c) camel.sink.endpoint.region=unread camel.component.aws2-sqs.configuration.region=EU_WEST_1 \
-    | sqs.queue=q message.delay.ms=5000 sqs.secret.access.key=a+b&c sqs.region=eu-west-1
+    | sqs.queue=q sqs.pack=false message.delay.ms=5000 sqs.secret.access.key=a+b&c sqs.region=eu-west-1
     @camel.awssqssource.CamelAwssqssourceSourceConnector camel.kamelet.aws-sqs-source.queueNameOrArn=q key.converter= | sqs.queues=q kafka.key=
     @camel.springrabbitmqsource.CamelSpringrabbitmqsourceSourceConnector camel.kamelet.spring-rabbitmq-source.host=h camel.kamelet.spring-rabbitmq-source.queues=q | rabbitmq.addresses=h:5672 rabbitmq.queues=q
     @camel.azureservicebussink.CamelAzureservicebussinkSinkConnector camel.kamelet.azure-servicebus-sink.topicOrQueueName=q camel.kamelet.azure-servicebus-sink.connectionString=${env:C} \

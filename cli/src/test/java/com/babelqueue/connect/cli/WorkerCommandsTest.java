@@ -437,6 +437,32 @@ class WorkerCommandsTest {
     assertThat(printed.contains("no longer")).isEqualTo(words.contains("no longer"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "Source, rabbitmq.queue, rabbitmq.queues, orders, false",
+    "Source, rabbitmq.queue, rabbitmq.queues, refunds, true",
+    "Sink, rabbitmq.routing.key, rabbitmq.queue, orders, false"
+  })
+  void aSwitchFromAnotherProjectWarnsOnlyOfAQueueThatIsLeftOut(
+      String direction, String theirs, String ours, String queue, boolean warns)
+      throws IOException {
+    response =
+        "{\"name\":\"n\",\"connector.class\":\"other.RabbitMQ%sConnector\",\"%s\":\"orders\"}"
+            .formatted(direction, theirs);
+    validation = "{\"configs\":[]}";
+    Path file =
+        Files.writeString(
+            folder.resolve("n.json"),
+            "{\"connector.class\":\"RabbitMq%s\",\"%s\":\"%s\"}".formatted(direction, ours, queue));
+
+    String printed =
+        InProcess.piped("apply", file, "--worker", url, "--timeout", "2m", "--wait", "1s")
+            .toString();
+
+    assertThat(printed).contains(theirs + ": orders -> (not set)");
+    assertThat(printed.contains("no longer")).isEqualTo(warns);
+  }
+
   @Test
   void anUnassignedTaskIsAStall() {
     listSources(1, "redis.uri", "redis://one");

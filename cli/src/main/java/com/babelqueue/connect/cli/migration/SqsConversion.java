@@ -17,6 +17,9 @@ final class SqsConversion {
     conversion.set(conversion.source ? "sqs.queues" : "sqs.queue", queue);
     if (conversion.source) {
       conversion.set("sqs.unwrap.sns", "false");
+    } else {
+      // What SQS refuses never arrived, and the queue's consumers could not unpack it.
+      conversion.set("sqs.pack", "false");
     }
     conversion.note(
         "Before the switch, allow sqs:GetQueueAttributes"

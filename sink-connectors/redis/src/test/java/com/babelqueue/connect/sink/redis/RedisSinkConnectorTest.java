@@ -65,6 +65,14 @@ class RedisSinkConnectorTest {
         .hasSize(problems);
   }
 
+  @Test
+  void onlyLaravelsQueuesTakeADelay() {
+    String key = "message.delay.ms";
+    assertThat(errors("validate.connection", "false", key, "1000")).containsOnlyKeys(key);
+    assertThat(errors("validate.connection", "false", key, "1000", "redis.laravel", "true"))
+        .isEmpty();
+  }
+
   private static Map<String, List<String>> errors(String... pairs) {
     Map<String, String> props = broker.sink("orders", broker.address());
     props.put("name", "bridge");
