@@ -243,6 +243,16 @@ class MigrationTest {
   }
 
   @Test
+  void anEmptyNameInYamlIsNoName() throws IOException {
+    Path file =
+        Files.writeString(folder.resolve("old.yaml"), RESOURCE.replace("name: out", "name:"));
+
+    assertThat(InProcess.piped("init", "--from", file).failure(1)).contains("--name");
+    assertThat(InProcess.piped("init", "--from", file, "--name", "out").exits(0).out())
+        .contains("name: \"out\"");
+  }
+
+  @Test
   void aYamlAliasIsNotTakenForItsName() throws IOException {
     String old =
         RESOURCE

@@ -125,7 +125,10 @@ final class StrimziResource {
 
   private void replace(Node node, String value, String written) {
     if (!(node instanceof ScalarNode scalar && scalar.getValue().equals(value))) {
-      edits.add(new Edit(offset(node.getStartMark()), end(node), written));
+      int start = offset(node.getStartMark());
+      // A missing value has its place right behind the colon.
+      edits.add(
+          new Edit(start, Math.max(start, end(node)), end(node) > start ? written : " " + written));
     }
   }
 

@@ -141,7 +141,7 @@ public final class ConnectorFile {
     JsonNode spec = resource.path("spec");
     Map<String, String> settings =
         spec.has("config") ? settings(file, spec.path("config")) : new LinkedHashMap<>();
-    settings.put("name", resource.path("metadata").path("name").asText());
+    settings.put("name", resource.path("metadata").path("name").asText(""));
     settings.put(CLASS, spec.path("class").asText());
     if (spec.has("tasksMax")) {
       settings.put("tasks.max", spec.path("tasksMax").asText());
