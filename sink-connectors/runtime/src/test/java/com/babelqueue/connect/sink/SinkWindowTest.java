@@ -1,0 +1,123 @@
+package com.babelqueue.connect.sink;
+
+import static com.babelqueue.connect.sink.Records.ORDERS_0;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * A bounded queue on a virtual clock, whose consumer takes messages once a second. Each refusal is
+ * an extra copy for the other queues of a fanout exchange.
+ */
+class SinkWindowTest {
+  private static final int UNLIMITED = 1_000_000;
+
+  private final Deque<Response> responses = new ArrayDeque<>();
+  private final SinkWalk walk =
+      SinkWalk.over("message.format", "raw", TestSinkConfig.DESTINATION, "orders").open(ORDERS_0);
+  private final long start = walk.metrics.now();
+  private int roundTrip = 20;
+  private int capacity = UNLIMITED;
+  private int consumedPerSecond;
+  private long second;
+  private long depth;
+  private long position;
+  private int taken;
+  private int refused;
+
+  SinkWindowTest() {
+    walk.sender.reaction = this::publish;
+    walk.whileWaiting = () -> pass(responses.isEmpty() ? 0 : responses.element().due() - now());
+  }
+
+  /** The last two columns are what release 1.1.0 takes in this simulation. */
+  @ParameterizedTest
+  @CsvSource({
+    "500, 500, 20, 3000, 57071, 2003",
+    "500, 500, 20, 20000, 110731, 2497",
+    "500, 500, 1, 20000, 43888, 1158",
+    "500, 100, 20, 5000, 77561, 2199",
+    "50, 50, 20, 3000, 76594, 2165"
+  })
+  void aBoundedQueueIsKeptBusyWithFewCopies(
+      int length, int perSecond, int distance, int records, long millis, int copies) {
+    capacity = length;
+    consumedPerSecond = perSecond;
+    roundTrip = distance;
+
+    assertThat(deliver(records)).isLessThan(millis);
+    assertThat(refused).isLessThan(copies);
+  }
+
+  @Test
+  void withoutRefusalsTheWindowOpensOnceAndStaysOpen() {
+    assertThat(deliver(10_000) / roundTrip).as("round trips, five at best").isLessThan(12);
+    pass(3_600_000);
+
+    assertThat(deliver(2_000) / roundTrip).isLessThan(5);
+  }
+
+  @Test
+  void theWindowStaysNarrowBetweenBurstsAndOpensWhenRefusalsEnd() {
+    capacity = 100;
+    consumedPerSecond = 100;
+    deliver(300);
+    pass(3_600_000);
+    refused = 0;
+    deliver(300);
+    assertThat(refused).isLessThan(50);
+
+    capacity = UNLIMITED;
+    deliver(20_000);
+
+    assertThat(deliver(2_000) / roundTrip).isLessThan(15);
+  }
+
+  /** Calls the task as Connect does until so many more records are confirmed; the ms that took. */
+  private long deliver(int records) {
+    long begun = now();
+    long end = position + records;
+    while (walk.metrics.getSent() < end) {
+      assertThat(now() - begun).as("it ends within an hour").isLessThan(3_600_000);
+      long to = walk.context.paused.isEmpty() ? Math.min(end, position + 500) : position;
+      pass(to > position ? 1 : Math.max(1, walk.context.timeout));
+      walk.put(
+          LongStream.range(position, to).mapToObj(i -> Records.raw(ORDERS_0, i, "m")).toList());
+      position = to;
+    }
+    assertThat(taken).isEqualTo(end);
+    return now() - begun;
+  }
+
+  private void publish(Send send) {
+    depth = Math.max(0, depth - (now() / 1_000 - second) * consumedPerSecond);
+    second = now() / 1_000;
+    if (depth < capacity) {
+      depth++;
+      taken++;
+      responses.add(new Response(now() + roundTrip, send::sent));
+    } else {
+      refused++;
+      responses.add(new Response(now() + roundTrip, () -> send.refused("nacked", "full")));
+    }
+  }
+
+  private void pass(long millis) {
+    walk.pass(Duration.ofMillis(Math.max(0, millis)));
+    while (!responses.isEmpty() && responses.element().due() <= now()) {
+      responses.remove().report().run();
+    }
+  }
+
+  private long now() {
+    return (walk.metrics.now() - start) / 1_000_000;
+  }
+
+  private record Response(long due, Runnable report) {}
+}
