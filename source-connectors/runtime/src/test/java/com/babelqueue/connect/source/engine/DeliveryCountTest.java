@@ -3,7 +3,6 @@ package com.babelqueue.connect.source.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.retry.Reconnector;
-import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.source.TestEnvelopes;
 import java.time.Duration;
@@ -13,7 +12,6 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 
 /** The task does not spend a message's deliveries (SOURCE-14, SOURCE-15). */
-@SystemTest
 class DeliveryCountTest {
   private static final String GOOD = TestEnvelopes.numbered(1);
   private static final int LIMIT = 8;
