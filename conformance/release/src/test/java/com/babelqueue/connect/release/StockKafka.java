@@ -264,7 +264,6 @@ final class StockKafka implements AutoCloseable {
   private static List<String> jvmOptions(String main) {
     List<String> options = new ArrayList<>(ConnectWorkerProcess.FRUGAL);
     options.add("-Xmx512m");
-    options.addAll(ChildProcess.jvmOptionsOfMachine());
     // A worker verifies the bytecode of our plugins.
     if (!main.endsWith(".ConnectDistributed")) {
       options.add("-XX:-PrintWarnings");

@@ -76,12 +76,6 @@ public final class ChildProcess {
         .findFirst();
   }
 
-  /** What {@code test.jvm.option} in the root POM gives the JVMs of tests. */
-  public static List<String> jvmOptionsOfMachine() {
-    String option = System.getProperty("test.jvm.option", "");
-    return option.isEmpty() ? List.of() : List.of(option);
-  }
-
   /** Whether it still runs. */
   public boolean isAlive() {
     return process.isAlive();

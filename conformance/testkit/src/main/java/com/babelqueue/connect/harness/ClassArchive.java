@@ -52,7 +52,6 @@ public final class ClassArchive {
   /** The beginning of the JVM's command line, with its class path, for the caller to add to. */
   public List<String> java() {
     List<String> line = new ArrayList<>(List.of(JAVA, argumentFile(classPath)));
-    line.addAll(ChildProcess.jvmOptionsOfMachine());
     if (archive != null) {
       line.add(
           Files.exists(archive)
