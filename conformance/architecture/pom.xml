@@ -5,9 +5,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>com.babelqueue</groupId>
-    <artifactId>babelqueue-kafka-connect</artifactId>
+    <artifactId>babelqueue-connect-build-parent</artifactId>
     <version>${revision}</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../build-parent/pom.xml</relativePath>
   </parent>
   <artifactId>babelqueue-connect-architecture</artifactId>
   <name>BabelQueue Connect: rules that keep the rooms apart</name>

@@ -5,9 +5,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>com.babelqueue</groupId>
-    <artifactId>babelqueue-kafka-connect</artifactId>
+    <artifactId>babelqueue-connect-build-parent</artifactId>
     <version>${revision}</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../build-parent/pom.xml</relativePath>
   </parent>
   <artifactId>babelqueue-connect-costs</artifactId>
   <name>BabelQueue Connect: wall and CPU time of test classes and build steps</name>
@@ -18,13 +18,6 @@
 
   <!-- .ci/measure puts these classes into Maven's JVM and into those of the tests. -->
   <dependencies>
-    <!-- For SharedLinter; first, so that its versions of shared libraries win. -->
-    <dependency>
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_core</artifactId>
-      <version>${errorprone.version}</version>
-      <scope>runtime</scope>
-    </dependency>
     <dependency>
       <groupId>org.apache.maven</groupId>
       <artifactId>maven-core</artifactId>

@@ -5,9 +5,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>com.babelqueue</groupId>
-    <artifactId>babelqueue-kafka-connect</artifactId>
+    <artifactId>babelqueue-connect-build-parent</artifactId>
     <version>${revision}</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../build-parent/pom.xml</relativePath>
   </parent>
   <artifactId>babelqueue-connect-release</artifactId>
   <name>BabelQueue Connect: files of a release</name>
@@ -243,6 +243,7 @@
     <profile>
       <id>release</id>
       <properties>
+        <tags.excluded>${tags.repeated}</tags.excluded>
         <maven.test.skip>${skipTests}</maven.test.skip>
         <spotless.check.skip>${skipTests}</spotless.check.skip>
       </properties>

@@ -5,9 +5,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>com.babelqueue</groupId>
-    <artifactId>babelqueue-kafka-connect</artifactId>
+    <artifactId>babelqueue-connect-build-parent</artifactId>
     <version>${revision}</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../build-parent/pom.xml</relativePath>
   </parent>
   <artifactId>babelqueue-connect-testkit</artifactId>
   <name>BabelQueue Connect: Kafka, worker and brokers for tests, and what every connector must hold</name>
@@ -66,7 +66,7 @@
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
   </dependencies>
 </project>

@@ -8,10 +8,9 @@ import org.apache.qpid.server.SystemLauncher;
 
 /**
  * Qpid Broker-J inside this JVM, in memory: AMQP 0-9-1 where there is no RabbitMQ. It has no quorum
- * queues and no {@code x-dead-letter-exchange}, and refuses to run on Java 24 and later.
+ * queues and no {@code x-dead-letter-exchange}.
  */
 final class EmbeddedQpid {
-  private static final int FIRST_JAVA_WITHOUT_SECURITY_MANAGER = 24;
   private static final String CONFIGURATION =
       """
       {
@@ -41,17 +40,7 @@ final class EmbeddedQpid {
 
   private EmbeddedQpid() {}
 
-  static boolean canRun() {
-    return Runtime.version().feature() < FIRST_JAVA_WITHOUT_SECURITY_MANAGER;
-  }
-
   static RabbitMqServer start() {
-    if (!canRun()) {
-      throw new HarnessException(
-          "the embedded Qpid Broker-J does not run on Java "
-              + Runtime.version().feature()
-              + ": install rabbitmq-server or use Java 17");
-    }
     int port = FreePorts.next();
     TempDirectory directory = TempDirectory.create("qpid");
     SystemLauncher launcher = new SystemLauncher();

@@ -77,7 +77,6 @@ public class RabbitMqTestBroker implements TestBroker {
   /** Starts the embedded broker, whatever else there is. */
   public static RabbitMqTestBroker startStandIn() {
     BrokerChoice.assumeBrokers();
-    Assumptions.assumeTrue(EmbeddedQpid.canRun(), "Qpid Broker-J does not run on this Java");
     return new RabbitMqTestBroker(EmbeddedQpid.start());
   }
 

@@ -4,14 +4,19 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- The parent of the root POM. There, any of these profiles would switch the profile `modules` off. -->
-  <groupId>com.babelqueue</groupId>
-  <artifactId>babelqueue-connect-test-tiers</artifactId>
-  <version>1</version>
+  <parent>
+    <groupId>com.babelqueue</groupId>
+    <artifactId>babelqueue-kafka-connect</artifactId>
+    <version>${revision}</version>
+  </parent>
+  <!-- The parent of every module with code. In the root POM, any of these profiles would switch the profile `modules` off. -->
+  <artifactId>babelqueue-connect-build-parent</artifactId>
   <packaging>pom</packaging>
-  <name>BabelQueue Connect: which tests a build runs</name>
+  <name>BabelQueue Connect: which checks and tests a build runs</name>
 
   <properties>
+    <!-- Before anything is compiled or tested, which takes minutes. -->
+    <formatter.phase>process-sources</formatter.phase>
     <!-- JUnit tags. Inherited tests that another class runs: see OnOneBroker and PerClient. -->
     <tags.repeated>(one-broker &amp; (variant | !reference)) | (per-client &amp; variant)</tags.repeated>
     <tags.excluded>system | ${tags.repeated}</tags.excluded>
@@ -22,24 +27,27 @@
     <release.tests.skip>true</release.tests.skip>
   </properties>
 
-  <build>
-    <pluginManagement>
-      <plugins>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-clean-plugin</artifactId>
-          <version>3.4.0</version>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.3</version>
-        </plugin>
-      </plugins>
-    </pluginManagement>
-  </build>
-
   <profiles>
+    <!-- The formatter and the linter use the compiler's internals, and their versions that still run on JDK 17 end at
+         JDK 24 and 25. A newer JDK builds without them. .ci/run insists on both. -->
+    <profile>
+      <id>no-formatter</id>
+      <activation>
+        <jdk>[25,)</jdk>
+      </activation>
+      <properties>
+        <formatter.phase>none</formatter.phase>
+      </properties>
+    </profile>
+    <profile>
+      <id>no-linter</id>
+      <activation>
+        <jdk>[26,)</jdk>
+      </activation>
+      <properties>
+        <errorprone>-g</errorprone>
+      </properties>
+    </profile>
     <profile>
       <id>release</id>
       <properties>
