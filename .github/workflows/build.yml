@@ -24,7 +24,7 @@ jobs:
           # The upgrade test builds the last release from its commit.
           fetch-depth: 0
       - uses: ./.github/actions/cache
-      - name: Run all tests
+      - name: Run the gate
         # Below the job's limit, so that the logs of a run that hangs are kept too.
         timeout-minutes: 80
         run: PATH="$PATH:$CONDA/bin" JAVA_HOME="$JAVA_HOME_17_X64" .ci/run
@@ -39,6 +39,64 @@ jobs:
           name: release
           path: conformance/release/target/release
           if-no-files-found: error
+
+  list-suites:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - id: list
+        run: echo "names=$(.ci/suite | jq -Rnc '[inputs]')" >> "$GITHUB_OUTPUT"
+
+  suite:
+    needs: list-suites
+    runs-on: ubuntu-24.04
+    timeout-minutes: 50
+    strategy:
+      fail-fast: false
+      matrix:
+        name: ${{ fromJSON(needs.list-suites.outputs.names) }}
+    env:
+      SUITE: ${{ matrix.name }}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/cache
+      - name: Run the suite
+        timeout-minutes: 40
+        run: PATH="$PATH:$CONDA/bin" JAVA_HOME="$JAVA_HOME_17_X64" .ci/suite "$SUITE"
+      - uses: ./.github/actions/logs
+        if: always()
+        with:
+          name: logs-${{ matrix.name }}
+
+  guarantees:
+    needs: [verify, suite]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: read
+      actions: read
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/cache
+      - name: Collect the reports of the gate and the suites
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          gh run download "$GITHUB_RUN_ID" --pattern 'logs*' --dir "$RUNNER_TEMP/logs"
+          for folder in "$RUNNER_TEMP"/logs/*; do cp -r "$folder/." .; done
+      - name: Check that the tests of each guarantee have run
+        run: >-
+          JAVA_HOME="$JAVA_HOME_17_X64" mvn -B -ntp -pl conformance/report -am test -Dconformance.partial
+          -Dtest=GuaranteeTableTest -Dsurefire.failIfNoSpecifiedTests=false
 
   # Built by each Java that is supported, and tried with it in stock workers of Kafka 3.7, 3.9 and 4.x.
   stock-workers:
@@ -58,9 +116,9 @@ jobs:
       - name: Install what the tests need
         run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends rabbitmq-server redis-server prometheus
       - name: Build
-        run: JAVA_HOME="${!JDK}" mvn -B -ntp -T 2 -DskipTests -Derrorprone=-g -Dspotless.check.skip install
+        run: JAVA_HOME="${!JDK}" mvn -B -ntp -T 2 -DskipTests install
       - name: Make a release and try it
-        run: JAVA_HOME="${!JDK}" mvn -B -ntp -Prelease -Derrorprone=-g -Dspotless.check.skip -pl conformance/release verify
+        run: JAVA_HOME="${!JDK}" mvn -B -ntp -Prelease -pl conformance/release verify
       - uses: ./.github/actions/logs
         if: always()
         with:

@@ -8,8 +8,12 @@ permissions:
   contents: read
 
 jobs:
+  # The gate and every suite.
   build:
     uses: ./.github/workflows/build.yml
+    permissions:
+      contents: read
+      actions: read
 
   # Builds nothing: these are the files that the tests have run.
   release:

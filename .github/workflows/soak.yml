@@ -20,7 +20,12 @@ jobs:
       - uses: ./.github/actions/cache
       - name: Run all tests in their long form, with a new seed
         timeout-minutes: 330
-        run: PATH="$PATH:$CONDA/bin" JAVA_HOME="$JAVA_HOME_17_X64" .ci/run -Psoak -Dchaos.seed="$GITHUB_RUN_ID"
+        run: |
+          export PATH="$PATH:$CONDA/bin" JAVA_HOME="$JAVA_HOME_17_X64"
+          mapfile -t suites < <(.ci/suite)
+          .ci/run -Psoak -Dchaos.seed="$GITHUB_RUN_ID" || status=$?
+          .ci/suite "${suites[@]}" -Psoak -Dchaos.seed="$GITHUB_RUN_ID"
+          exit "${status:-0}"
       - uses: ./.github/actions/logs
         if: always()
         with:

@@ -3,6 +3,7 @@ package com.babelqueue.connect.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ChildProcess;
 import com.babelqueue.connect.harness.RecordText;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * with the commands of docs/exactly-once.md. Once Kafka is fixed this fails: name the fixed version
  * on that page then.
  */
+@SystemTest
 class HangingTransactionIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final Pattern COMMANDS = Pattern.compile("(?s)```sh\\n(.*?)```");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.Stage;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ChildProcess;
 import com.babelqueue.connect.harness.ConnectRest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * killed. It runs on the 3.x versions, since the newest Kafka has KAFKA-20734 ({@link
  * HangingTransactionIT}).
  */
+@SystemTest
 class KafkaRestartIT {
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final String TOPIC = "orders";

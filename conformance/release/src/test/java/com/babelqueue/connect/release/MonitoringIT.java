@@ -3,6 +3,7 @@ package com.babelqueue.connect.release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ChildProcess;
 import com.babelqueue.connect.harness.FreePorts;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * bridge has no topic, and one alert names it. The worker has its plugins where the images that
  * Strimzi builds have them.
  */
+@SystemTest
 class MonitoringIT {
   private static final Path FILES =
       Path.of(System.getProperty("babelqueue.root"), "config-examples", "monitoring");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.Stage;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ChildProcess;
 import com.babelqueue.connect.harness.PluginJar;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The tuning guide's settings for a distant Kafka, while partitions are added and their leader
  * dies.
  */
+@SystemTest
 class ProducerTuningIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final int STEP = 500;

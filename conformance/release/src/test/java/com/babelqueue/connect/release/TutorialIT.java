@@ -3,6 +3,7 @@ package com.babelqueue.connect.release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ChildProcess;
 import com.babelqueue.connect.harness.FreePorts;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that they print what the page shows below them. Here the servers have free ports, timeouts are
  * longer, and a folder made of Kafka's published jars takes the place of the download.
  */
+@SystemTest
 class TutorialIT {
   private static final Path KAFKA = StockKafka.advised();
   private static final Duration LIMIT = Duration.ofMinutes(3);

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
  * What strikes a {@link Deployment}, in this order. The orderly ones allow a source no duplicate,
  * and come first so that none of another fault can reach them.
  */
-enum Fault {
+public enum Fault {
   /** The connectors start on a backlog, in which large messages follow small ones. */
   BACKLOG,
   RESTART,
@@ -54,7 +54,7 @@ enum Fault {
   }
 
   /** Kafka is not restarted under transactions: its version has KAFKA-20734. */
-  boolean strikes(boolean exactlyOnce) {
+  public boolean strikes(boolean exactlyOnce) {
     return exactlyOnce
         ? this != KAFKA_RESTART && this != CHAOS && this != QUEUE_LOST
         : !crashesBroker();

@@ -36,8 +36,18 @@ record TestResult(String module, String type, String name, String reason) {
 
   /** Those of all modules below a root, in the reports that were written since then. */
   static List<TestResult> collect(Path root, Instant since) throws IOException {
+    return collect(root, since, ".xml");
+  }
+
+  /** Those of a suite, whose name {@code .ci/suite} appends to its reports and their classes. */
+  static List<TestResult> ofSuite(Path root, String suite) throws IOException {
+    return collect(root, Instant.MIN, "-suite-" + suite + ".xml");
+  }
+
+  private static List<TestResult> collect(Path root, Instant since, String ending)
+      throws IOException {
     List<TestResult> results = new ArrayList<>();
-    for (Path report : BuildFiles.find(root, "-reports", ".xml")) {
+    for (Path report : BuildFiles.find(root, "-reports", ending)) {
       if (report.getFileName().toString().startsWith("TEST-")
           && !Files.getLastModifiedTime(report).toInstant().isBefore(since)) {
         Path module = root.relativize(report.getParent().getParent().getParent());
@@ -57,7 +67,7 @@ record TestResult(String module, String type, String name, String reason) {
       while (xml.hasNext()) {
         String element = xml.next() == XMLStreamReader.START_ELEMENT ? xml.getLocalName() : "";
         if (element.equals("testcase")) {
-          type = attribute(xml, "classname").replaceFirst(".*\\.", "");
+          type = attribute(xml, "classname").replaceAll(".*\\.|\\(suite-.*", "");
           name = attribute(xml, "name");
           results.add(new TestResult(module, type, name, ""));
         } else if (element.equals("skipped")) {

@@ -67,7 +67,7 @@ class BuildOrderTest {
                     .allMatch(released));
   }
 
-  private static Stream<Path> modulesBelow(Path folder) {
+  static Stream<Path> modulesBelow(Path folder) {
     return MODULE
         .matcher(text(folder.resolve("pom.xml")))
         .results()

@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import com.babelqueue.connect.contract.Fault;
 import com.babelqueue.connect.contract.SystemTest;
+import com.babelqueue.connect.harness.SuiteTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
@@ -18,7 +21,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** Holds docs/development/guarantees.md against the reports of this build. */
+/**
+ * Holds docs/development/guarantees.md against the test reports in this checkout. In the gate, a
+ * test also counts if JUnit has found it and left it to a suite.
+ */
 @SystemTest
 class GuaranteeTableTest {
   private static final Path ROOT = Path.of(System.getProperty("babelqueue.root"));
@@ -29,7 +35,10 @@ class GuaranteeTableTest {
 
   @TestFactory
   Stream<DynamicTest> eachTestOfAPromiseHasRun() throws IOException {
-    List<TestResult> results = TestResult.collect(ROOT, Instant.MIN);
+    List<TestResult> results = new ArrayList<>(TestResult.collect(ROOT, Instant.MIN));
+    if (SuiteTable.GATE.equals(System.getProperty(SuiteTable.PROPERTY))) {
+      results.addAll(leftToSuites());
+    }
     assumeTrue(
         Files.isDirectory(ROOT.resolve("conformance/deployment/target/failsafe-reports")),
         "the system tests have not run");
@@ -46,6 +55,23 @@ class GuaranteeTableTest {
                 dynamicTest(
                     test.group(3),
                     () -> assertHasRun(test.group(3), !test.group(1).isEmpty(), results)));
+  }
+
+  private static List<TestResult> leftToSuites() throws IOException {
+    List<TestResult> left = new ArrayList<>();
+    for (Path list : BuildFiles.find(ROOT, "-reports", SuiteTable.LEFT_OUT)) {
+      for (String test : Files.readAllLines(list)) {
+        String[] parts = test.split("#", 2);
+        left.add(new TestResult("", parts[0], parts[1], ""));
+        // A deployment names its results only when it runs.
+        if (parts[0].endsWith("DeploymentIT")) {
+          Stream.of(Fault.values())
+              .filter(fault -> fault.strikes(parts[1].equals("exactlyOnce")))
+              .forEach(fault -> left.add(new TestResult("", parts[0], fault.name(), "")));
+        }
+      }
+    }
+    return left;
   }
 
   /** Whether a test may be skipped, {@code .ci/expected-skips} says. */

@@ -1,0 +1,35 @@
+# shellcheck shell=bash
+# What .ci/run and .ci/suite share.
+
+# A JDK for the newest Kafka; where none from 21 on is here, the one that builds runs it.
+java=$( (grep -lsE '^JAVA_VERSION="(2[1-9]|[3-9][0-9])' /usr/lib/jvm/*/release || true) | tail -1)
+java=${java%/release}
+
+# These tests keep every core busy; more modules at a time would only slow each other down.
+options=(-B -ntp -fae -T2C -Psystem -Dredis.forks=2 -Dbabelqueue.java="$java")
+
+# A copy of BabelQueue's public conformance suite, where there is one beside the checkout.
+public=${BABELQUEUE_PUBLIC_SUITE:-../shared/conformance}
+[ ! -f "$public/manifest.json" ] || options+=(-Dbabelqueue.conformance.public="$public")
+published=${BABELQUEUE_PUBLISHED_SUITE:-../shared/conformance-published}
+[ ! -f "$published/manifest.json" ] || options+=(-Dbabelqueue.conformance.published="$published")
+
+# printed TAG [SUFFIX]: the lines that tests printed with this tag, each once.
+printed() {
+  find . -path "*/target/*-reports/*${2:-}-output.txt" -exec grep -ahE "^\[($1)\]" {} + | sort | uniq -c || true
+}
+
+# closing_lines LOG
+closing_lines() {
+  echo "---- closing lines of the test runners"
+  grep -aE 'Tests run: [1-9].*(Failures|Errors)' "$1" | grep -v ' -- in ' || true
+  grep -aE '^\[INFO\] (BUILD|Total time)' "$1" || true
+}
+
+# failures LOG [SUFFIX]
+failures() {
+  echo "---- what failed; see $1, and each module's target/*-reports and target/process-logs"
+  grep -aE '^\[INFO\] BabelQueue.* FAILURE|COMPILATION ERROR|Failed to execute goal' "$1" | cut -c1-400 | head -20 || true
+  grep -aA12 -E '<<< (FAILURE|ERROR)!' "$1" | cut -c1-300 | head -120 || true
+  printed roundtrip "${2:-}"
+}
