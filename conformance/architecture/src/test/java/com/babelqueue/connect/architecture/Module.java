@@ -34,7 +34,7 @@ record Module(String path, Path directory) {
 
   /** The packages of {@code source-connectors/runtime} beside its own. */
   private static final Set<String> SOURCE_CONCERNS =
-      Set.of("flow", "engine", "mapping", "offsets", "assignment", "settings");
+      Set.of("flow", "engine", "mapping", "offsets", "assignment", "settings", "watch");
 
   /** The packages of {@code sink-connectors/runtime} beside its own. */
   private static final Set<String> ROOMS = Set.of("mapping", "sending", "errors", "settings");
