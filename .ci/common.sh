@@ -6,7 +6,7 @@ java=$( (grep -lsE '^JAVA_VERSION="(2[1-9]|[3-9][0-9])' /usr/lib/jvm/*/release |
 java=${java%/release}
 
 # These tests keep every core busy; more modules at a time would only slow each other down.
-options=(-B -ntp -fae -T2C -Psystem -Dredis.forks=2 -Dbabelqueue.java="$java")
+options=(-B -ntp -fae -T2C -Psystem -Dbabelqueue.java="$java")
 
 # A copy of BabelQueue's public conformance suite, where there is one beside the checkout.
 public=${BABELQUEUE_PUBLIC_SUITE:-../shared/conformance}

@@ -12,11 +12,6 @@
   <artifactId>babelqueue-connect-sink-pulsar</artifactId>
   <name>BabelQueue Connect: Apache Pulsar sink</name>
 
-  <properties>
-    <!-- Its tests wait much, and the build would wait for them. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.babelqueue</groupId>

@@ -12,12 +12,6 @@
   <artifactId>babelqueue-connect-sink-redis</artifactId>
   <name>BabelQueue Connect: Redis sink</name>
 
-  <properties>
-    <!-- More in CI, where other modules wait for these tests: .ci/run and .ci/without-servers. -->
-    <redis.forks>1</redis.forks>
-    <forkCount>${redis.forks}</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.babelqueue</groupId>

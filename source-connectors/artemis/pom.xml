@@ -12,11 +12,6 @@
   <artifactId>babelqueue-connect-source-artemis</artifactId>
   <name>BabelQueue Connect: ActiveMQ Artemis source</name>
 
-  <properties>
-    <!-- It has three contracts that wait much, and the build would end on them and on the sink. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.babelqueue</groupId>

@@ -12,11 +12,6 @@
   <artifactId>babelqueue-connect-source-pulsar</artifactId>
   <name>BabelQueue Connect: Apache Pulsar source</name>
 
-  <properties>
-    <!-- Its tests wait much, the sink is built after it, and the build would wait for both. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.babelqueue</groupId>

@@ -12,11 +12,6 @@
   <artifactId>babelqueue-connect-source-sqs</artifactId>
   <name>BabelQueue Connect: SQS source</name>
 
-  <properties>
-    <!-- Its tests take longest, and the build would end on them and on the sink. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.babelqueue</groupId>

@@ -108,12 +108,13 @@ class DocumentationTest {
     for (Path file : texts(root, "java|xml")) {
       code.append(Files.readString(file));
     }
+    String known = code.toString();
     List<String> broken = new ArrayList<>();
     for (Path page : texts(root, "md")) {
       for (MatchResult found : COMMANDS.matcher(Files.readString(page)).results().toList()) {
         String commands = found.group(1) == null ? found.group(2) : found.group(1);
         for (String word : commands.replaceAll("(?m)(^| )#.*$|['\"@]", "").split("[\\s,]+", -1)) {
-          if (!isThere(word, root, code.toString())) {
+          if (!isThere(word, root, known)) {
             broken.add(page + ": " + word);
           }
         }

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Demonstrations as a person sees them, with real workers and brokers. */
+@SystemTest
 class ScenarioIT {
   private static final String MARK = "/18 ";
 
   @TempDir private Path folder;
 
   @Test
-  @SystemTest
   void eachMessageIsCountedOnceThoughTheWorkerIsKilled() throws InterruptedException {
     assertThat(play(Scenario.EXACTLYONCE))
         .contains("the worker is killed")

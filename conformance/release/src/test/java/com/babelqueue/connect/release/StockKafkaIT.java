@@ -2,6 +2,7 @@ package com.babelqueue.connect.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URI;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,14 +26,20 @@ class StockKafkaIT {
   /** The home of the Java that runs the newest Kafka; where there is none, this one does. */
   private static final String NEWER_JAVA = System.getProperty("babelqueue.java", "");
 
-  static List<Path> versions() {
+  static List<Path> oldestAndNewest() {
     List<Path> versions = StockKafka.versions();
     assertThat(versions).hasSize(3);
-    return versions;
+    return List.of(versions.get(0), versions.get(2));
+  }
+
+  @Test
+  @SystemTest
+  void theLastKafka3DoesTheSame(@TempDir Path folder) throws Exception {
+    aMessageCrossesBothWays(StockKafka.versions().get(1), folder);
   }
 
   @ParameterizedTest
-  @MethodSource("versions")
+  @MethodSource("oldestAndNewest")
   void aMessageCrossesBothWays(Path kafka, @TempDir Path folder) throws Exception {
     boolean isNewest = kafka.equals(StockKafka.newest());
     Path java = isNewest && !NEWER_JAVA.isBlank() ? Path.of(NEWER_JAVA) : StockKafka.thisJava();

@@ -8,6 +8,7 @@ import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
 import com.babelqueue.connect.contract.SendProbe.Outcome;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.sink.OutboundMessage;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What arrives at a real broker, beyond the projection that the conformance suite looks at. */
+@SystemTest
 class ArtemisSenderTest extends SenderFixture {
   private static final String TRACE = "6f1c2a52-9f0e-4d27-8a51-000000000007";
 

@@ -13,6 +13,7 @@ import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.testbroker.sqs.SqsGateway;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
@@ -29,6 +30,7 @@ import software.amazon.awssdk.services.sqs.model.MessageSystemAttributeName;
 import software.amazon.awssdk.services.sqs.model.QueueAttributeName;
 
 /** Order, groups and deduplication on FIFO queues of a real broker (SQS-3). */
+@SystemTest
 class SqsFifoTest {
   private static final String BY_KEY = "${key}";
 
