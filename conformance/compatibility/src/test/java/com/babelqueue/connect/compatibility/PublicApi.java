@@ -65,6 +65,10 @@ final class PublicApi {
           "receivers.ReceiverContract",
           "contract.Capabilities");
 
+  /** What it also names from the fourth release on. */
+  private static final List<String> NAMED_SINCE_1_2 =
+      List.of("contract.DeploymentContract", "contract.QueueKind");
+
   private static final Pattern OUR_TYPE = Pattern.compile("L(com/babelqueue/[\\w/$]+)");
 
   private PublicApi() {}
@@ -83,6 +87,9 @@ final class PublicApi {
     FOR_A_NEW_BROKER.forEach(name -> open.add(ROOT + name));
     if (!release.isFirst()) {
       NAMED_LATER.forEach(name -> open.add(ROOT + name));
+    }
+    if (Release.all().indexOf(release) >= 3) {
+      NAMED_SINCE_1_2.forEach(name -> open.add(ROOT + name));
     }
     assertThat(types.keySet()).containsAll(open);
     read(release.library("smt")).values().stream()
