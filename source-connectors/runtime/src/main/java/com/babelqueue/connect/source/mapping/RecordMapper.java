@@ -206,7 +206,10 @@ public final class RecordMapper implements RecordOrigin {
                 + delivery.deliveryCount()
                 + ", and the broker allows "
                 + delivery.deliveryLimit());
-    return withoutHold(refuse(delivery, limit), delivery, limit);
+    // Not even poison.policy=fail fails here: each restart would cost one of the last deliveries.
+    return poisonPolicy == PoisonPolicy.REJECT
+        ? new RecordMappingResult.Reject(limit)
+        : withoutHold(deadLetter(delivery, limit), delivery, limit);
   }
 
   /** Decides about a message whose record is refused while others are written. */

@@ -119,11 +119,9 @@ class RefusalSimulationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"kafka", "converter", "filter", "policy"})
+  @ValueSource(strings = {"kafka", "converter", "filter"})
   void withoutADeadLetterTheTaskFailsBeforeTheLimit(String obstacle) throws Exception {
-    task =
-        new RefusalSimulation(
-            "poison.policy", obstacle.equals("policy") ? "fail" : "dead-letter-topic");
+    task = new RefusalSimulation();
     task.broker.limit = 4;
     task.broker.timeout = ofSeconds(11);
     task.kafkaRefuses = obstacle.equals("kafka") ? ALL : TOPIC_A;
@@ -135,6 +133,20 @@ class RefusalSimulationTest {
 
     assertThat(task.broker.messages).isEqualTo(task.sent);
     assertThat(task.failure).hasMessageContaining("of queue a");
+  }
+
+  @Test
+  void atTheLimitEvenThePolicyFailWritesADeadLetter() throws Exception {
+    task = new RefusalSimulation("poison.policy", "fail");
+    task.broker.limit = 4;
+    task.broker.timeout = ofSeconds(11);
+    task.kafkaRefuses = TOPIC_A;
+    task.send("a", 100);
+
+    task.run(ofMinutes(5));
+
+    assertThat(task.letters).containsExactlyInAnyOrderElementsOf(task.sent);
+    assertThat(task.failure).isNull();
   }
 
   @Test
