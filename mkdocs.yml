@@ -48,7 +48,6 @@ nav:
       - Quickstart: quickstart.md
       - Concepts: concepts.md
       - Install: install.md
-      - Event Hubs and Redpanda: kafka-services.md
       - Switch from another connector: migration.md
       - Support matrix: support.md
       - Limitations: limitations.md
@@ -60,8 +59,16 @@ nav:
       - Apache Pulsar: brokers/pulsar.md
       - Redis: brokers/redis.md
       - ActiveMQ Artemis: brokers/artemis.md
+  - Managed services:
+      - Amazon MQ for RabbitMQ, CloudAMQP: managed/rabbitmq.md
+      - Amazon MQ for ActiveMQ: managed/activemq.md
+      - Managed Redis: managed/redis.md
+      - StreamNative Cloud: managed/pulsar.md
+      - Amazon MSK and Confluent Cloud: managed/connect.md
+      - Event Hubs and Redpanda: kafka-services.md
   - Guides:
       - Messages: messages.md
+      - Round trips: round-trips.md
       - Changing headers: headers.md
       - Wildcards and routing: routing.md
       - Delivery guarantees: delivery.md
@@ -73,6 +80,7 @@ nav:
       - Recipes: recipes.md
       - Frameworks: frameworks.md
   - Operations:
+      - Going to production: production.md
       - Command line: command-line.md
       - Running a cluster: operations.md
       - Monitoring: monitoring.md
