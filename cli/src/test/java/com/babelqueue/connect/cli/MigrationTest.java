@@ -86,6 +86,10 @@ class MigrationTest {
     @confluentSource rabbitmq.https.ssl.truststore.location=/unused tasks.max=2 | rabbitmq.ssl.truststore.location= consumers.per.queue=2
     @jcustenborder @smt.ExtractField$Value transforms.x.field=body | kafka.timestamp=message
     @fork rabbitmq.queue.topic.mapping=a:x,b:y | rabbitmq.queues=a,b dead.letter.topic=x.dlq
+    @nordstromSource task.max=3 acks=1 bootstrap.servers=k:1 offset.flush.interval.ms=5 | tasks.max= task.max= acks= bootstrap.servers=
+    @camel.awssqssink.CamelAwssqssinkSinkConnector camel.kamelet.aws-sqs-sink.queueNameOrArn=q camel.sink.path.queueNameOrArn=unread camel.sink.endpoint.delaySeconds=5 | sqs.queue=q message.delay.ms=
+    @camel.awssqssink.CamelAwssqssinkSinkConnector camel.kamelet.aws-sqs-sink.queueNameOrArn=q camel.sink.url=aws2-sqs:unread camel.kamelet.aws-sqs-source.region=unread | sqs.queue=q sqs.region=
+    @camel.aws2sqs.CamelAws2sqsSinkConnector camel.sink.path.queueNameOrArn=q camel.kamelet.aws-sqs-sink.region=unread | sqs.queue=q sqs.region=
     @ibm | kafka.key=header:keyValue kafka.timestamp=message transforms=
     @cloud=RabbitMQSource @rabbit | kafka.key=id key.converter=@text kafka.api.secret=
     @camel.aws2sqs.CamelAws2sqsSinkConnector camel.sink.url=aws2-sqs://q?delaySeconds=5&secretKey=RAW(a+b&c) camel.sink.endpoint.region=unread camel.component.aws2-sqs.configuration.region=EU_WEST_1 \
@@ -112,6 +116,10 @@ class MigrationTest {
     @nordstromSink @jsonValues | --accept value | '' | value.converter.schemas.enable=
     @jcustenborder @jsonValues | --accept value | '' | transforms=formerRecord
     @fork @rabbit @smt.DropHeaders transforms.x.headers=amqp | --set transforms.x.type= | '' | transforms= transforms.x.headers=
+    @camel.awssqssink.CamelAwssqssinkSinkConnector | --set camel.kamelet.aws-sqs-sink.queueNameOrArn= | q | sqs.queue=q
+    @camel.aws2sqs.CamelAws2sqsSinkConnector camel.sink.path.queueNameOrArn=q camel.sink.endpoint.secretKey=**** | --set camel.sink.endpoint.secretKey= | RAW(a+b) | sqs.secret.access.key=a+b
+    @camel.azureservicebussource.CamelAzureservicebussourceSourceConnector camel.kamelet.azure-servicebus-source.topicOrQueueName=t camel.kamelet.azure-servicebus-source.connectionString=c camel.kamelet.azure-servicebus-source.subscriptionName=s \
+    | --set camel.kamelet.azure-servicebus-source.serviceBusType=topic | '' | servicebus.queues=t/subscriptions/s
     @confluentSqs | --accept key | '' | transforms=formerRecord
     @confluentSource rabbitmq.password=******** | --set rabbitmq.password= | p | rabbitmq.password=p
     @confluentSource rabbitmq.queue.topic.map=q:u | --set rabbitmq.queue.topic.map= | {"q":"u"} | transforms.formerRoute1.replacement=u
@@ -132,6 +140,36 @@ class MigrationTest {
     assertThat(convert(theirs, "").failure(1)).contains(flag).doesNotContain("hunter2");
 
     assertHas(convert(theirs, flag + answer), ours);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    @confluentSink | rabbitmq.queue=trial | rabbitmq.queue=trial rabbitmq.exchange= rabbitmq.routing.key=
+    @confluentSink consumer.override.group.id=g | rabbitmq.host=trial | rabbitmq.addresses=trial:5672
+    @nordstromSink | sqs.queue.url=trial | sqs.queue=trial
+    @camel.rabbitmq.CamelRabbitmqSinkConnector camel.sink.url=rabbitmq://h/?routingKey=q&bridgeEndpoint=true | rabbitmq.exchange=trial | rabbitmq.exchange=trial rabbitmq.routing.key=q rabbitmq.queue=
+    """)
+  void aTrialSinkSharesNeitherDestinationNorGroupWithTheOldOne(
+      String theirs, String destination, String ours) throws IOException {
+    String trial = "--name trial --set " + destination;
+    String group = "consumer.override.group.id=trial";
+
+    assertHas(convert(theirs, trial + " --set " + group), ours + " " + group);
+    assertThat(convert(theirs, trial).failure(1)).contains("--set " + group);
+  }
+
+  @Test
+  void aTrialSourceWritesToItsOwnTopicDespiteAMapping() throws IOException {
+    String theirs = "@fork rabbitmq.queue.topic.mapping=a:x,b:y";
+    String trial = "--name trial --set rabbitmq.queues=trial";
+
+    assertHas(
+        convert(theirs, trial + " --set kafka.topic=trial"),
+        "rabbitmq.queues=trial kafka.topic=trial dead.letter.topic= transforms=");
+    assertThat(convert(theirs, trial).failure(1)).contains("--set kafka.topic=");
   }
 
   @Test

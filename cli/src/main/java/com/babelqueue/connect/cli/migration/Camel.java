@@ -304,7 +304,8 @@ final class Camel implements Vendor {
           entity + "/subscriptions/" + conversion.required("subscriptionname"));
     } else {
       conversion.unsupported(
-          "subscriptionname", "it needs --set camel.source.endpoint.serviceBusType=topic");
+          "subscriptionname",
+          "it needs --set " + conversion.old.spelling("servicebustype") + "=topic");
       conversion.set("servicebus.queues", entity);
     }
   }

@@ -16,6 +16,8 @@ final class CamelOptions {
   private static final Pattern URL =
       Pattern.compile("[\\w-]+:(?://)?(?:([\\w.-]+)(?::(\\d+))?/)?([^?]*)\\??(.*)");
   private static final Pattern PARAMETER = Pattern.compile("([^=&]+)=(RAW\\(.*?\\)(?=&|$)|[^&]*)");
+  private static final Pattern KAMELET =
+      Pattern.compile("Camel(\\w+)(source|sink)(Source|Sink)Connector");
 
   private CamelOptions() {}
 
@@ -25,10 +27,18 @@ final class CamelOptions {
   static void read(Conversion conversion, String path) {
     OldSettings old = conversion.old;
     String side = conversion.source ? "camel.source." : "camel.sink.";
+    String kamelet = kamelet(conversion);
+    dropUnread(conversion, side, kamelet);
     // A question for an option that the file lacks then names a setting that can answer it.
     for (String option :
-        List.of(path, "queue", "routingKey", "connectionString", "subscriptionName")) {
-      String key = side + "endpoint." + option;
+        List.of(
+            path,
+            "queue",
+            "routingKey",
+            "connectionString",
+            "subscriptionName",
+            "serviceBusType")) {
+      String key = (kamelet.isEmpty() ? side + "endpoint." : kamelet) + option;
       if (old.peek(key).isEmpty()) {
         old.alias(option.toLowerCase(Locale.ROOT), key);
       }
@@ -52,9 +62,41 @@ final class CamelOptions {
                   .formatted(key));
         }
         if (!value.isEmpty()) {
-          old.put(key, value);
+          old.rewrite(key, value);
           old.alias(key.replaceFirst(prefix, "").replace("-", "").toLowerCase(Locale.ROOT), key);
         }
+      }
+    }
+  }
+
+  /** What the settings of the connector's Kamelet begin with; empty if it has none. */
+  private static String kamelet(Conversion conversion) {
+    Matcher type = KAMELET.matcher(conversion.type);
+    if (!type.find()) {
+      return "";
+    }
+    String name =
+        type.group(1)
+            .toLowerCase(Locale.ROOT)
+            .replaceFirst("^(aws|azure|spring)", "$1-")
+            .replace("fifo", "-fifo");
+    return "camel.kamelet." + name + "-" + type.group(2) + ".";
+  }
+
+  /** A connector reads the settings of its own generation only; an upgrade may have left others. */
+  private static void dropUnread(Conversion conversion, String side, String kamelet) {
+    OldSettings old = conversion.old;
+    String unread =
+        kamelet.isEmpty()
+            ? "camel\\.kamelet\\..+"
+            : side
+                + "(url|(path|endpoint)\\..+)|(?!"
+                + kamelet
+                + ")camel\\.kamelet\\.(aws|azure|spring|rabbitmq)-.+";
+    for (String key : old.keys(unread)) {
+      if (!old.isFlag(key) && !old.peek(key).isEmpty()) {
+        old.put(key, "");
+        conversion.note(key + " is left out: the old connector did not read it.");
       }
     }
   }

@@ -50,7 +50,11 @@ final class Jcustenborder implements Vendor {
         && (old.take("kafka.topic").isEmpty() || old.take("rabbitmq.queue").isEmpty())) {
       Map<String, String> topics = pairs(conversion, MAPPING);
       RabbitMqConversion.queues(conversion, String.join(",", topics.keySet()));
-      RabbitMqConversion.topics(conversion, topics, "");
+      String topic = old.flagValue("kafka.topic");
+      if (!topics.keySet().containsAll(OldSettings.split(old.flagValue("rabbitmq.queues")))) {
+        conversion.askFor("kafka.topic", "TOPIC", MAPPING + " lacks a queue of rabbitmq.queues.");
+      }
+      RabbitMqConversion.topics(conversion, topic.isEmpty() ? topics : Map.of(), topic);
       return;
     }
     RabbitMqConversion.queues(conversion, conversion.required("rabbitmq.queue"));

@@ -2,10 +2,12 @@ package com.babelqueue.connect.cli.migration;
 
 import com.babelqueue.connect.cli.console.CommandFailure;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,19 @@ public record Migration(
           + "|(errors|topic\\.creation|(producer|consumer|admin)\\.override)\\..+|config\\.action\\.reload"
           + "|offsets\\.storage\\.topic|exactly\\.once\\.support|transaction\\.boundary(\\.interval\\.ms)?";
 
+  /** Licences, comments, and a worker's or client's settings, which Connect does not read here. */
+  private static final String NO_EFFECT =
+      """
+      connector.plugin.version confluent.(license|topic).* _?comment.* task.max max.tasks
+      bootstrap.servers group.id acks plugin.path rest.(port|host.name|advertised.+) schema.registry.url internal.(key|value).converter.*
+      (offset|config|status).storage.+ offset.flush.+ heartbeat.interval.ms session.timeout.ms auto.offset.reset
+      """;
+
+  /** Our settings that say where a sink sends. */
+  private static final String DESTINATION =
+      "sqs\\.(queue|endpoint|region)|servicebus\\.(entity|namespace|connection\\.string)"
+          + "|rabbitmq\\.(queue|exchange|routing\\.key|addresses|uri|virtual\\.host)";
+
   /** An export from a console or a managed service may have asterisks in their place. */
   private static final String SECRETS =
       "(?i)(aws|sqs|azure|rabbitmq|camel)\\..*(password|key|string).*";
@@ -51,7 +66,29 @@ public record Migration(
 
   /** Converts a file's settings, among which is {@code name} only if the file has one. */
   public static Migration of(Map<String, String> file, Answers answers) {
-    OldSettings old = new OldSettings(file, answers.settings());
+    Conversion conversion = convert(file, answers.settings(), answers.worker());
+    String former = file.getOrDefault("name", "").strip();
+    String name = answers.name() == null ? conversion.old.peek("name") : answers.name().strip();
+    if (name.isEmpty()) {
+      conversion.ask(
+          "The file does not name the connector. Under a new name it would run beside the old one"
+              + (conversion.source ? "" : " and send every record again")
+              + ". Add --name NAME with the name that it has on the worker.");
+    } else if (!former.isEmpty() && !former.equals(name)) {
+      conversion.note(
+          "Under its new name this connector does not replace "
+              + former
+              + ". Stop that one first, unless this is a trial with another queue.");
+      if (!conversion.source && !conversion.old.isFlag(GROUP)) {
+        keepOffsets(conversion, former, isRedirected(conversion, file, answers));
+      }
+    }
+    return result(name, conversion, answers.accepted());
+  }
+
+  private static Conversion convert(
+      Map<String, String> file, Map<String, String> flags, Map<String, String> worker) {
+    OldSettings old = new OldSettings(file, flags);
     Conversion conversion = new Conversion(old);
     Vendor vendor = vendorOf(conversion.type);
     String direction = conversion.source ? "Source" : "Sink";
@@ -67,14 +104,14 @@ public record Migration(
     conversion.ours.putAll(
         old.takeAll(CONNECTS_OWN + (conversion.source ? "" : "|topics(\\.regex)?")));
     if (!vendor.isManaged()) {
-      Converter.inherit(conversion, answers.worker());
+      Converter.inherit(conversion, worker);
     }
     new Transforms(conversion).removeUntyped();
-    old.ignore("connector\\.plugin\\.version confluent\\.(license|topic).* _?comment.*");
+    old.ignore(NO_EFFECT);
+    old.take("name");
 
     vendor.convert(conversion);
 
-    String name = name(conversion, file.getOrDefault("name", "").strip(), answers.name());
     old.unknown()
         .forEach(
             key ->
@@ -86,7 +123,7 @@ public record Migration(
       }
     }
     old.applyFlagsTo(conversion.ours);
-    return result(name, conversion, answers.accepted());
+    return conversion;
   }
 
   private static Vendor vendorOf(String type) {
@@ -102,25 +139,28 @@ public record Migration(
                         + " jcustenborder; see docs/migration.md. If this is a short name, add --set connector.class=FULL.NAME."));
   }
 
-  private static String name(Conversion conversion, String former, @Nullable String given) {
-    String set = conversion.old.take("name");
-    String name = given == null ? set : given.strip();
-    if (name.isEmpty()) {
+  /** Whether {@code --set} sends a sink's records elsewhere than the file does. */
+  private static boolean isRedirected(
+      Conversion conversion, Map<String, String> file, Answers answers) {
+    Map<String, String> flags = new HashMap<>(answers.settings());
+    flags.keySet().retainAll(Set.of("connector.class", "topics", "topics.regex"));
+    Conversion original = convert(file, flags, answers.worker());
+    return Stream.concat(original.ours.keySet().stream(), conversion.ours.keySet().stream())
+        .anyMatch(
+            key -> key.matches(DESTINATION) && !original.get(key).equals(conversion.get(key)));
+  }
+
+  private static void keepOffsets(Conversion conversion, String former, boolean redirected) {
+    String group = conversion.get(GROUP).isEmpty() ? "connect-" + former : conversion.get(GROUP);
+    if (redirected) {
       conversion.ask(
-          "The file does not name the connector. Under a new name it would run beside the old one"
-              + (conversion.source ? "" : " and send every record again")
-              + ". Add --name NAME with the name that it has on the worker.");
-    } else if (!former.isEmpty() && !former.equals(name)) {
-      conversion.note(
-          "Under its new name this connector does not replace "
-              + former
-              + ". Stop that one first.");
-      if (!conversion.source && conversion.get(GROUP).isEmpty() && !conversion.old.isFlag(GROUP)) {
-        conversion.set(GROUP, "connect-" + former);
-        conversion.note(GROUP + " makes it continue at the old connector's offsets.");
-      }
+          ("This sink has another name and destination. In the old consumer group it would take records away from %1$s."
+                  + " For a trial, add --set %2$s=trial. To replace %1$s, add --set %2$s=%3$s")
+              .formatted(former, GROUP, group));
+    } else {
+      conversion.set(GROUP, group);
+      conversion.note(GROUP + " makes it continue at the old connector's offsets.");
     }
-    return name;
   }
 
   private static Migration result(String name, Conversion conversion, Set<Difference> accepted) {

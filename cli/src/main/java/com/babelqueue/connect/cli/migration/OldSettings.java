@@ -106,6 +106,11 @@ final class OldSettings {
     }
   }
 
+  /** Replaces a value by another form of it, also one from {@code --set}. */
+  void rewrite(String key, String value) {
+    values.replace(key, value);
+  }
+
   String spelling(String key) {
     return spellings.getOrDefault(key, key);
   }
@@ -113,6 +118,11 @@ final class OldSettings {
   /** Whether {@code --set} gives or removes it. */
   boolean isFlag(String key) {
     return flags.containsKey(key);
+  }
+
+  /** The value that {@code --set} gives; empty if there is none. */
+  String flagValue(String key) {
+    return flags.getOrDefault(key, "").strip();
   }
 
   /** Whether only {@code --set} gives it. */

@@ -81,7 +81,10 @@ final class RabbitMqConversion {
    * @param routingKey the name of the old setting
    */
   static void destination(Conversion conversion, String exchange, String routingKey) {
-    if (exchange.isEmpty()) {
+    if (!conversion.old.flagValue("rabbitmq.queue").isEmpty()) {
+      // Our sink takes a queue or an exchange, never both.
+      conversion.old.take(routingKey);
+    } else if (exchange.isEmpty() && conversion.old.flagValue("rabbitmq.exchange").isEmpty()) {
       conversion.set("rabbitmq.queue", conversion.required(routingKey));
     } else {
       conversion.set("rabbitmq.exchange", exchange);
