@@ -265,7 +265,7 @@ final class InFlightMessage extends WatchedMessage {
   /** As the transforms have named the topics, where both are known. */
   boolean sharesTopicWith(InFlightMessage other) {
     String own = destination();
-    return own == null || other.destination() == null
+    return (own == null || other.destination() == null)
         ? topic.equals(other.topic)
         : own.equals(other.destination());
   }

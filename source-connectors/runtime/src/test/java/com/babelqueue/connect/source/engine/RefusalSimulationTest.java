@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A refusal stops its queue, loses nothing, and leaves each key's last value right (SOURCE-18). */
+@SuppressWarnings("UnnecessaryLambda") // The predicates are drawn and combined as values.
 class RefusalSimulationTest {
   private static final Predicate<Attempt> NOTHING = attempt -> false;
   private static final Predicate<Attempt> ALL = attempt -> true;
