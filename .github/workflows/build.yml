@@ -76,7 +76,7 @@ jobs:
           name: logs-${{ matrix.name }}
 
   guarantees:
-    needs: [verify, suite]
+    needs: [verify, suite, stock-workers]
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:
