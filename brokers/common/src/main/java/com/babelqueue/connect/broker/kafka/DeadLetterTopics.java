@@ -5,6 +5,7 @@ import com.babelqueue.connect.config.TopicTemplate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
@@ -102,6 +103,29 @@ public final class DeadLetterTopics {
   /** Whether Connect would create the topic compacted. */
   public boolean isCreatedCompacted(String topic) {
     return createdWith(topic, "cleanup.policy").contains("compact");
+  }
+
+  /**
+   * A dead-letter topic, as the routers would name it at the epoch, that Connect would create
+   * compacted. Only for topics that are not among the {@link #named} ones, such as those of a
+   * TimestampRouter.
+   */
+  Optional<String> compactedBehindRouters() {
+    String queue = "QUEUE";
+    if (!takePoison() || !named(List.of(queue)).isEmpty()) {
+      return Optional.empty();
+    }
+    Map<String, String> letters = new TreeMap<>();
+    add(letters, SETTING, get("kafka.topic").replace(QUEUE, queue), queue);
+    try {
+      return letters.keySet().stream()
+          .flatMap(name -> new TransformChain(settings).renamesOf(name, 0).stream())
+          .reduce((earlier, later) -> later)
+          .filter(this::isCreatedCompacted);
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      // A placeholder, or a mistake that Connect reports.
+      return Optional.empty();
+    }
   }
 
   /** The size limit with which Connect would create the topic; the largest int without one. */

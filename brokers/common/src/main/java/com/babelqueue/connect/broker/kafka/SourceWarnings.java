@@ -28,6 +28,16 @@ public final class SourceWarnings {
   public static Map<String, String> of(Map<String, String> settings) {
     Map<String, String> warnings = new LinkedHashMap<>();
     unmasked(settings).ifPresent(warning -> warnings.put("poison.policy", warning));
+    new DeadLetterTopics(settings)
+        .compactedBehindRouters()
+        .ifPresent(
+            example ->
+                warnings.put(
+                    "topic.creation.groups",
+                    "A router gives dead letters topics such as "
+                        + example
+                        + ", which Connect would create compacted, so they keep only the last dead letter of each key."
+                        + " Put them into a group with cleanup.policy=delete"));
     if (is(settings, "exactly.once.support", "required")
         && !is(settings, BOUNDARY, "connector")
         && !numbersMessages(settings)) {

@@ -30,6 +30,8 @@ class SourceWarningsTest {
           errors.tolerance=all a.type=Filter dropped.records=settle | is lost
           errors.tolerance=all a.type=Filter dropped.records=release |
           errors.tolerance=all |
+          kafka.topic=orders a.type=TimestampRouter topic.creation.default.cleanup.policy=compact topic.creation.groups=g topic.creation.g.cleanup.policy=delete topic.creation.g.include=.*dlq | orders.dlq-19700101
+          kafka.topic=orders a.type=TimestampRouter topic.creation.default.cleanup.policy=compact topic.creation.groups=g topic.creation.g.cleanup.policy=delete topic.creation.g.include=.*dlq.* |
           topic.creation.default.cleanup.policy=compact | cleanup.policy=delete
           topic.creation.default.cleanup.policy=compact topic.creation.groups=g topic.creation.g.include=.*dlq topic.creation.g.cleanup.policy=delete |
           """)
