@@ -150,7 +150,7 @@ class SecuredSetupIT {
     page.run(
         "kafka-acls.sh $ADMIN --remove --force --allow-principal User:redrive"
             + " --operation Describe --group connect-orders-redrive");
-    try (LogCapture log = LogCapture.of("Grant Describe on that group")) {
+    try (LogCapture log = LogCapture.of("Grant Describe on that group to the user")) {
       page.run("babelqueue-connect restart orders-redrive");
       assertThat(read("orders", 8)).hasSize(8).endsWith(POISON, POISON, POISON);
       assertThat(log.lines()).hasSize(1);
