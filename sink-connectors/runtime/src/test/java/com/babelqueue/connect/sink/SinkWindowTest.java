@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.stream.LongStream;
+import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,6 +80,24 @@ class SinkWindowTest {
     deliver(20_000);
 
     assertThat(deliver(2_000) / roundTrip).isLessThan(15);
+  }
+
+  /** Routing keys are destinations, and may all lead to one queue. */
+  @Test
+  void withoutRefusalsARareDestinationDoesNotOvertakeABusyOne() {
+    SinkWalk routed =
+        SinkWalk.over("message.format", "raw", TestSinkConfig.DESTINATION, "${topic}")
+            .open(ORDERS_0, Records.INVOICES_0);
+    List<String> published = new ArrayList<>();
+    routed.sender.reaction = send -> published.add(send.message().queue());
+    List<SinkRecord> records =
+        LongStream.range(0, 100)
+            .mapToObj(i -> Records.raw(i % 10 == 9 ? Records.INVOICES_0 : ORDERS_0, i, "m"))
+            .toList();
+
+    routed.put(records);
+
+    assertThat(published).isEqualTo(records.stream().map(SinkRecord::topic).toList());
   }
 
   /** Calls the task as Connect does until so many more records are confirmed; the ms that took. */

@@ -5,13 +5,14 @@ package com.babelqueue.connect.sink.sending;
  * values. Owned by the task's thread.
  */
 final class DestinationHistory {
-  /** All of these are refused if the destination is full from the start. */
-  private static final int FIRST_WINDOW = 32;
-
-  final SendWindow window = new SendWindow(FIRST_WINDOW);
+  final SendWindow window;
 
   private boolean took;
   private long tookAt;
+
+  DestinationHistory(int firstWindow) {
+    this.window = new SendWindow(firstWindow);
+  }
 
   void took(long now) {
     took = true;

@@ -29,9 +29,13 @@ final class DestinationQueues {
 
   private static final int REMEMBERED = 1_000;
 
+  /** All of these are refused if the destination is full from the start. */
+  private static final int FIRST_WINDOW = 32;
+
   private final String task;
   private final Supplier<Backoff> backoffs;
   private final boolean holdsBack;
+  private final int firstWindow;
   private final RepeatedWarnings warnings;
   private final Map<String, DestinationQueue> queues = new HashMap<>();
 
@@ -49,12 +53,20 @@ final class DestinationQueues {
   /**
    * @param backoffs makes a new queue's backoff
    * @param holdsBack see {@link Sender#holdsBack}
+   * @param several whether records choose their destination. Several routing keys can lead to one
+   *     queue, whose order a small window for each would change, so their windows narrow only at a
+   *     refusal
    */
   DestinationQueues(
-      String task, Supplier<Backoff> backoffs, boolean holdsBack, LongSupplier ticker) {
+      String task,
+      Supplier<Backoff> backoffs,
+      boolean holdsBack,
+      boolean several,
+      LongSupplier ticker) {
     this.task = task;
     this.backoffs = backoffs;
     this.holdsBack = holdsBack;
+    this.firstWindow = several ? SendWindow.WIDE : FIRST_WINDOW;
     this.warnings = new RepeatedWarnings(LOG, ticker);
   }
 
@@ -211,7 +223,8 @@ final class DestinationQueues {
         name ->
             new DestinationQueue(
                 name,
-                Objects.requireNonNullElseGet(idle.remove(name), DestinationHistory::new),
+                Objects.requireNonNullElseGet(
+                    idle.remove(name), () -> new DestinationHistory(firstWindow)),
                 backoffs.get(),
                 holdsBack));
   }

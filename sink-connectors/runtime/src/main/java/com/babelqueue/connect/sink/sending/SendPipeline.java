@@ -68,13 +68,14 @@ public final class SendPipeline {
       SinkMetrics metrics,
       LongSupplier ticker) {
     this.duplicates = duplicates;
-    this.queues = new DestinationQueues(task, backoffs, holdsBack, ticker);
+    boolean several = !config.destination().isFixed();
+    this.queues = new DestinationQueues(task, backoffs, holdsBack, several, ticker);
     this.inFlight =
         new InFlightSends(
             SinkConfig.MAX_IN_FLIGHT_MESSAGES.of(config),
             config.unconfirmedBytes(),
             SinkConfig.SEND_TIMEOUT.of(config),
-            !config.destination().isFixed(),
+            several,
             metrics);
     this.rate = new RateLimit(SinkConfig.MAX_RATE.of(config), ticker.getAsLong());
     this.exactlyOnce = config.delivery() == SinkConfig.Delivery.EXACTLY_ONCE;
