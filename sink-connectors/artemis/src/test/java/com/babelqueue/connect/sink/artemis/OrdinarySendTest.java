@@ -12,6 +12,7 @@ import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.contract.SendProbe;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.sink.OutboundMessage;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.MapMessage;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Ordinary messages as JMS and Core consumers see them. */
+@SystemTest
 class OrdinarySendTest extends SenderFixture {
   private static final Map<String, String> RAW = Map.of("message.format", "raw");
 

@@ -10,6 +10,7 @@ import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
 import com.babelqueue.connect.contract.SendProbe.Outcome;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.sink.OutboundMessage;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** What a sender makes of messages, as a plain receiver sees it. */
+@SystemTest
 class ServiceBusSenderTest extends SenderFixture {
   @Test
   void everyFieldOfTheBindingArrivesInItsType() throws Exception {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.entry;
 
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.testbroker.artemis.EncodedMessage;
 import jakarta.jms.BytesMessage;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of a message's body and properties, against a real broker. */
+@SystemTest
 class ArtemisMessagesTest extends ReceiverFixture {
   @Test
   void textAndBytesStayAsTheyAreAndMapsAndStreamsBecomeJson() throws Exception {

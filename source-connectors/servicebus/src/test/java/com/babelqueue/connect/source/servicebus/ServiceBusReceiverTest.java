@@ -10,6 +10,7 @@ import com.azure.messaging.servicebus.ServiceBusMessage;
 import com.azure.messaging.servicebus.ServiceBusReceivedMessage;
 import com.azure.messaging.servicebus.ServiceBusReceiverClient;
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusServer;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import reactor.util.concurrent.Queues;
 
 /** Entities without sessions, as the engine drives the receiver. */
+@SystemTest
 class ServiceBusReceiverTest {
   private static ServiceBusEmulator emulator;
   private static ServiceBusTestBroker broker;
