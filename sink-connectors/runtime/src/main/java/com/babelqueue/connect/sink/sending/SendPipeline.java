@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.sink.Chooser;
 import com.babelqueue.connect.sink.OffsetTracker;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.OutcomeQueue;
@@ -68,14 +69,14 @@ public final class SendPipeline {
       SinkMetrics metrics,
       LongSupplier ticker) {
     this.duplicates = duplicates;
-    boolean several = !config.destination().isFixed();
+    boolean several = config.chooser() != Chooser.SETTING;
     this.queues = new DestinationQueues(task, backoffs, holdsBack, several, ticker);
     this.inFlight =
         new InFlightSends(
             SinkConfig.MAX_IN_FLIGHT_MESSAGES.of(config),
             config.unconfirmedBytes(),
             SinkConfig.SEND_TIMEOUT.of(config),
-            several,
+            !config.destination().isFixed(),
             metrics);
     this.rate = new RateLimit(SinkConfig.MAX_RATE.of(config), ticker.getAsLong());
     this.exactlyOnce = config.delivery() == SinkConfig.Delivery.EXACTLY_ONCE;
