@@ -106,7 +106,7 @@ final class StructReader {
     return field.schema().defaultValue();
   }
 
-  /** A converter writes a default anew each time. */
+  /** A converter writes a default again each time. */
   private static int weight(@Nullable Object fallback) {
     return fallback instanceof String || fallback instanceof List || fallback instanceof Map
         ? Math.max(1, fallback.toString().length())
