@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 /**
  * Remembers which delay queues a task has declared. Records ask for delays, so without a bound
  * whoever writes them could fill the broker with queues: a delay queue that nobody declares again
- * deletes itself, and there are never more than the settings allow.
+ * deletes itself, unless it is a quorum queue, and there are never more than the settings allow.
  *
  * <p>RabbitMQ counts a queue as used when it is declared, not when it is published to. So each is
  * declared again while it is in use, long before it would go, or messages would go with it. Owned
@@ -22,15 +22,18 @@ final class DelayQueues {
   private static final long DECLARED_FOR_MS = Duration.ofHours(1).toMillis();
 
   private final int most;
+  private final boolean expire;
   private final LongSupplier millis;
   private final Map<String, Declared> declared = new HashMap<>();
 
   /**
    * @param most how many may exist at the same time
+   * @param expire whether unused ones delete themselves
    * @param millis a clock that only grows, in ms
    */
-  DelayQueues(int most, LongSupplier millis) {
+  DelayQueues(int most, boolean expire, LongSupplier millis) {
     this.most = most;
+    this.expire = expire;
     this.millis = millis;
   }
 
@@ -48,7 +51,7 @@ final class DelayQueues {
   /** Whether this queue may exist beside those that do. */
   boolean hasRoomFor(String name) {
     long now = millis.getAsLong();
-    declared.values().removeIf(queue -> now - queue.at > expiresAfter(queue.delayMs));
+    declared.values().removeIf(queue -> expire && now - queue.at > expiresAfter(queue.delayMs));
     return declared.containsKey(name) || declared.size() < most;
   }
 

@@ -173,7 +173,7 @@ final class PublishSession {
         config
             .propertySettings()
             .addTo(RabbitMqProperties.write(projected, message.properties()), message);
-    if (message.delay() != null && config.delayMode() == RabbitMqSinkConfig.DelayMode.QUEUE) {
+    if (message.delay() != null && config.delayMode().usesQueues()) {
       // It would end the wait in the delay queue early, and RabbitMQ removes it there anyway.
       return properties.builder().expiration(null).build();
     }

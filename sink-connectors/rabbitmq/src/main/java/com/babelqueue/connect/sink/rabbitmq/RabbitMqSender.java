@@ -44,7 +44,9 @@ final class RabbitMqSender implements Sender {
     this.forbidden = new ForbiddenRoutes(connections.failures());
     this.delayQueues =
         new DelayQueues(
-            config.maxDelayQueues(), () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+            config.maxDelayQueues(),
+            config.delayMode() == RabbitMqSinkConfig.DelayMode.QUEUE,
+            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
   }
 
   @Override

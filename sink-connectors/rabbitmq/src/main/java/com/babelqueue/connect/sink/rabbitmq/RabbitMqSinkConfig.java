@@ -82,8 +82,9 @@ public final class RabbitMqSinkConfig extends SinkConfig {
           .medium(
               "Delays",
               "How a record's delay is kept: none (such a record is rejected with delay), exchange "
-                  + "(the x-delayed-message exchange of the plugin of that name) or queue (a durable "
-                  + "queue <queue>.delay.<ms> whose messages expire into the queue).");
+                  + "(the x-delayed-message exchange of the plugin of that name), queue (a durable "
+                  + "queue <queue>.delay.<ms> whose messages expire into the queue) or quorum (a quorum queue "
+                  + "<queue>.quorum.delay.<ms>, which also keeps them while the queue is full or missing).");
 
   static final Setting<String> DELAY_EXCHANGE =
       Setting.text("rabbitmq.delay.exchange", null, new ConfigDef.NonEmptyString())
@@ -98,7 +99,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
           .low(
               "Delay queues",
               "The most delay queues one task has at the same time. A record that needs a further one "
-                  + "is rejected with delay. A queue deletes itself two hours after its last use.");
+                  + "is rejected with delay. A queue deletes itself two hours after its last use, except with quorum.");
 
   /** What RabbitMQ takes unless it is told otherwise; from version 4 on it is 16 MiB. */
   private static final Setting<Integer> MAX_MESSAGE_BYTES =
@@ -153,7 +154,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     new ConfigSection(def, "RabbitMQ delays")
         .add(DELAY)
         .addWith(Map.of(DELAY, "exchange"), DELAY_EXCHANGE)
-        .addWith(Map.of(DELAY, "queue"), DELAY_QUEUES_MAX);
+        .addWith(Map.of(DELAY, "queue|quorum"), DELAY_QUEUES_MAX);
     RabbitMqSettings.define(def);
     QueueDeclaration.define(def);
     return defineCommon(def);
@@ -230,18 +231,19 @@ public final class RabbitMqSinkConfig extends SinkConfig {
           MessageDelay.SETTING
               + " needs a way to delay messages; set "
               + DELAY
-              + (toExchange() ? "=exchange" : "=queue"));
-    } else if ((delayMode == DelayMode.QUEUE ? DelayQueues.expiresAfter(fixed) : fixed)
+              + (toExchange() ? "=exchange" : "=quorum"));
+    } else if ((delayMode.usesQueues() ? DelayQueues.expiresAfter(fixed) : fixed)
         > Routing.MAX_DELAY_MS) {
       problems.add(
           MessageDelay.SETTING.key(),
           "is longer than RabbitMQ can delay a message; set at most 49 days");
     }
-    if (delayMode == DelayMode.QUEUE && broker.isOn(ManagedService.CLOUDAMQP)) {
+    if (delayMode.usesQueues() && broker.isOn(ManagedService.CLOUDAMQP)) {
       LOG.warn(
           "Delayed messages can be lost: CloudAMQP's shared plans delete a queue that had no consumer"
-              + " for 28 days, and those of {}=queue have none. Keep delays shorter, or use a dedicated plan",
-          DELAY);
+              + " for 28 days, and those of {}={} have none. Keep delays shorter, or use a dedicated plan",
+          DELAY,
+          text(delayMode));
     }
     if (delayMode == DelayMode.EXCHANGE && DELAY_EXCHANGE.of(this) == null) {
       problems.add(
@@ -253,13 +255,16 @@ public final class RabbitMqSinkConfig extends SinkConfig {
           DELAY_EXCHANGE.key(),
           DELAY_EXCHANGE + " needs " + DELAY + "=" + text(DelayMode.EXCHANGE));
     }
-    if (delayMode == DelayMode.QUEUE && propertySettings.has(PropertySettings.EXPIRATION)) {
+    if (delayMode.usesQueues() && propertySettings.has(PropertySettings.EXPIRATION)) {
       problems.add(
           PropertySettings.PREFIX + PropertySettings.EXPIRATION,
-          "would end a delay early, since a message waits in a queue with " + DELAY + "=queue");
+          "would end a delay early, since a message waits in a queue with "
+              + DELAY
+              + "="
+              + text(delayMode));
     }
-    if (delayMode == DelayMode.QUEUE && toExchange()) {
-      problems.add(DELAY.key(), DELAY + "=" + text(DelayMode.QUEUE) + " needs " + QUEUE);
+    if (delayMode.usesQueues() && toExchange()) {
+      problems.add(DELAY.key(), DELAY + "=" + text(delayMode) + " needs " + QUEUE);
     }
   }
 
@@ -326,6 +331,13 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     EXCHANGE,
 
     /** By a queue whose messages expire into the work queue. */
-    QUEUE
+    QUEUE,
+
+    /** By a quorum queue, which keeps an expired message until the work queue confirms it. */
+    QUORUM;
+
+    boolean usesQueues() {
+      return this == QUEUE || this == QUORUM;
+    }
   }
 }

@@ -105,7 +105,9 @@ final class Routing {
       throw new UnfitMessageException(
           DELAY, "a delay of " + ms + " ms is longer than a delay queue can be kept");
     }
-    String waiting = name("the delay queue's name", routingKey + ".delay." + ms);
+    // A queue cannot change its type, so the names differ. A source's wildcard skips both.
+    String infix = config.delayMode() == DelayMode.QUORUM ? ".quorum.delay." : ".delay.";
+    String waiting = name("the delay queue's name", routingKey + infix + ms);
     topology.needDelayQueue(waiting, routingKey, ms);
     return new Route(DEFAULT_EXCHANGE, waiting, true, null);
   }

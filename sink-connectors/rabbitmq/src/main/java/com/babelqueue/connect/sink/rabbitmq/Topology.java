@@ -213,7 +213,14 @@ final class Topology {
   private void declareDelayQueue(String name, String queue, long delayMs) throws BrokerException {
     Map<String, Object> arguments = new HashMap<>();
     arguments.put("x-message-ttl", delayMs);
-    arguments.put("x-expires", DelayQueues.expiresAfter(delayMs));
+    if (config.delayMode() == DelayMode.QUORUM) {
+      // No x-expires: it would delete the messages that wait for room in their queue.
+      arguments.put("x-queue-type", "quorum");
+      arguments.put("x-dead-letter-strategy", "at-least-once");
+      arguments.put("x-overflow", "reject-publish");
+    } else {
+      arguments.put("x-expires", DelayQueues.expiresAfter(delayMs));
+    }
     arguments.put("x-dead-letter-exchange", "");
     arguments.put("x-dead-letter-routing-key", queue);
     try (Channel channel = channel()) {

@@ -12,7 +12,7 @@ class DelayQueuesTest {
   private static final long MINUTE = Duration.ofMinutes(1).toMillis();
 
   private long now = -5;
-  private final DelayQueues queues = new DelayQueues(2, () -> now);
+  private final DelayQueues queues = new DelayQueues(2, true, () -> now);
 
   @Test
   void thereAreNeverMoreThanAllowedUntilTheOldOnesHaveDeletedThemselves() {
@@ -47,5 +47,14 @@ class DelayQueuesTest {
     assertThat(queues.isReady("a")).isTrue();
     queues.reconnected();
     assertThat(queues.isReady("a")).isFalse();
+  }
+
+  @Test
+  void queuesThatNeverExpireKeepCounting() {
+    DelayQueues lasting = new DelayQueues(1, false, () -> now);
+    lasting.add("a", MINUTE);
+    now += DelayQueues.expiresAfter(MINUTE) + 1;
+
+    assertThat(lasting.hasRoomFor("b")).isFalse();
   }
 }

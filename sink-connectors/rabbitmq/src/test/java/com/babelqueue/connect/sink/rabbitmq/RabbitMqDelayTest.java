@@ -8,10 +8,14 @@ import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
 import com.babelqueue.connect.contract.SystemTest;
+import com.babelqueue.connect.harness.Await;
 import com.rabbitmq.client.GetResponse;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,6 +71,30 @@ class RabbitMqDelayTest extends SenderFixture {
             "x-dead-letter-routing-key",
             queue));
     assertThat(broker.ready(queue + ".delay.300")).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"classic", "quorum"})
+  void aQuorumDelayQueueKeepsWhatAFullQueueRefuses(String type) throws Exception {
+    broker.retryDeadLettersQuickly();
+    broker.createQueue(
+        queue, Map.of("x-queue-type", type, "x-max-length", 10, "x-overflow", "reject-publish"));
+    open(Map.of("rabbitmq.delay", "quorum"));
+    List<SendProbe> probes = IntStream.range(0, 100).mapToObj(n -> delayed(n, 50)).toList();
+
+    sender.send(List.copyOf(probes));
+
+    assertThat(kinds(probes)).containsOnly(Kind.SENT);
+    Await.until("all are due", LIMIT, () -> broker.ready(queue + ".quorum.delay.50") == 0);
+    Set<String> missing = new HashSet<>(IntStream.range(0, 100).mapToObj(Envelopes::of).toList());
+    // RabbitMQ may deliver one twice.
+    Await.until(
+        "all have arrived",
+        LIMIT,
+        () -> {
+          bodies(queue, (int) broker.ready(queue)).forEach(missing::remove);
+          return missing.isEmpty();
+        });
   }
 
   @Test

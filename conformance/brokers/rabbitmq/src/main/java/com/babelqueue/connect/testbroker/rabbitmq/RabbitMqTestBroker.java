@@ -233,6 +233,11 @@ public class RabbitMqTestBroker implements TestBroker {
     return "http://127.0.0.1:" + port;
   }
 
+  /** Has quorum queues that are declared from now on retry a refused dead letter after 200 ms. */
+  public void retryDeadLettersQuickly() {
+    evaluate("application:set_env(rabbit, dead_letter_worker_publisher_confirm_timeout, 200)");
+  }
+
   /** Evaluates an Erlang expression in the server. */
   String evaluate(String expression) {
     Optional<UnaryOperator<String>> shell = server.shell();
