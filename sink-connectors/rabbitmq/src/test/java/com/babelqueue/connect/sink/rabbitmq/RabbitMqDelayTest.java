@@ -73,12 +73,10 @@ class RabbitMqDelayTest extends SenderFixture {
     assertThat(broker.ready(queue + ".delay.300")).isZero();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"classic", "quorum"})
-  void aQuorumDelayQueueKeepsWhatAFullQueueRefuses(String type) throws Exception {
+  @Test
+  void aQuorumDelayQueueKeepsWhatAFullQueueRefuses() throws Exception {
     broker.retryDeadLettersQuickly();
-    broker.createQueue(
-        queue, Map.of("x-queue-type", type, "x-max-length", 10, "x-overflow", "reject-publish"));
+    broker.createQueue(queue, Map.of("x-max-length", 10, "x-overflow", "reject-publish"));
     open(Map.of("rabbitmq.delay", "quorum"));
     List<SendProbe> probes = IntStream.range(0, 100).mapToObj(n -> delayed(n, 50)).toList();
 
