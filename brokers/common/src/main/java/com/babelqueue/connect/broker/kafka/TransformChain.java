@@ -329,9 +329,4 @@ public final class TransformChain {
           .orElse(Value.UNKNOWN);
     }
   }
-
-  /** Whether a record without a timestamp would fail. */
-  public boolean needsTimestamps() {
-    return steps.stream().anyMatch(step -> step.name().endsWith("TimestampRouter"));
-  }
 }

@@ -53,7 +53,6 @@ public final class RecordMapper implements RecordOrigin {
   private final DeadLetters deadLetters;
   private final boolean hasTransforms;
   private final TransformChain chain;
-  private final boolean needsTimestamps;
   private final RecordHeaders headers;
   private final TopicChoice topics;
   private final KeySource key;
@@ -90,7 +89,7 @@ public final class RecordMapper implements RecordOrigin {
     this.scanner = MessageFormat.scanner(config);
     this.hasTransforms = config.hasTransforms();
     this.chain = new TransformChain(config.originalsStrings());
-    this.needsTimestamps = chain.needsTimestamps();
+
     this.values = new RecordValues(config);
     this.deadLetters = new DeadLetters(config, headers, topics, values, clock);
   }
@@ -433,6 +432,7 @@ public final class RecordMapper implements RecordOrigin {
     if (own != null && own - clock.millis() <= maxAheadMillis) {
       return own;
     }
-    return needsTimestamps ? clock.millis() : null;
+    // Any transform may read it, as InsertField and TimestampRouter do.
+    return hasTransforms ? clock.millis() : null;
   }
 }

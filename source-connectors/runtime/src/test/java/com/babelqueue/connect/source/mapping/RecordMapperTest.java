@@ -18,9 +18,14 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.transforms.HoistField;
+import org.apache.kafka.connect.transforms.InsertField;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -277,6 +282,39 @@ class RecordMapperTest {
     assertThat(ownTime(stampedAt(NOW - 9_000))).isEqualTo(NOW - 9_000);
     assertThat(ownTime(stampedAt(NOW + 3_540_001))).isNull();
     assertThat(ownTime(stampedAt(-1))).isEqualTo(NOW);
+  }
+
+  @Test
+  void insertFieldGetsTheRecordsTime() {
+    for (String source : List.of("created_at", "received", "message")) {
+      assertThat(insertedTime("plain", source)).isEqualTo(Instant.ofEpochMilli(NOW));
+    }
+    assertThat(insertedTime(TestEnvelopes.createdAt(NOW - 9_000), "received"))
+        .isEqualTo(Instant.ofEpochMilli(NOW));
+  }
+
+  private static Instant insertedTime(String body, String source) {
+    SourceRecord record =
+        produced(
+            map(
+                delivery(body).build(),
+                "message.format",
+                "auto",
+                "kafka.timestamp",
+                source,
+                "transforms",
+                "hoist,time",
+                "transforms.hoist.type",
+                HoistField.Value.class.getName(),
+                "transforms.time.type",
+                InsertField.Value.class.getName()));
+    try (HoistField<SourceRecord> hoist = new HoistField.Value<>();
+        InsertField<SourceRecord> insert = new InsertField.Value<>()) {
+      hoist.configure(Map.of("field", "body"));
+      insert.configure(Map.of("timestamp.field", "time"));
+      Date time = (Date) ((Struct) insert.apply(hoist.apply(record)).value()).get("time");
+      return time == null ? null : time.toInstant();
+    }
   }
 
   private static Delivery stampedAt(long millis) {
