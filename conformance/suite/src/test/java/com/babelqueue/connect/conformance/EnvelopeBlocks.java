@@ -76,7 +76,7 @@ final class EnvelopeBlocks {
   static void roundTrip(Case c) throws IOException {
     Fields fields = c.fields();
     fields.passOver("name");
-    // Validation against the producer's schema comes with issue 6; reading needs none.
+    // Reading an envelope does not validate it against the producer's schema.
     fields.passOver("producer_schema_valid");
     byte[] body = c.file(fields.text("file"));
     Envelope envelope = SCANNER.scan(body);

@@ -117,6 +117,15 @@ class SinkEngineFaultsTest {
   }
 
   @Test
+  void aTolerantSinkIsOnlyToldToNameADeadLetterTopic() {
+    SinkWalk walk = SinkWalk.over("errors.tolerance", "all").open(ORDERS_0);
+
+    assertThatThrownBy(() -> walk.putAndCallAgain(List.of(Records.raw(ORDERS_0, 0, "no json"))))
+        .hasMessageEndingWith("set errors.deadletterqueue.topic.name")
+        .hasMessageNotContaining("errors.tolerance");
+  }
+
+  @Test
   void aFaultFoundInACommitFailsTheNextPut() {
     SinkWalk walk = SinkWalk.over().open(ORDERS_0);
     walk.sender.mute = true;

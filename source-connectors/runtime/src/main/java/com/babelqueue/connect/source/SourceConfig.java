@@ -214,8 +214,9 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.integer("max.deliveries", 0, Range.atLeast(0))
           .low(
               "Delivery limit",
-              "A message that the broker has delivered more often than this is handled "
-                  + "according to poison.policy; 0 is off. Only for brokers that count deliveries.");
+              "A message with more deliveries than this is handled according to poison.policy;"
+                  + " 0 is off. The task's own retries count too. On RabbitMQ classic queues and"
+                  + " Redis lists, which keep no count, it limits those retries.");
 
   public static final Setting<OversizePolicy> OVERSIZE_POLICY =
       Setting.oneOf("oversize.policy", OversizePolicy.HOLD)

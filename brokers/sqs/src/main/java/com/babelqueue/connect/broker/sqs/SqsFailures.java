@@ -207,7 +207,7 @@ public final class SqsFailures {
     String said = attempted + " failed: " + code;
     if (answer.statusCode() == HttpURLConnection.HTTP_PROXY_AUTH) {
       said +=
-          "; the worker's proxy refused the authentication, so check http.proxyUser and http.proxyPassword, or the user in HTTPS_PROXY";
+          "; the worker's proxy refused the authentication, so check http.proxyUser and http.proxyPassword, or the user in HTTP_PROXY";
     }
     if (BAD_SIGNATURE.contains(code)) {
       settings.credentialMemory().forget();

@@ -307,7 +307,7 @@ class DirectClientTest {
           Map.of("http.proxyHost", "127.0.0.1", "http.proxyPort", Integer.toString(proxy.port())),
           () ->
               assertThatThrownBy(() -> open(aws.address()))
-                  .hasMessageContainingAll("407", "http.proxyPassword"));
+                  .hasMessageContainingAll("407", "http.proxyPassword", "HTTP_PROXY"));
     }
   }
 

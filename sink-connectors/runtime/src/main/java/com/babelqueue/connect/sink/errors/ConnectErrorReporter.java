@@ -2,6 +2,10 @@ package com.babelqueue.connect.sink.errors;
 
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.logging.ConnectErrors;
+import com.babelqueue.connect.sink.SinkConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.Future;
@@ -19,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  * whether the record lies nowhere.
  */
 final class ConnectErrorReporter implements ErrantRecordHandler {
-  private static final String WAY_OUT =
-      "errors.tolerance=all lets the task go on, and errors.deadletterqueue.topic.name keeps such records";
 
   private static final String TOO_LARGE =
       "Connect's producer does not take it for the topic of errors.deadletterqueue.topic.name; if it is too large,"
@@ -37,14 +39,34 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
   /** Whether there is a topic for them. */
   private final boolean keeps;
 
+  /** Names the settings that are missing for the task to go on. */
+  private final String remedy;
+
   private final ErrorCounter unwritten;
 
   ConnectErrorReporter(
-      String task, @Nullable ErrantRecordReporter reporter, boolean keeps, ErrorCounter unwritten) {
+      String task,
+      @Nullable ErrantRecordReporter reporter,
+      SinkConfig config,
+      ErrorCounter unwritten) {
     this.task = task;
     this.reporter = reporter;
-    this.keeps = keeps;
+    this.keeps = config.keepsFaultyRecords();
+    this.remedy = remedy(config.originalsStrings());
     this.unwritten = unwritten;
+  }
+
+  private static String remedy(Map<String, String> settings) {
+    List<String> missing = new ArrayList<>();
+    if (!settings.getOrDefault("errors.tolerance", "").strip().equalsIgnoreCase("all")) {
+      missing.add("errors.tolerance=all");
+    }
+    if (settings.getOrDefault("errors.deadletterqueue.topic.name", "").isBlank()) {
+      missing.add("errors.deadletterqueue.topic.name");
+    }
+    return missing.isEmpty()
+        ? "Connect could not dead-letter it; see the worker's log"
+        : "To dead-letter such records and go on, set " + String.join(" and ", missing);
   }
 
   @Override
@@ -52,7 +74,7 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
     String where = "The record at " + errant.origin() + " cannot be sent: ";
     String message = where + errant.error();
     if (reporter == null) {
-      throw ConnectErrors.fatal("Task " + task + " stops. " + message + ". " + WAY_OUT);
+      throw ConnectErrors.fatal("Task " + task + " stops. " + message + ". " + remedy);
     }
     Future<?> written = reportSurely(errant, message);
     if (written == null) {
@@ -93,7 +115,7 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
       return Objects.requireNonNull(reporter).report(errant.record(), reason);
     } catch (RuntimeException e) {
       // Connect's reporter throws where errors.tolerance=none.
-      throw ConnectErrors.fatal("Task " + task + " stops. " + message + ". " + WAY_OUT, e);
+      throw ConnectErrors.fatal("Task " + task + " stops. " + message + ". " + remedy, e);
     }
   }
 

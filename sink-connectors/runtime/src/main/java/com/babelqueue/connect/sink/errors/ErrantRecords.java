@@ -85,7 +85,7 @@ public final class ErrantRecords {
           new ConnectErrorReporter(
               task,
               reporter,
-              config.keepsFaultyRecords(),
+              config,
               new ErrorCounter(
                   config.connectorName(), config.taskId(), "deadletterqueue-produce-failures")),
           null,
