@@ -28,6 +28,7 @@ import java.util.concurrent.TimeoutException;
  */
 final class TaskReports implements AutoCloseable {
   private static final int PARALLEL = 4;
+  private static final String PLUGIN_VERSION = "connector.plugin.version";
 
   /**
    * What a connector's tasks say.
@@ -102,17 +103,22 @@ final class TaskReports implements AutoCloseable {
       throws InterruptedException {
     String type = connector.setting(ConnectorFile.CLASS);
     Map<String, String> question =
-        Map.of(
-            "name",
-            connector.name(),
-            ConnectorFile.CLASS,
-            type,
-            "topics",
-            "none",
-            TaskReport.KEY,
-            connector.name(),
-            ConnectionKeys.VALIDATE_CONNECTION.key(),
-            "false");
+        new HashMap<>(
+            Map.of(
+                "name",
+                connector.name(),
+                ConnectorFile.CLASS,
+                type,
+                "topics",
+                "none",
+                TaskReport.KEY,
+                connector.name(),
+                ConnectionKeys.VALIDATE_CONNECTION.key(),
+                "false"));
+    // Each installed version has its own classes, and knows only its own tasks.
+    if (!connector.setting(PLUGIN_VERSION).isEmpty()) {
+      question.put(PLUGIN_VERSION, connector.setting(PLUGIN_VERSION));
+    }
     for (JsonNode setting : worker.validate(type, question).body().path("configs")) {
       if (setting.at("/value/name").asText().equals(TaskReport.KEY)) {
         setting
