@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker;
 
 import com.babelqueue.connect.logging.PrintableText;
 import java.util.Objects;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,12 @@ public final class BrokerException extends Exception {
 
   /** Set before it is thrown. */
   private @Nullable String queue;
+
+  /** Set before it is thrown. */
+  private @Nullable String attempted;
+
+  /** Set before it is thrown. */
+  private boolean timeout;
 
   private BrokerException(
       boolean retriable,
@@ -119,5 +126,28 @@ public final class BrokerException extends Exception {
   /** The queue at fault, as the settings name it; null if that is unknown. */
   public @Nullable String queue() {
     return queue;
+  }
+
+  /** The outage of a server that did not respond within a limit of ours. */
+  public static BrokerException timeout(String message) {
+    BrokerException silence = outage(message, new TimeoutException());
+    silence.timeout = true;
+    return silence;
+  }
+
+  /** Whether it comes from {@link #timeout}, so that the server may only be slow. */
+  public boolean isTimeout() {
+    return timeout;
+  }
+
+  /** Notes what was tried, such as "writing to topic orders", and returns this failure. */
+  public BrokerException during(String activity) {
+    attempted = activity;
+    return this;
+  }
+
+  /** What was tried, for whoever words the failure differently; null if that was not noted. */
+  public @Nullable String attempted() {
+    return attempted;
   }
 }

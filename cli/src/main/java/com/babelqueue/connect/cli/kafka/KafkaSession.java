@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.kafka.KafkaReader;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.KafkaWriter;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
+import com.babelqueue.connect.broker.kafka.RejectedSettingsException;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.config.NearestName;
@@ -18,6 +19,7 @@ import java.net.ConnectException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
@@ -278,6 +280,7 @@ public final class KafkaSession implements AutoCloseable {
     String kafka = "Kafka at " + address;
     String said =
         failure.getMessage().replaceFirst("^" + Pattern.quote(failure.setting() + ": "), "");
+    String attempted = Objects.requireNonNullElse(failure.attempted(), said);
     List<Throwable> causes = Causes.of(failure.getCause());
     String root =
         causes.isEmpty() ? said : String.valueOf(causes.get(causes.size() - 1).getMessage());
@@ -286,26 +289,20 @@ public final class KafkaSession implements AutoCloseable {
     }
     if (Causes.find(failure, UnknownTopicOrPartitionException.class).isPresent()
         || root.contains("not present in metadata")) {
-      return kafka
-          + ": "
-          + said.replaceFirst(" failed: .*", "")
-          + " failed, since there is no such topic. Create it.";
+      return kafka + ": " + attempted + " failed, since there is no such topic. Create it.";
     }
     if (Causes.find(failure, AuthorizationException.class).isPresent()) {
-      return kafka
-          + " denied "
-          + said.replaceFirst(" failed: .*", "")
-          + ". Grant it to the user of --command-config.";
+      return kafka + " denied " + attempted + ". Grant it to the user of --command-config.";
     }
     if (Causes.find(failure, TimeoutException.class).isPresent()) {
       return "%s did not respond within %d s. Check --bootstrap-server, and TLS and SASL in --command-config."
           .formatted(kafka, timeout.toSeconds());
     }
-    if (said.contains("its settings")) {
+    if (failure.getCause() instanceof RejectedSettingsException rejected) {
       // Kafka's parser of sasl.jaas.config quotes the words that it trips over.
       boolean sasl = String.valueOf(failure.setting()).contains(".sasl.");
       return "Kafka's client rejects --command-config: "
-          + (sasl ? said.replaceFirst(".*?\\): ", "") : describe(causes))
+          + (sasl ? rejected.getMessage() : describe(Causes.of(rejected.getCause())))
           + ". Correct the file.";
     }
     boolean security = failure.getMessage().contains(KafkaSettings.CLIENT_PREFIX);

@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.LogContext;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.metrics.TaskReport;
+import com.babelqueue.connect.broker.validation.ConnectionCheck;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Clock;
@@ -46,7 +47,9 @@ final class Validations implements AutoCloseable {
 
   private static final long MAX_TIMEOUT_MS = 60_000;
   private static final long DEFAULT_TIMEOUT_MS = 5_000;
-  private static final Pattern SILENCE =
+
+  /** How releases up to 1.2.0, which give no {@link ConnectionCheck.Code}, word a timeout. */
+  private static final Pattern RELEASED_TIMEOUT =
       Pattern.compile("(did not (answer|respond)|no (answer|response)) within");
 
   private final Worker worker;
@@ -195,7 +198,9 @@ final class Validations implements AutoCloseable {
     config.put(ConnectionKeys.VALIDATE_CONNECTION.key(), Boolean.toString(silentFor == null));
     config.put(ConnectionKeys.VALIDATE_TIMEOUT.key(), Long.toString(limit));
     config.put(TaskReport.DEPTH_KEY, "true");
-    Optional<Problem> problem = firstProblem(connector, config);
+    config.put(ConnectionCheck.CODE_KEY, "true");
+    JsonNode result = ask(connector, config);
+    Optional<Problem> problem = firstProblem(connector, result);
     if (problem.isPresent() && problem.get().setting().equals(ConnectionKeys.CHECK_TASKS)) {
       return ofTask(connector, problem.get());
     }
@@ -211,17 +216,20 @@ final class Validations implements AutoCloseable {
     if (problem.get().setting().equals(TaskReport.DEPTH_KEY)) {
       return new Finding(Flow.IDLE, "", Long.parseLong(message));
     }
-    if (SILENCE.matcher(message).find()) {
+    String code = connectionCode(result);
+    if (code.isEmpty()
+        ? RELEASED_TIMEOUT.matcher(message).find()
+        : code.equals(ConnectionCheck.Code.TIMEOUT.name())) {
       broker.silentFor = connector.name();
       boolean crowded = Duration.ofNanos(System.nanoTime() - crowdedAt).toMillis() < limit / 2;
       if (crowded || limit < usualTimeoutMs(connector)) {
         return Finding.unknown(message + ". Run status with its name, or raise --timeout.");
       }
-    } else {
+    } else if (code.isEmpty()) {
       // Settings that an earlier release accepted may be refused now, before any broker is tried.
       config.put(ConnectionKeys.VALIDATE_CONNECTION.key(), "false");
       config.remove(ConnectionKeys.CHECK_TASKS);
-      if (firstProblem(connector, config).isPresent()) {
+      if (firstProblem(connector, ask(connector, config)).isPresent()) {
         return Finding.unknown(
             "its broker was not tried, since the worker refuses its settings: " + message);
       }
@@ -249,7 +257,8 @@ final class Validations implements AutoCloseable {
     return own.matches("\\d{1,9}") ? Long.parseLong(own) : DEFAULT_TIMEOUT_MS;
   }
 
-  private Optional<Problem> firstProblem(ConnectorState connector, Map<String, String> config)
+  /** Returns the entry of each setting. */
+  private JsonNode ask(ConnectorState connector, Map<String, String> config)
       throws InterruptedException {
     Worker.Response response;
     running.incrementAndGet();
@@ -263,7 +272,21 @@ final class Validations implements AutoCloseable {
     if (!response.isOk() || !response.body().has("configs")) {
       throw worker.failed(response);
     }
-    for (JsonNode setting : response.body().path("configs")) {
+    return response.body().path("configs");
+  }
+
+  /** Empty if no connection failed, or the plugin gives no code. */
+  private static String connectionCode(JsonNode result) {
+    return result
+        .valueStream()
+        .filter(setting -> setting.at("/value/name").asText().equals(ConnectionCheck.CODE_KEY))
+        .map(setting -> setting.at("/value/value").asText(""))
+        .findFirst()
+        .orElse("");
+  }
+
+  private static Optional<Problem> firstProblem(ConnectorState connector, JsonNode result) {
+    for (JsonNode setting : result) {
       JsonNode errors = setting.at("/value/errors");
       if (!errors.isEmpty()) {
         String key = setting.at("/value/name").asText();

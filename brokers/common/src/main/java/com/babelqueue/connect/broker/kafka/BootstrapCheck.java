@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.jspecify.annotations.Nullable;
@@ -242,9 +241,8 @@ final class BootstrapCheck {
   }
 
   private BrokerException silent(String address) {
-    return BrokerException.outage(
+    return BrokerException.timeout(
         "Kafka at %s did not respond within %d s; check the address, and that Kafka runs there"
-            .formatted(address, limit.toSeconds()),
-        new TimeoutException());
+            .formatted(address, limit.toSeconds()));
   }
 }

@@ -172,7 +172,7 @@ final class KafkaClients {
     return BrokerException.misconfigured(
         KafkaSettings.CLIENT_PREFIX + setting,
         "Kafka's client rejects its settings (" + KafkaSettings.CLIENT_PREFIX + "*): " + advice,
-        failure);
+        new RejectedSettingsException(advice, failure));
   }
 
   private static String rootType(Throwable failure) {

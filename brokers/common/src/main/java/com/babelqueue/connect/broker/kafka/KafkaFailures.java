@@ -35,6 +35,10 @@ final class KafkaFailures {
    * @param failure what the client threw or reported; its text names no payload
    */
   static BrokerException of(String attempted, Throwable failure) {
+    return classify(attempted, failure).during(attempted);
+  }
+
+  private static BrokerException classify(String attempted, Throwable failure) {
     String said = attempted + " failed: " + failure.getMessage();
     if (failure instanceof RecordTooLargeException
         || failure instanceof RecordBatchTooLargeException) {
@@ -77,9 +81,8 @@ final class KafkaFailures {
   }
 
   static BrokerException timedOut(String attempted, Duration limit) {
-    return BrokerException.outage(
-        attempted + " failed: no response within " + limit.toSeconds() + " s",
-        new TimeoutException());
+    return BrokerException.timeout(
+        attempted + " failed: no response within " + limit.toSeconds() + " s");
   }
 
   private static String setting(TlsFault fault) {

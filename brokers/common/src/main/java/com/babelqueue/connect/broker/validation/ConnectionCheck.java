@@ -4,18 +4,34 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.LogContext;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.kafka.common.config.Config;
+import org.apache.kafka.common.config.ConfigValue;
 
 /**
  * Tries a broker during validation without letting it hold up the worker's REST interface: whatever
  * the client does, the answer is there within a bound.
  */
 public final class ConnectionCheck {
+  /**
+   * No setting: a validation whose connection fails then gives a {@link Code} as this key's value.
+   * Releases up to 1.2.0 ignore it.
+   */
+  public static final String CODE_KEY = "cli.check.connection";
+
+  /** How an attempt failed. The command line reads these names, so they must stay. */
+  public enum Code {
+    /** The time ran out; the server may only be slow. */
+    TIMEOUT,
+    FAILED
+  }
+
   private ConnectionCheck() {}
 
   /**
@@ -46,7 +62,8 @@ public final class ConnectionCheck {
                   + limit.toMillis()
                   + " ms ("
                   + ConnectionKeys.VALIDATE_TIMEOUT
-                  + ")"));
+                  + ")",
+              Code.TIMEOUT));
     } catch (ExecutionException e) {
       return Optional.of(describe(Objects.requireNonNull(e.getCause()), addressSetting));
     } catch (InterruptedException e) {
@@ -58,9 +75,10 @@ public final class ConnectionCheck {
 
   private static Failure describe(Throwable cause, String addressSetting) {
     if (cause instanceof BrokerException broker) {
-      return broker.setting() == null
-          ? new Failure(addressSetting, broker.getMessage())
-          : new Failure(broker.setting(), broker.getMessage());
+      return new Failure(
+          Objects.requireNonNullElse(broker.setting(), addressSetting),
+          broker.getMessage(),
+          broker.isTimeout() ? Code.TIMEOUT : Code.FAILED);
     }
     return new Failure(addressSetting, "the check failed: " + cause.getClass().getSimpleName());
   }
@@ -83,5 +101,19 @@ public final class ConnectionCheck {
    * @param setting the key at fault
    * @param message what an operator can act on
    */
-  public record Failure(String setting, String message) {}
+  public record Failure(String setting, String message, Code code) {
+    /** One that is no timeout. */
+    public Failure(String setting, String message) {
+      this(setting, message, Code.FAILED);
+    }
+
+    /** Adds the code to a validation's result, if its settings ask for that. */
+    void addCode(Map<String, String> settings, Config result) {
+      if (settings.containsKey(CODE_KEY)) {
+        ConfigValue value = new ConfigValue(CODE_KEY);
+        value.value(code.name());
+        result.configValues().add(value);
+      }
+    }
+  }
 }

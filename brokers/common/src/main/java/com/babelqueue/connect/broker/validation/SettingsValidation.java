@@ -88,7 +88,11 @@ public final class SettingsValidation {
               () -> rules.connect(parsed),
               rules.address(parsed),
               ConnectionKeys.validateTimeout(parsed))
-          .ifPresent(failure -> problems.add(failure.setting(), failure.message()));
+          .ifPresent(
+              failure -> {
+                problems.add(failure.setting(), failure.message());
+                failure.addCode(props, byKey);
+              });
     }
     return byKey;
   }
