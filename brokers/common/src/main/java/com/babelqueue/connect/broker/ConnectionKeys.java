@@ -65,4 +65,9 @@ public final class ConnectionKeys {
         .add(RECONNECT_BACKOFF, RECONNECT_BACKOFF_MAX, FATAL_AFTER, VALIDATE_CONNECTION)
         .addWith(Map.of(VALIDATE_CONNECTION, "true"), VALIDATE_TIMEOUT);
   }
+
+  /** Whether {@code status} validates these settings, whose tasks have made their own checks. */
+  public static boolean isStatusCheck(AbstractConfig config) {
+    return config.originals().containsKey(CHECK_TASKS);
+  }
 }

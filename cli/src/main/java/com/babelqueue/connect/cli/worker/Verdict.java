@@ -56,7 +56,8 @@ final class Verdict {
     String detail = Remedy.after("task " + report.task() + " " + report.text());
     boolean stalled = seen.kind() == Flow.Kind.STALLED;
     return switch (report.code()) {
-      case NO_CONNECTION, DROPPING, UNREADABLE_QUEUE -> Flow.stalled(detail);
+      case NO_CONNECTION -> stalled && !connector.isSource() ? seen : Flow.stalled(detail);
+      case DROPPING, UNREADABLE_QUEUE -> Flow.stalled(detail);
       // A missing topic is the more exact cause, but the task may wait for another.
       case AWAITS_KAFKA ->
           stalled
@@ -64,7 +65,7 @@ final class Verdict {
               : connector.mayAwaitTransaction()
                   ? Flow.unknown(detail + " It may only be waiting for the end of a transaction.")
                   : Flow.stalled(detail);
-      case DELIVERS_NOTHING -> stalled ? seen : Flow.stalled(detail);
+      case BLOCKED, DELIVERS_NOTHING -> stalled ? seen : Flow.stalled(detail);
       // Of the tasks that share a queue, some may only stand by.
       case NOT_RECEIVING ->
           stalled || (connector.sharesQueues() && seen.kind() == Flow.Kind.FLOWING)

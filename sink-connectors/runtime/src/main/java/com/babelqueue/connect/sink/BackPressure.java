@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink;
 
 import com.babelqueue.connect.broker.metrics.Intake;
+import com.babelqueue.connect.broker.metrics.Stall;
 import com.babelqueue.connect.sink.sending.Backlog;
 import java.util.Collection;
 import java.util.HashMap;
@@ -70,7 +71,8 @@ final class BackPressure {
       context.resume(
           array(context.assignment().stream().filter(one -> !deferred.containsKey(one)).toList()));
     }
-    metrics.intake(paused || !deferred.isEmpty() ? Intake.BOUND_REACHED : Intake.RECEIVING);
+    Intake reading = metrics.blocked.equals(Stall.NONE) ? Intake.RECEIVING : Intake.BLOCKED;
+    metrics.intake(paused || !deferred.isEmpty() ? Intake.BOUND_REACHED : reading);
   }
 
   /** Whether further records for blocked destinations have to stay in Kafka. */

@@ -25,6 +25,9 @@ public final class OffsetTracker {
   private final Map<TopicPartition, Partition> partitions = new HashMap<>();
   private final SinkMetrics metrics;
 
+  /** How many records were accepted; numbers them across partitions. */
+  private long taken;
+
   OffsetTracker(SinkMetrics metrics) {
     this.metrics = metrics;
   }
@@ -46,7 +49,8 @@ public final class OffsetTracker {
     }
     partition.highest = origin.offset();
     partition.rewoundTo = Long.MAX_VALUE;
-    Entry entry = new Entry(partition, origin.offset(), metrics.now());
+    Entry entry = new Entry(partition, origin.offset(), taken++, metrics.now());
+    partition.buffered++;
     partition.open.addLast(entry);
     partition.compact();
     return entry;
@@ -114,26 +118,35 @@ public final class OffsetTracker {
     return sum;
   }
 
-  /** Shows when the oldest record came that is not done. */
-  void showOldest() {
+  /** Shows how many records are not done, and when the oldest of them came. */
+  void showOpen() {
+    long buffered = 0;
     @Nullable Long oldest = null;
     for (Partition partition : partitions.values()) {
+      buffered += partition.buffered;
       Entry first = partition.open.peekFirst();
       if (first != null && (oldest == null || first.takenAt - oldest < 0)) {
         oldest = first.takenAt;
       }
     }
     metrics.oldest(oldest);
+    metrics.buffered = buffered;
   }
 
-  /** The partitions whose first open record has been the same for so long, and for how long. */
+  /**
+   * The partitions whose first open record has been the same for so long, and for how long. Records
+   * are sent oldest first, so one that waits its turn does not stall while older ones get done.
+   */
   Map<TopicPartition, Duration> stalled(Duration atLeast) {
     Map<TopicPartition, Duration> stalled = new HashMap<>();
     long now = metrics.now();
+    long oldestDone = takeOldestDone();
     partitions.forEach(
         (name, partition) -> {
           long first = partition.open.isEmpty() ? -1 : partition.firstOpen();
-          if (first != partition.watched) {
+          Entry head = partition.open.peekFirst();
+          boolean movedUp = head != null && head.waitsItsTurn && oldestDone < head.number;
+          if (first != partition.watched || movedUp) {
             partition.watched = first;
             partition.watchedSince = now;
           } else if (first >= 0 && now - partition.watchedSince >= atLeast.toNanos()) {
@@ -143,6 +156,15 @@ public final class OffsetTracker {
     return stalled;
   }
 
+  private long takeOldestDone() {
+    long oldest = Long.MAX_VALUE;
+    for (Partition partition : partitions.values()) {
+      oldest = Math.min(oldest, partition.oldestDone);
+      partition.oldestDone = Long.MAX_VALUE;
+    }
+    return oldest;
+  }
+
   /** One partition since it was opened. */
   private static final class Partition {
     /** In the order of their offsets; the first one is never done. */
@@ -150,6 +172,12 @@ public final class OffsetTracker {
 
     /** How many records the next commit would pass. */
     private long uncommitted;
+
+    /** How many records are not done. */
+    private long buffered;
+
+    /** The lowest number of the records done since {@link #stalled} last checked. */
+    private long oldestDone = Long.MAX_VALUE;
 
     /** The highest offset accepted; -1 before the first. */
     private long highest = -1;
@@ -189,12 +217,15 @@ public final class OffsetTracker {
   public static final class Entry {
     private final Partition partition;
     private final long offset;
+    private final long number;
     private final long takenAt;
+    private boolean waitsItsTurn;
     private boolean done;
 
-    private Entry(Partition partition, long offset, long takenAt) {
+    private Entry(Partition partition, long offset, long number, long takenAt) {
       this.partition = partition;
       this.offset = offset;
+      this.number = number;
       this.takenAt = takenAt;
     }
 
@@ -203,13 +234,23 @@ public final class OffsetTracker {
       return takenAt;
     }
 
+    /** Notes whether its message is queued for its first send. */
+    public void waitsItsTurn(boolean waits) {
+      waitsItsTurn = waits;
+    }
+
     public boolean isDone() {
       return done;
     }
 
     /** The record needs nothing more: the broker holds it, or it lies in its other place. */
     public void done() {
+      if (done) {
+        return;
+      }
       done = true;
+      partition.buffered--;
+      partition.oldestDone = Math.min(partition.oldestDone, number);
       while (!partition.open.isEmpty() && partition.open.peekFirst().done) {
         partition.open.removeFirst();
         partition.uncommitted += 1 + partition.compacted;

@@ -139,6 +139,8 @@ final class SinkEngine {
             errant,
             metrics);
     this.backPressure = new BackPressure(context, config, metrics);
+    // Without records, the first put and so the first connection would come with the first commit.
+    nextCall.soon();
   }
 
   /**
@@ -171,10 +173,9 @@ final class SinkEngine {
       failure.add(e);
     }
     duplicates.flush();
+    stalls.update(obstacle());
     backPressure.update(flowing(), pipeline.blocked(), pipeline::isBlocked);
     callAgain(!records.isEmpty() && hasCapacity());
-    offsets.showOldest();
-    stalls.update();
     if (offsets.uncommitted() >= recordsPerCommit) {
       context.requestCommit();
     }
@@ -203,7 +204,7 @@ final class SinkEngine {
     }
     duplicates.flush();
     Map<TopicPartition, OffsetAndMetadata> committable = offsets.committable(current);
-    stalls.addTo(committable, writes.failure());
+    stalls.addTo(committable, obstacle());
     return withCheckpoints(committable);
   }
 
@@ -271,6 +272,7 @@ final class SinkEngine {
     dropRecords(partitions);
     backPressure.forget(partitions);
     connection.revoked(partitions);
+    offsets.showOpen();
   }
 
   private void dropRecords(Collection<TopicPartition> partitions) {
@@ -317,6 +319,13 @@ final class SinkEngine {
         return;
       }
     }
+  }
+
+  /** What records wait for other than the broker; empty for nothing. */
+  private String obstacle() {
+    return processor.isEmpty() || !duplicates.isEnabled()
+        ? writes.failure()
+        : "the idempotency store is unavailable; see the worker's log";
   }
 
   /** Whether the task may accept more records. */

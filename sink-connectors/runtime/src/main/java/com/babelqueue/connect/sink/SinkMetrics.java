@@ -1,5 +1,6 @@
 package com.babelqueue.connect.sink;
 
+import com.babelqueue.connect.broker.metrics.Stall;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.metrics.TaskState;
 import com.babelqueue.connect.broker.metrics.TopicCounters;
@@ -33,6 +34,11 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   public final AtomicLong idempotencyEvictions = new AtomicLong();
   public final AtomicLong inFlightMessages = new AtomicLong();
   public final AtomicLong inFlightBytes = new AtomicLong();
+
+  volatile long buffered;
+
+  /** See {@link StallReports}. */
+  volatile Stall blocked = Stall.NONE;
 
   /** Why a record last had to wait for another attempt. For the task's thread only. */
   private String obstacle = "";
@@ -156,14 +162,18 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
     outcomes(getSent(), Math.max(errorsOfConnect, Math.max(getFaults(), deadLetters)));
   }
 
-  /** Other stalls are reported with the offsets, which every worker can read. */
+  @Override
+  public long getBufferedRecords() {
+    return buffered;
+  }
+
+  @Override
+  protected Stall ownStall() {
+    return blocked;
+  }
+
   TaskReport report(int task) {
-    Optional<String> fault = deliversNothing();
-    return new TaskReport(
-        task,
-        fault.isPresent() ? TaskReport.Code.DELIVERS_NOTHING : TaskReport.Code.OK,
-        -1,
-        -1,
-        fault.orElse(""));
+    Stall stall = stall();
+    return new TaskReport(task, stall.code(), -1, -1, stall.text());
   }
 }

@@ -69,4 +69,10 @@ public interface SinkMetricsMXBean extends TaskStateMXBean {
 
   /** Bytes of messages sent and not confirmed, now. */
   long getInFlightBytes();
+
+  /**
+   * Records read from Kafka and not yet delivered or dead-lettered, now. A sink's lag is this plus
+   * the lag of its consumer.
+   */
+  long getBufferedRecords();
 }

@@ -1,8 +1,12 @@
 package com.babelqueue.connect.sink;
 
 import com.babelqueue.connect.broker.kafka.StallReport;
+import com.babelqueue.connect.broker.metrics.Stall;
+import com.babelqueue.connect.broker.metrics.TaskReport.Code;
+import com.babelqueue.connect.logging.PrintableText;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -10,8 +14,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
- * Tells the command line's {@code status} which partitions stall and why, with the committed
- * offsets. Owned by the task's thread.
+ * Reports which partitions stall and why: in the task's metrics, and with the committed offsets,
+ * which {@code status} can read without reaching the task's worker. Owned by the task's thread.
  */
 final class StallReports {
   private final SinkTaskContext context;
@@ -31,9 +35,18 @@ final class StallReports {
     this.clock = clock;
   }
 
-  /** Asks for a commit when there is news, since Connect's own may be a minute away. */
-  void update() {
-    Set<TopicPartition> stalled = offsets.stalled(StallReport.INTERVAL).keySet();
+  /**
+   * Updates the metrics, and asks for a commit when there is news, since Connect's own may be a
+   * minute away.
+   *
+   * @param obstacle what records wait for other than the broker; empty for nothing
+   */
+  void update(String obstacle) {
+    offsets.showOpen();
+    Map<TopicPartition, Duration> waits = offsets.stalled(StallReport.INTERVAL);
+    metrics.blocked =
+        waits.isEmpty() ? Stall.NONE : blocked(Collections.max(waits.values()), obstacle);
+    Set<TopicPartition> stalled = waits.keySet();
     boolean due =
         !stalled.isEmpty() && metrics.now() - reportedAt >= StallReport.INTERVAL.toNanos();
     if (due || stalled.isEmpty() != reported.isEmpty()) {
@@ -46,9 +59,9 @@ final class StallReports {
   /**
    * Adds a report to each offset that stalls.
    *
-   * @param unwritten why Kafka does not take a retry or a dead letter; empty if nothing waits
+   * @param obstacle as for {@link #update}
    */
-  void addTo(Map<TopicPartition, OffsetAndMetadata> committable, String unwritten) {
+  void addTo(Map<TopicPartition, OffsetAndMetadata> committable, String obstacle) {
     offsets
         .stalled(StallReport.INTERVAL)
         .forEach(
@@ -61,16 +74,25 @@ final class StallReports {
                             offset.metadata()
                                 + " "
                                 + new StallReport(
-                                        clock.instant(), lasting, cause(lasting, unwritten))
+                                        clock.instant(), lasting, cause(lasting, obstacle))
                                     .word())));
   }
 
-  private String cause(Duration lasting, String unwritten) {
+  private Stall blocked(Duration lasting, String obstacle) {
+    return new Stall(
+        Code.BLOCKED,
+        "has held a record for "
+            + lasting.toSeconds()
+            + " s: "
+            + PrintableText.of(cause(lasting, obstacle)));
+  }
+
+  private String cause(Duration lasting, String obstacle) {
     if (metrics.getConnected() == 0 && !metrics.getLastFailure().isEmpty()) {
       return metrics.getLastFailure();
     }
-    if (!unwritten.isEmpty()) {
-      return unwritten;
+    if (!obstacle.isEmpty()) {
+      return obstacle;
     }
     return metrics
         .obstacleWithin(lasting)

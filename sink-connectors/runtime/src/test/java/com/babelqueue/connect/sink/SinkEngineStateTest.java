@@ -4,7 +4,10 @@ import static com.babelqueue.connect.sink.Records.ORDERS_0;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.TaskReport.Code;
 import java.time.Duration;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 /** What an operator sees of a task's state. */
@@ -26,5 +29,101 @@ class SinkEngineStateTest {
     assertThat(walk.metrics.getIntake()).isEqualTo("receiving");
     assertThat(walk.metrics.getOldestInFlightSeconds()).isZero();
     assertThat(walk.metrics.getSettledAfterSeconds()).isEqualTo(60);
+  }
+
+  @Test
+  void aNewSinkConnectsWithoutWaitingForRecords() {
+    SinkWalk walk = SinkWalk.over();
+    assertThat(walk.metrics.getIntake()).isEqualTo("starting");
+    assertThat(walk.context.timeout).isEqualTo(NextCall.SOON.toMillis());
+
+    walk.putAgain();
+
+    assertThat(walk.metrics.getIntake()).isEqualTo("receiving");
+    assertThat(walk.metrics.getStall()).isEqualTo("none");
+  }
+
+  @Test
+  void aFullQueueShowsWithWhatIsBuffered() {
+    SinkWalk walk = SinkWalk.over().open(ORDERS_0);
+    walk.sender.reaction = send -> send.refused("queue_full", "full");
+    put(walk, ORDERS_0, 300);
+    run(walk, 25);
+
+    assertThat(walk.metrics.getIntake()).isEqualTo("blocked");
+    assertThat(walk.metrics.getStall()).isEqualTo("blocked");
+    assertThat(walk.metrics.report(0).code()).isEqualTo(Code.BLOCKED);
+    assertThat(walk.metrics.report(0).text()).contains("queue_full");
+    assertThat(walk.metrics.getBufferedRecords()).isEqualTo(300);
+
+    walk.sender.reaction = walk.sender::confirm;
+    run(walk, 60);
+
+    assertThat(walk.metrics.getIntake()).isEqualTo("receiving");
+    assertThat(walk.metrics.getStall()).isEqualTo("none");
+    assertThat(walk.metrics.getBufferedRecords()).isZero();
+  }
+
+  @Test
+  void partitionsThatWaitTheirTurnUnderARateLimitDoNotStall() {
+    SinkWalk walk = SinkWalk.over("max.messages.per.second", "20");
+    for (int number = 0; number < 6; number++) {
+      TopicPartition partition = new TopicPartition("orders", number);
+      put(walk.open(partition), partition, 500);
+    }
+
+    run(walk, 40);
+
+    assertThat(walk.metrics.getSent()).isBetween(500L, 2_000L);
+    assertThat(walk.metrics.getStall()).isEqualTo("none");
+    assertThat(walk.context.commitRequests).as("reports of a stall").isZero();
+  }
+
+  @Test
+  void aSlowDestinationDoesNotHideABlockedOne() {
+    SinkWalk walk = SinkWalk.over().open(ORDERS_0, Records.INVOICES_0);
+    walk.sender.reaction =
+        send -> {
+          if (send.message().destination().equals("orders")) {
+            walk.sender.open.add(send);
+          } else {
+            send.refused("queue_full", "full");
+          }
+        };
+    put(walk, ORDERS_0, 50);
+    put(walk, Records.INVOICES_0, 1);
+
+    for (int second = 0; second < 22; second++) {
+      walk.sender.confirm(walk.sender.open.remove());
+      run(walk, 1);
+    }
+
+    assertThat(walk.metrics.report(0).text()).contains("queue_full");
+  }
+
+  @Test
+  void anUnavailableStoreIsNotBlamedOnTheBroker() {
+    ScriptedStore store = new ScriptedStore();
+    store.seenFails = ScriptedStore.away();
+    SinkWalk walk = SinkWalk.deduplicating(store).open(ORDERS_0);
+    put(walk, ORDERS_0, 1);
+
+    run(walk, 25);
+
+    assertThat(walk.metrics.report(0).text()).contains("idempotency store");
+  }
+
+  private static void put(SinkWalk walk, TopicPartition partition, int count) {
+    walk.put(
+        IntStream.range(0, count)
+            .mapToObj(n -> Records.envelope(partition, n, partition + "-" + n))
+            .toList());
+  }
+
+  private static void run(SinkWalk walk, int seconds) {
+    for (int second = 0; second < seconds; second++) {
+      walk.pass(Duration.ofSeconds(1));
+      walk.putAgain();
+    }
   }
 }

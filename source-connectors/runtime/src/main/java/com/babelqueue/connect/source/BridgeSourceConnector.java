@@ -17,6 +17,7 @@ import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.source.assignment.QueueSearch;
 import com.babelqueue.connect.source.assignment.QueueShares;
+import com.babelqueue.connect.source.engine.QueueDepths;
 import com.babelqueue.connect.source.engine.SourceMetrics;
 import com.babelqueue.connect.source.engine.TaskStalls;
 import com.babelqueue.connect.source.mapping.KeySource;
@@ -109,6 +110,14 @@ public abstract class BridgeSourceConnector extends SourceConnector {
    */
   protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
     return Map.of();
+  }
+
+  /**
+   * Prepares to ask for the depths repeatedly. Override it in place of {@link #depths}, which it
+   * calls by default, to keep a connection between the requests. Any thread.
+   */
+  protected DepthCheck depthCheck(SourceConfig parsed) throws BrokerException {
+    return () -> depths(parsed);
   }
 
   final QueueSearch.Broker broker() {
@@ -235,14 +244,14 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     List<ConfigValue> values = new CopyOnWriteArrayList<>(checked.configValues());
     if (ConnectionKeys.VALIDATE_CONNECTION.of(parsed)) {
       ConnectionCheck.run(
-          () ->
-              depths(parsed).values().stream()
-                  .reduce(Long::sum)
-                  .ifPresent(
-                      sum ->
-                          values.add(
-                              new ConfigValue(
-                                  TaskReport.DEPTH_KEY, null, List.of(), List.of(sum.toString())))),
+          () -> {
+            long total = QueueDepths.total(this::depthCheck, parsed);
+            if (total >= 0) {
+              values.add(
+                  new ConfigValue(
+                      TaskReport.DEPTH_KEY, null, List.of(), List.of(Long.toString(total))));
+            }
+          },
           addressSetting(),
           DEPTH_WAIT);
     }

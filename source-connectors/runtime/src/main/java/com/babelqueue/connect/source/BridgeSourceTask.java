@@ -162,10 +162,8 @@ public abstract class BridgeSourceTask extends SourceTask {
     depths =
         new QueueDepths(
             SourceConfig.DEPTH_INTERVAL.of(config),
-            () -> {
-              SourceConfig now = reading.get();
-              return now == null ? Map.of() : connector.depths(now);
-            },
+            reading,
+            connector::depthCheck,
             metrics,
             context == null
                 ? any -> {}

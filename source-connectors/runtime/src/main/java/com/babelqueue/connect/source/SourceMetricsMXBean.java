@@ -93,7 +93,7 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
    */
   long getForgottenMessages();
 
-  /** The messages that wait in this task's queues, now; -1 if that is unknown. */
+  /** The messages that wait in this task's queues, now; -1 if the depth of any is unknown. */
   long getWaitingMessages();
 
   /**

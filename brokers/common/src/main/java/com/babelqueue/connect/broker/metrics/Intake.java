@@ -4,6 +4,9 @@ import java.util.Locale;
 
 /** Whether a task takes messages in, and if it does not, why. */
 public enum Intake {
+  /** The task has not tried its broker yet. */
+  STARTING,
+
   /** Messages are received as they arrive. */
   RECEIVING,
 
@@ -17,6 +20,9 @@ public enum Intake {
    * As much is in flight as {@code max.in.flight.messages} or {@code max.in.flight.bytes} allow.
    */
   BOUND_REACHED,
+
+  /** A sink still reads records, but one of them has not been delivered for 20 s. */
+  BLOCKED,
 
   /** The broker cannot be reached, or refuses; the task goes on trying. */
   BROKER_AWAY,

@@ -36,6 +36,7 @@ public record TaskReport(int task, Code code, long depth, long age, String text)
     DROPPING,
     AWAITS_KAFKA,
     UNREADABLE_QUEUE,
+    BLOCKED,
     DELIVERS_NOTHING,
     HELD,
     NOT_RECEIVING,

@@ -1,9 +1,9 @@
 package com.babelqueue.connect.broker.metrics;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.TaskReport.Code;
 import com.babelqueue.connect.logging.PrintableText;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 public class TaskState implements TaskStateMXBean {
   private static final double NANOS_PER_SECOND = 1e9;
 
+  /** One lost connection is no stall. */
+  private static final Duration BROKER_PATIENCE = Duration.ofSeconds(2);
+
   /** So many undelivered messages in a row are more than the odd dead letter. */
   private static final int UNDELIVERED_RUN = 10;
 
@@ -23,6 +26,7 @@ public class TaskState implements TaskStateMXBean {
 
   private final LongSupplier ticker;
   private final LongAdder connectionsLost = new LongAdder();
+  private volatile boolean starting = true;
   private volatile boolean connected;
   private volatile Intake intake = Intake.RECEIVING;
   private volatile String lastFailure = "";
@@ -70,6 +74,7 @@ public class TaskState implements TaskStateMXBean {
   /** Notes whether the broker works. */
   public final void connected(boolean works) {
     connected = works;
+    starting = false;
     if (works) {
       outageFrom = null;
     }
@@ -84,7 +89,7 @@ public class TaskState implements TaskStateMXBean {
    * For how long the task has been trying in vain to use its broker. Zero once a connection has
    * lasted a second, by when a refusal of its first request would have ended it.
    */
-  public final Duration outage() {
+  private Duration outage() {
     @Nullable Long from = outageFrom;
     @Nullable Long opened = openedAt;
     long now = ticker.getAsLong();
@@ -96,6 +101,7 @@ public class TaskState implements TaskStateMXBean {
   /** Notes why the broker was lost, and whether a connection ended with that. */
   public final void lost(BrokerException cause, boolean wasOpen) {
     connected = false;
+    starting = false;
     connectionsLost.add(wasOpen ? 1 : 0);
     lastFailure = PrintableText.of(String.valueOf(cause.getMessage()));
     openedAt = null;
@@ -114,6 +120,14 @@ public class TaskState implements TaskStateMXBean {
     if (intake != Intake.FAILED) {
       intake = now;
     }
+  }
+
+  /** Whether messages are taken in, and if not, why. */
+  public final Intake intake() {
+    if (connected || hasFailed()) {
+      return intake;
+    }
+    return starting ? Intake.STARTING : Intake.BROKER_AWAY;
   }
 
   /** The ticker's value. */
@@ -153,12 +167,29 @@ public class TaskState implements TaskStateMXBean {
     }
   }
 
-  /** Says so if the task only dead-letters or skips. */
-  public final Optional<String> deliversNothing() {
+  /** The most urgent reason for which messages do not move. */
+  public final Stall stall() {
+    Duration outage = outage();
+    if (outage.compareTo(BROKER_PATIENCE) >= 0) {
+      return new Stall(
+          Code.NO_CONNECTION,
+          "has had no working connection for " + outage.toSeconds() + " s: " + lastFailure);
+    }
+    Stall own = ownStall();
+    return own.code() == Code.OK ? deliversNothing() : own;
+  }
+
+  /** A stall that only a source, or only a sink, can have. Any thread. */
+  protected Stall ownStall() {
+    return Stall.NONE;
+  }
+
+  private Stall deliversNothing() {
     return undeliveredInARow < UNDELIVERED_RUN
             || now() - undeliveredAt > UNDELIVERED_MEMORY.toNanos()
-        ? Optional.empty()
-        : Optional.of(
+        ? Stall.NONE
+        : new Stall(
+            Code.DELIVERS_NOTHING,
             "has dead-lettered or skipped its last "
                 + undeliveredInARow
                 + " messages; check message.format and the converters, and see dlq list or the log");
@@ -183,7 +214,12 @@ public class TaskState implements TaskStateMXBean {
 
   @Override
   public final String getIntake() {
-    return (connected || hasFailed() ? intake : Intake.BROKER_AWAY).toString();
+    return intake().toString();
+  }
+
+  @Override
+  public final String getStall() {
+    return hasFailed() ? Intake.FAILED.toString() : stall().label();
   }
 
   @Override

@@ -11,6 +11,12 @@ public interface TaskStateMXBean {
   /** Whether messages are received, and if not, why; see the values of {@link Intake}. */
   String getIntake();
 
+  /**
+   * Why messages do not move, as {@code status} reports it, or {@code none}. docs/monitoring.md
+   * lists the values.
+   */
+  String getStall();
+
   /** Seconds since the last message was received, or since the start. */
   double getSecondsSinceLastReceive();
 

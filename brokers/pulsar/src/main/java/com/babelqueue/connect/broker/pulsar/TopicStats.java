@@ -8,17 +8,20 @@ import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.envelope.JsonScalars;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.pulsar.client.api.Authentication;
 import org.apache.pulsar.client.api.AuthenticationDataProvider;
 import org.jspecify.annotations.Nullable;
 
-/** Reads backlogs from Pulsar's admin API, since its client cannot ask for them. Stateless. */
-public final class TopicStats {
+/** Reads backlogs from Pulsar's admin API, since its client cannot ask for them. For one thread. */
+public final class TopicStats implements AutoCloseable {
   public static final Setting<String> ADMIN_URL =
       Setting.text("pulsar.admin.url", "", new HttpAddress())
           .low(
@@ -29,27 +32,46 @@ public final class TopicStats {
   private static final int CONNECT_MS = 5_000;
   private static final int MOST_BYTES = 8 << 20;
 
-  private TopicStats() {}
+  private static final String PLAIN = "/stats";
+  private static final String PARTITIONED = "/partitioned-stats?perPartition=false";
 
-  /** How many entries of a subscription are due and unacknowledged; a batch counts as one. */
-  public static Optional<Long> backlog(
-      PulsarSettings settings, String url, PulsarTopic topic, String subscription)
+  private final PulsarSettings settings;
+  private final String url;
+  private final String subscription;
+  private final @Nullable Authentication login;
+
+  /** The resource that last had each topic's statistics. */
+  private final Map<String, String> resources = new HashMap<>();
+
+  private boolean started;
+
+  public TopicStats(PulsarSettings settings, String url, String subscription)
       throws BrokerException {
+    this.settings = settings;
+    this.url = url;
+    this.subscription = subscription;
+    this.login = settings.authentication();
+  }
+
+  /** How many entries of the subscription are due and unacknowledged; a batch counts as one. */
+  public Optional<Long> backlog(PulsarTopic topic) throws BrokerException {
     String path =
         URLEncoder.encode(topic.fullName().replace("://", "/"), UTF_8).replace("%2F", "/");
-    try (Authentication login = settings.authentication()) {
-      if (login != null) {
+    try {
+      if (login != null && !started) {
         login.start();
+        started = true;
       }
-      for (String resource : List.of("/stats", "/partitioned-stats?perPartition=false")) {
-        HttpURLConnection call =
-            call(settings, login, URI.create(url).resolve("/admin/v2/" + path + resource));
+      String known = resources.remove(path);
+      for (String resource : known == null ? List.of(PLAIN, PARTITIONED) : List.of(known)) {
+        HttpURLConnection call = call(URI.create(url).resolve("/admin/v2/" + path + resource));
         if (call.getResponseCode() == 307) {
           // The topic's owner is another broker, and Java would follow without the credentials.
           URI owner = URI.create(call.getHeaderField("Location"));
-          call = url.startsWith(owner.getScheme() + ":") ? call(settings, login, owner) : call;
+          call = url.startsWith(owner.getScheme() + ":") ? call(owner) : call;
         }
         if (call.getResponseCode() != HttpURLConnection.HTTP_NOT_FOUND) {
+          resources.put(path, resource);
           try (InputStream body = call.getInputStream()) {
             return Optional.ofNullable(
                     JsonScalars.at(
@@ -66,9 +88,7 @@ public final class TopicStats {
     }
   }
 
-  private static HttpURLConnection call(
-      PulsarSettings settings, @Nullable Authentication login, URI uri)
-      throws IOException, BrokerException {
+  private HttpURLConnection call(URI uri) throws IOException, BrokerException {
     HttpURLConnection call = settings.tls().call(uri.toString(), CONNECT_MS);
     call.setInstanceFollowRedirects(false);
     call.setRequestProperty("Accept", "application/json");
@@ -82,5 +102,16 @@ public final class TopicStats {
       throw new IOException("The credentials cannot be read", e);
     }
     return call;
+  }
+
+  @Override
+  public void close() {
+    try {
+      if (login != null) {
+        login.close();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -19,9 +19,7 @@ import com.babelqueue.connect.broker.servicebus.internal.ManagementChannels;
 import com.babelqueue.connect.broker.servicebus.internal.SdkInternals;
 import java.net.URI;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -258,35 +256,5 @@ public final class ServiceBusClients {
                 .onErrorResume(ServiceBusFailures::isSessionTaken, cause -> Mono.just(true))
                 .onErrorComplete(),
         ServiceBusSessionReceiverAsyncClient::close);
-  }
-
-  /** How many messages each entity has, locked ones included. Needs the Manage permission. */
-  public static Map<String, Long> depths(ServiceBusSettings settings, List<EntityPath> entities) {
-    Map<String, Long> depths = new HashMap<>();
-    if (settings.hasManagement()) {
-      var client = management(settings).buildAsyncClient();
-      for (EntityPath entity : entities) {
-        Mono<Integer> count =
-            entity.subscription() == null
-                ? client
-                    .getQueueRuntimeProperties(entity.name())
-                    .map(
-                        one ->
-                            entity.deadLetters()
-                                ? one.getDeadLetterMessageCount()
-                                : one.getActiveMessageCount())
-                : client
-                    .getSubscriptionRuntimeProperties(entity.name(), entity.subscription())
-                    .map(
-                        one ->
-                            entity.deadLetters()
-                                ? one.getDeadLetterMessageCount()
-                                : one.getActiveMessageCount());
-        count
-            .blockOptional(longestCall(settings))
-            .ifPresent(found -> depths.put(entity.toString(), (long) found));
-      }
-    }
-    return depths;
   }
 }

@@ -226,7 +226,7 @@ public final class ServiceBusSettings {
   /**
    * Whether it is known where entities are described; an emulator does that at a port of its own.
    */
-  boolean hasManagement() {
+  public boolean hasManagement() {
     return managementUrl() != null || connectionString == null || !connectionString.isOfEmulator();
   }
 

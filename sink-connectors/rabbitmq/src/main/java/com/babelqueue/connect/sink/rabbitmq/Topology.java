@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqProjection;
 import com.babelqueue.connect.broker.rabbitmq.UnfitMessageException;
@@ -96,7 +97,8 @@ final class Topology {
     }
     if (config.delayMode() == DelayMode.EXCHANGE) {
       lookForExchange(config.delayExchange(), RabbitMqSinkConfig.DELAY_EXCHANGE.key());
-      if (config.declaration().asks()) {
+      // The broker logs this check as an error.
+      if (config.declaration().asks() && !ConnectionKeys.isStatusCheck(config)) {
         requireDelayed(config.delayExchange());
       }
     }

@@ -97,6 +97,7 @@ public final class SendPipeline {
   /** Accepts a message to send, unless it is a duplicate. */
   public void add(
       SinkRecord record, RecordOrigin origin, OffsetTracker.Entry entry, OutboundMessage message) {
+    entry.waitsItsTurn(true);
     admit(new PendingMessage(record, origin, entry, message, sequence++));
   }
 
@@ -122,6 +123,7 @@ public final class SendPipeline {
         rate.available(now),
         inFlight,
         pending -> {
+          pending.entry.waitsItsTurn(false);
           SendAttempt attempt = new SendAttempt(pending, now, this, outcomes);
           inFlight.add(attempt);
           sends.add(attempt);

@@ -5,15 +5,12 @@ import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.artemis.ArtemisSettings;
 import com.babelqueue.connect.source.BridgeSourceConnector;
+import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.flow.CreditAllocator;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 
@@ -76,24 +73,11 @@ public final class ArtemisSourceConnector extends BridgeSourceConnector {
   }
 
   @Override
-  protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
+  protected DepthCheck depthCheck(SourceConfig parsed) throws BrokerException {
     ArtemisSourceConfig config = (ArtemisSourceConfig) parsed;
-    Map<String, Long> depths = new HashMap<>();
     // The broker would also count what a selector leaves to others.
-    if (config.attachment().toTopics() || config.attachment().selector() != null) {
-      return depths;
-    }
-    Set<String> own = Set.copyOf(config.queues());
-    for (JsonNode queue : BrokerManagement.<JsonNode>ask(config, BrokerManagement::queues)) {
-      String name = queue.path("name").asText();
-      long waiting =
-          queue.path("messageCount").asLong()
-              - queue.path("deliveringCount").asLong()
-              - queue.path("scheduledCount").asLong();
-      Stream.of(name, queue.path("address").asText() + "::" + name)
-          .filter(own::contains)
-          .forEach(one -> depths.put(one, Math.max(0, waiting)));
-    }
-    return depths;
+    return config.attachment().toTopics() || config.attachment().selector() != null
+        ? Map::of
+        : new ArtemisDepthCheck(config);
   }
 }

@@ -87,14 +87,29 @@ final class BrokerManagement implements AutoCloseable {
   }
 
   private boolean hasQueue(String address) throws JMSException {
-    Map<String, String> filter =
-        Map.of("field", "address", "operation", "EQUALS", "value", address);
     Boolean known = withQueue.get(address);
     if (known == null) {
-      known = !queues(JSON.valueToTree(filter).toString()).isEmpty();
+      known = !queues(filter("address", address)).isEmpty();
       withQueue.put(address, known);
     }
     return known;
+  }
+
+  private static String filter(String field, String value) {
+    return JSON.valueToTree(Map.of("field", field, "operation", "EQUALS", "value", value))
+        .toString();
+  }
+
+  /** The queue of each name, in order, without a round trip for each; a missing node for none. */
+  List<JsonNode> queuesNamed(List<String> names) throws JMSException {
+    for (String name : names) {
+      request("listQueues", filter("name", name), FIRST_PAGE, 1);
+    }
+    List<JsonNode> queues = new ArrayList<>(names.size());
+    for (int i = 0; i < names.size(); i++) {
+      queues.add(answer().path("data").path(0));
+    }
+    return queues;
   }
 
   private JsonNode queues(String filter) throws JMSException {
@@ -145,7 +160,7 @@ final class BrokerManagement implements AutoCloseable {
   }
 
   /** A question on a lost connection fails by itself. */
-  private static final class Unheard extends ConnectionLoss {
+  static final class Unheard extends ConnectionLoss {
     @Override
     protected void lost(@Nullable Throwable cause) {}
   }

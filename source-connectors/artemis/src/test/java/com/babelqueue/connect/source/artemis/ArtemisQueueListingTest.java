@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.harness.ClientTimeouts;
+import com.babelqueue.connect.harness.TcpProxy;
+import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
@@ -38,6 +40,31 @@ class ArtemisQueueListingTest {
               ArtemisQueueListing.LISTING.withoutDeadLetters(
                   config, List.of("found-a", "found-dead", "found-expired", "DLQ")))
           .containsExactly("found-a");
+    }
+  }
+
+  @Test
+  void aDepthCheckAsksOnlyForItsOwnQueues() throws Exception {
+    try (ArtemisTestBroker broker = ArtemisTestBroker.start();
+        TcpProxy proxy = TcpProxy.to(broker.address())) {
+      for (int i = 0; i < 30; i++) {
+        broker.createQueue("deep-" + i);
+      }
+      broker.createQueue("deep");
+      broker.send("deep", List.of("a", "b"));
+      Map<String, String> settings =
+          ConnectFixture.sourceSettings(
+              broker, "deep,deep-1::deep-1,missing", "any", "name", "test");
+      settings.putAll(broker.connection(proxy.address()));
+
+      try (DepthCheck check =
+          new ArtemisSourceConnector()
+              .depthCheck(new ArtemisSourceConfig(ClientTimeouts.generous(settings)))) {
+        assertThat(check.run()).isEqualTo(Map.of("deep", 2L, "deep-1::deep-1", 0L));
+        proxy.cutAfterBytes(6_000);
+        assertThat(check.run()).isEqualTo(Map.of("deep", 2L, "deep-1::deep-1", 0L));
+        assertThat(proxy.connections()).isOne();
+      }
     }
   }
 }

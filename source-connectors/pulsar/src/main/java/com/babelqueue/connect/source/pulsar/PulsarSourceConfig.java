@@ -320,12 +320,11 @@ public final class PulsarSourceConfig extends SourceConfig {
     }
   }
 
-  /** Asks the admin API; empty without its address, and for a pattern. */
-  Optional<Long> backlogOf(String topic) throws BrokerException {
+  /** Empty without an admin URL, and for a pattern. The caller closes it. */
+  Optional<TopicStats> openStats() throws BrokerException {
     String url = TopicStats.ADMIN_URL.of(this);
     return url.isBlank() || pattern != null
         ? Optional.empty()
-        : TopicStats.backlog(
-            settings, url, new PulsarTopic(topic), SUBSCRIPTION_NAME.of(this).strip());
+        : Optional.of(new TopicStats(settings, url, SUBSCRIPTION_NAME.of(this).strip()));
   }
 }

@@ -7,9 +7,9 @@ import com.babelqueue.connect.broker.pulsar.PassThrough;
 import com.babelqueue.connect.broker.pulsar.PulsarClients;
 import com.babelqueue.connect.broker.pulsar.PulsarSettings;
 import com.babelqueue.connect.source.BridgeSourceConnector;
+import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.SourceConfig;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
@@ -72,12 +72,10 @@ public final class PulsarSourceConnector extends BridgeSourceConnector {
   }
 
   @Override
-  protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
-    PulsarSourceConfig config = (PulsarSourceConfig) parsed;
-    Map<String, Long> depths = new HashMap<>();
-    for (String topic : config.queues()) {
-      config.backlogOf(topic).ifPresent(depth -> depths.put(topic, depth));
-    }
-    return depths;
+  protected DepthCheck depthCheck(SourceConfig parsed) throws BrokerException {
+    return ((PulsarSourceConfig) parsed)
+        .openStats()
+        .<DepthCheck>map(stats -> new PulsarDepthCheck(stats, parsed.queues()))
+        .orElse(Map::of);
   }
 }

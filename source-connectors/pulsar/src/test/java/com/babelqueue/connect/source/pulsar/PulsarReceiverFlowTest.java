@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.pulsar.internal.PermitRotation;
+import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.Receiver.Unsettled;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -350,5 +352,25 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
     }
 
     assertThat(bodies(receive(1))).containsExactly("later");
+  }
+
+  @Test
+  void aDepthCheckRemembersThatATopicIsPartitioned() throws Exception {
+    String partitioned = topic + "-parts";
+    broker.admin().createPartitioned(partitioned, 2);
+    broker.send(topic, numbers(1, 3));
+    try (TcpProxy proxy =
+        TcpProxy.to(broker.admin().url().getHost(), broker.admin().url().getPort())) {
+      Map<String, String> settings =
+          ConnectFixture.sourceSettings(broker, topic + "," + partitioned, "t", "name", "test");
+      settings.put("pulsar.admin.url", "http://127.0.0.1:" + proxy.port());
+
+      try (DepthCheck check =
+          new PulsarSourceConnector().depthCheck(new PulsarSourceConfig(settings))) {
+        assertThat(check.run()).isEqualTo(Map.of(topic, 3L, partitioned, 0L));
+        proxy.cutAt(partitioned + "/stats");
+        assertThat(check.run()).isEqualTo(Map.of(topic, 3L, partitioned, 0L));
+      }
+    }
   }
 }

@@ -91,6 +91,18 @@ final class QueueInspection {
     return limits;
   }
 
+  /** Only checks that queues exist, which leaves no error in the broker's log if they do. */
+  void requireExisting(List<String> queues) throws BrokerException {
+    ask(
+        queues,
+        queue -> {
+          config
+              .declaration()
+              .probe(connection, queue, RabbitMqSourceConfig.QUEUES.key(), failures);
+          return queue;
+        });
+  }
+
   private <T, R> List<R> ask(List<T> all, SideBySide.Question<T, R> question)
       throws BrokerException {
     return SideBySide.ask(
@@ -147,14 +159,17 @@ final class QueueInspection {
     return false;
   }
 
-  /** Whether any queue has messages ready. */
+  /** Whether any queue has messages ready, or does not tell. */
   boolean findsMessages() throws BrokerException {
     return ask(config.queues(), this::hasMessages).contains(true);
   }
 
   private boolean hasMessages(String queue) throws BrokerException {
     try (Channel channel = connection.createChannel()) {
-      return channel == null || channel.messageCount(queue) > 0;
+      return channel == null
+          || QueueCounts.of(channel, queue, System::nanoTime)
+              .map(counts -> counts.messages() > 0)
+              .orElse(true);
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
       throw failures.queue(queue, RabbitMqSourceConfig.QUEUES.key(), e);
     }

@@ -2,19 +2,16 @@ package com.babelqueue.connect.source.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
+import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqConnections;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqSettings;
 import com.babelqueue.connect.source.BridgeSourceConnector;
+import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
-import com.rabbitmq.client.Channel;
-import com.rabbitmq.client.ShutdownSignalException;
-import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 
@@ -61,8 +58,14 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
     RabbitMqSourceConfig config = (RabbitMqSourceConfig) parsed;
     new RabbitMqConnections(config.broker(), config.connectorName() + "-validation")
         .look(
-            (connection, failures) ->
-                new QueueInspection(config, failures, connection).run(config.queues()));
+            (connection, failures) -> {
+              QueueInspection inspection = new QueueInspection(config, failures, connection);
+              if (ConnectionKeys.isStatusCheck(config)) {
+                inspection.requireExisting(config.queues());
+              } else {
+                inspection.run(config.queues());
+              }
+            });
   }
 
   @Override
@@ -81,24 +84,9 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
   }
 
   @Override
-  protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
+  protected DepthCheck depthCheck(SourceConfig parsed) throws BrokerException {
     RabbitMqSourceConfig config = (RabbitMqSourceConfig) parsed;
-    Map<String, Long> depths = new HashMap<>();
     // A stream also counts what has been read.
-    if (!config.readsLogs()) {
-      new RabbitMqConnections(config.broker(), config.connectorName() + "-depth")
-          .look(
-              (connection, failures) -> {
-                try (Channel channel = connection.createChannel()) {
-                  for (String queue : config.queues()) {
-                    QueueCounts.of(channel, queue, System::nanoTime)
-                        .ifPresent(counts -> depths.put(queue, (long) counts.messages()));
-                  }
-                } catch (IOException | TimeoutException | ShutdownSignalException e) {
-                  throw failures.inUse("cannot count messages", e);
-                }
-              });
-    }
-    return depths;
+    return config.readsLogs() ? Map::of : new RabbitMqDepthCheck(config);
   }
 }

@@ -3,10 +3,14 @@ package com.babelqueue.connect.source.rabbitmq;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.DepthCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -215,15 +219,43 @@ class RabbitMqFlowTest extends ReceiverFixture {
     publishNumbers(5);
 
     broker.freezeQueue(queue, Duration.ofMillis(1_500));
-    long firstKnown =
-        Await.value(
-            "the depth is known",
-            LIMIT,
-            () ->
-                Optional.ofNullable(
-                    new RabbitMqSourceConnector().depths(config(Map.of())).get(queue)));
+    try (DepthCheck check = new RabbitMqSourceConnector().depthCheck(config(Map.of()))) {
+      long firstKnown =
+          Await.value(
+              "the depth is known", LIMIT, () -> Optional.ofNullable(check.run().get(queue)));
 
-    assertThat(firstKnown).isEqualTo(5);
+      assertThat(firstKnown).isEqualTo(5);
+    }
+  }
+
+  @Test
+  void aSlowQuorumQueueIsNotTakenForEmpty() throws Exception {
+    declare("quorum");
+    publishNumbers(5);
+    open(Map.of());
+
+    broker.freezeQueue(queue, Duration.ofMillis(1_500));
+
+    assertThat(receiver.mayBeStalled()).isTrue();
+  }
+
+  @Test
+  void statusCausesNoChannelErrorAndFindsAMissingQueue() throws Exception {
+    declare("quorum");
+    try (TcpProxy proxy = TcpProxy.to(broker.address())) {
+      proxy.cutAt("PRECONDITION_FAILED");
+      Map<String, String> settings =
+          ConnectFixture.sourceSettings(broker, queue, "t", "name", "test");
+      settings.putAll(broker.connection(proxy.address()));
+      RabbitMqSourceConnector connector = new RabbitMqSourceConnector();
+      assertThat(ConfigErrors.byKey(connector, settings)).as("a full validation").isNotEmpty();
+
+      settings.put(ConnectionKeys.CHECK_TASKS, "test");
+      assertThat(ConfigErrors.byKey(connector, settings)).isEmpty();
+
+      channel.queueDelete(queue);
+      assertThat(ConfigErrors.byKey(connector, settings)).containsOnlyKeys("rabbitmq.queues");
+    }
   }
 
   /** When little was free, only the first queues got a consumer, and an idle one never ends. */

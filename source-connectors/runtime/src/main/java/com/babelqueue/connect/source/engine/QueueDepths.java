@@ -3,9 +3,15 @@ package com.babelqueue.connect.source.engine;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.LogContext;
 import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.source.DepthCheck;
+import com.babelqueue.connect.source.SourceConfig;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the broker how many messages wait in a task's queues. It has a thread and a connection of
@@ -17,12 +23,21 @@ public final class QueueDepths implements AutoCloseable {
   /** A refusal may be logged by the broker, so it is repeated so many times less often. */
   private static final int SLOWER_IF_REFUSED = 10;
 
-  /** One request for all queues; those whose depth is unknown are left out. */
-  public interface Lookup {
-    Map<String, Long> run() throws BrokerException;
+  /** Connects for the queues of the settings. */
+  public interface Broker {
+    DepthCheck open(SourceConfig config) throws BrokerException;
   }
 
   private final Thread thread;
+  private final Supplier<@Nullable SourceConfig> reading;
+  private final Broker broker;
+  private final SourceMetrics metrics;
+
+  /** Null while there is no connection. Owned by the thread. */
+  private @Nullable DepthCheck check;
+
+  /** Those for which it was opened. Likewise. */
+  private List<String> queues = List.of();
 
   /** Shows each measurement among the worker's own metrics. */
   private final Consumer<Map<String, Long>> worker;
@@ -30,36 +45,101 @@ public final class QueueDepths implements AutoCloseable {
   /** A client may swallow the interrupt. Set by the task's thread. */
   private volatile boolean closed;
 
-  /** Starts the thread, unless the interval is zero. */
+  /**
+   * Starts the thread, unless the interval is zero.
+   *
+   * @param reading gives the task's settings with its present queues; null without any
+   */
   public QueueDepths(
-      Duration interval, Lookup lookup, SourceMetrics metrics, Consumer<Map<String, Long>> worker) {
+      Duration interval,
+      Supplier<@Nullable SourceConfig> reading,
+      Broker broker,
+      SourceMetrics metrics,
+      Consumer<Map<String, Long>> worker) {
+    this.reading = reading;
+    this.broker = broker;
+    this.metrics = metrics;
     this.worker = worker;
-    thread =
-        LogContext.thread(
-            () -> run(interval.toMillis(), lookup, metrics), "babelqueue-queue-depths");
+    thread = LogContext.thread(() -> run(interval.toMillis()), "babelqueue-queue-depths");
     if (!interval.isZero()) {
       thread.start();
     }
   }
 
-  private void run(long interval, Lookup lookup, SourceMetrics metrics) {
-    long pause = interval;
-    while (!closed) {
-      try {
-        Thread.sleep(pause);
-        pause = interval;
-        metrics.depths(metrics.getConnected() == 1 ? lookup.run() : Map.of());
-      } catch (BrokerException | RuntimeException e) {
-        LOG.debug("The depth of the queues is unknown", e);
-        metrics.depths(Map.of());
-        pause *=
-            e instanceof BrokerException failure && failure.isRetriable() ? 1 : SLOWER_IF_REFUSED;
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return;
-      }
-      worker.accept(metrics.getQueueDepth());
+  /** Measures once; -1 if the depth of any queue is unknown. */
+  public static long total(Broker broker, SourceConfig config) throws BrokerException {
+    try (DepthCheck once = broker.open(config)) {
+      Map<String, Long> depths = once.run();
+      return depths.size() < Set.copyOf(config.queues()).size()
+          ? -1
+          : depths.values().stream().mapToLong(Long::longValue).sum();
     }
+  }
+
+  private void run(long interval) {
+    long pause = interval;
+    try {
+      while (!closed) {
+        Thread.sleep(pause);
+        pause = measure() ? interval : interval * SLOWER_IF_REFUSED;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      // The thread ends here, and an interrupted client might leave its socket open.
+      Thread.interrupted();
+      disconnect();
+    }
+  }
+
+  /** Updates the metrics; false if the broker refused. */
+  boolean measure() {
+    boolean allowed = true;
+    try {
+      metrics.depths(lookUp());
+    } catch (BrokerException | RuntimeException e) {
+      LOG.debug("The depth of the queues is unknown", e);
+      metrics.depths(Map.of());
+      disconnect();
+      allowed = e instanceof BrokerException failure && failure.isRetriable();
+    }
+    worker.accept(metrics.getQueueDepth());
+    return allowed;
+  }
+
+  private Map<String, Long> lookUp() throws BrokerException {
+    SourceConfig config = reading.get();
+    boolean connected = metrics.getConnected() == 1;
+    if (check != null && connected && config != null && config.queues().equals(queues)) {
+      try {
+        return check.run();
+      } catch (BrokerException | RuntimeException e) {
+        // The broker may have closed an idle connection, or the credentials have rotated.
+        LOG.debug("Reconnecting for the depth of the queues", e);
+      }
+    }
+    disconnect();
+    // Nothing waits for a task whose wildcards match no queue.
+    metrics.measuring(
+        connected && config == null ? 0 : Math.max(1, Set.copyOf(queues).size()), false);
+    if (!connected || config == null || closed) {
+      return Map.of();
+    }
+    queues = config.queues();
+    check = broker.open(config);
+    metrics.measuring(Set.copyOf(queues).size(), check.includesDeferred());
+    return check.run();
+  }
+
+  private void disconnect() {
+    try {
+      if (check != null) {
+        check.close();
+      }
+    } catch (RuntimeException e) {
+      LOG.debug("Cannot close the connection for the depth of the queues", e);
+    }
+    check = null;
   }
 
   @Override

@@ -1,5 +1,7 @@
 package com.babelqueue.connect.source.engine;
 
+import com.babelqueue.connect.broker.metrics.Intake;
+import com.babelqueue.connect.broker.metrics.Stall;
 import com.babelqueue.connect.broker.metrics.TaskState;
 import com.babelqueue.connect.broker.metrics.TopicCounters;
 import com.babelqueue.connect.logging.PrintableText;
@@ -56,9 +58,17 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   /** Written by the thread of {@link QueueDepths}. */
   private volatile Map<String, Long> depths = Map.of();
 
+  /** How many depths make a total. Likewise. */
+  private volatile int queues = 1;
+
+  // Owned by that thread: the lowest depth since the task last received, and what it had received.
+  private boolean includesDeferred;
+  private long lowestDepth = Long.MAX_VALUE;
+  private long receivedAtLookup;
+
   /**
-   * Ticker value since which every lookup has found messages; null if the last found none.
-   * Likewise.
+   * Ticker value since which every lookup has found messages; null if the last found none. Written
+   * by that thread.
    */
   private volatile @Nullable Long backlogSince;
 
@@ -248,18 +258,55 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
 
   @Override
   public long getWaitingMessages() {
-    long own = waiting.getAsLong();
-    return own >= 0 ? own : depth();
+    long own = unreadable().isEmpty() ? waiting.getAsLong() : -1;
+    long measured = depth();
+    // A receiver's own count is as old as its last receive.
+    return measured < 0 || (own >= 0 && intake() == Intake.RECEIVING) ? own : measured;
   }
 
-  /** Of all queues together; -1 if unknown. */
+  @Override
+  protected Stall ownStall() {
+    return TaskStalls.find(this);
+  }
+
+  /** Of all queues together; -1 if that of any is unknown. */
   long depth() {
-    return depths.values().stream().reduce(Long::sum).orElse(-1L);
+    Map<String, Long> known = depths;
+    return known.size() < queues || !unreadable().isEmpty() ? -1 : sum(known);
+  }
+
+  /** Of the queues whose depth is known. */
+  long knownDepth() {
+    return sum(depths);
+  }
+
+  private static long sum(Map<String, Long> depths) {
+    return depths.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /** Notes how many queues are measured, and whether their depths include deferred messages. */
+  void measuring(int queues, boolean includesDeferred) {
+    this.queues = queues;
+    this.includesDeferred = includesDeferred;
+  }
+
+  /** Where deferred messages count, only growth shows that any could be received. */
+  private boolean hasReceivableMessages() {
+    if (!includesDeferred) {
+      return knownDepth() > 0;
+    }
+    long depth = depth();
+    long received = getReceived();
+    if (depth >= 0 && (depth < lowestDepth || received != receivedAtLookup)) {
+      lowestDepth = depth;
+      receivedAtLookup = received;
+    }
+    return depth > lowestDepth;
   }
 
   void depths(Map<String, Long> byQueue) {
     depths = Map.copyOf(byQueue);
-    Long since = depth() > 0 ? Objects.requireNonNullElse(backlogSince, now()) : null;
+    Long since = hasReceivableMessages() ? Objects.requireNonNullElse(backlogSince, now()) : null;
     backlogSince = since;
     backlogNanos = since == null ? 0 : now() - since;
   }

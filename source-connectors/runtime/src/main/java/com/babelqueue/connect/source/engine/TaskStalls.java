@@ -1,7 +1,9 @@
 package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.metrics.Intake;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
+import com.babelqueue.connect.broker.metrics.Stall;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.metrics.TaskReport.Code;
 import com.babelqueue.connect.logging.PrintableText;
@@ -20,9 +22,6 @@ import org.apache.kafka.common.config.ConfigValue;
 public final class TaskStalls {
   /** Long enough for Kafka to elect another leader. */
   static final Duration KAFKA_PATIENCE = Duration.ofSeconds(20);
-
-  /** One lost connection is no stall. */
-  private static final Duration BROKER_PATIENCE = Duration.ofSeconds(2);
 
   /** Reached with a message's third attempt. */
   private static final Duration DROP_PATIENCE = Duration.ofSeconds(2);
@@ -62,26 +61,16 @@ public final class TaskStalls {
   }
 
   public static TaskReport report(int number, SourceMetrics task) {
-    Finding found = find(task);
+    Stall found = task.stall();
     return new TaskReport(
         number, found.code(), task.depth(), (long) task.getLatestMessageAgeSeconds(), found.text());
   }
 
-  private record Finding(Code code, String text) {}
-
-  private static Finding find(SourceMetrics task) {
-    Duration outage = task.outage();
-    if (outage.compareTo(BROKER_PATIENCE) >= 0) {
-      return new Finding(
-          Code.NO_CONNECTION,
-          "has had no working connection for "
-              + outage.toSeconds()
-              + " s: "
-              + task.getLastFailure());
-    }
+  /** The stalls that only a source has. */
+  static Stall find(SourceMetrics task) {
     String head = PrintableText.of(task.stoppedAt);
     if (!head.isEmpty() && task.getOldestInFlightSeconds() >= DROP_PATIENCE.toSeconds()) {
-      return new Finding(
+      return new Stall(
           Code.DROPPING,
           "waits at "
               + head
@@ -90,7 +79,7 @@ public final class TaskStalls {
     }
     String holds = PrintableText.of(task.holds);
     if (task.dropping().compareTo(DROP_PATIENCE) >= 0) {
-      return new Finding(
+      return new Stall(
           Code.DROPPING,
           "writes nothing, since Connect drops its records, and retries their messages; check the"
               + " schema registry and the transforms, and set errors.log.enable=true to log the cause"
@@ -98,7 +87,7 @@ public final class TaskStalls {
     }
     String topic = task.awaitedTopic;
     if (!topic.isEmpty()) {
-      return new Finding(
+      return new Stall(
           Code.AWAITS_KAFKA,
           "is waiting for Kafka to acknowledge a record of topic "
               + PrintableText.of(topic)
@@ -106,28 +95,30 @@ public final class TaskStalls {
     }
     Map<String, String> unreadable = task.unreadable();
     if (!unreadable.isEmpty()) {
-      return new Finding(
+      return new Stall(
           Code.UNREADABLE_QUEUE,
           "cannot read queue "
               + String.join(", ", unreadable.keySet())
               + ": "
               + unreadable.values().iterator().next());
     }
+    if (task.intake() == Intake.STORE_AWAY
+        && task.getOldestInFlightSeconds() >= KAFKA_PATIENCE.toSeconds()) {
+      return new Stall(Code.BLOCKED, "is waiting for its idempotency store; see the worker's log");
+    }
     if (!holds.isEmpty() && task.getOldestInFlightSeconds() >= DROP_PATIENCE.toSeconds()) {
-      return new Finding(
+      return new Stall(
           Code.HELD, "holds messages that it cannot write " + holds + "; see the worker's log");
     }
-    if (task.starved().compareTo(DEPTH_PATIENCE) >= 0) {
-      return new Finding(
+    if (task.intake() != Intake.PAUSED && task.starved().compareTo(DEPTH_PATIENCE) >= 0) {
+      return new Stall(
           Code.NOT_RECEIVING,
           "has received nothing for "
               + (long) task.getSecondsSinceLastReceive()
               + " s while "
-              + task.depth()
+              + task.knownDepth()
               + " messages wait; check whether another consumer holds the queue");
     }
-    return task.deliversNothing()
-        .map(text -> new Finding(Code.DELIVERS_NOTHING, text))
-        .orElse(new Finding(Code.OK, ""));
+    return Stall.NONE;
   }
 }

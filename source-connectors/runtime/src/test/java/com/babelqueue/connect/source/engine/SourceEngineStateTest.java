@@ -3,8 +3,10 @@ package com.babelqueue.connect.source.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.Intake;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.TestEnvelopes;
 import com.babelqueue.connect.source.TestTicker;
@@ -113,6 +115,7 @@ class SourceEngineStateTest {
       walk.settleDue();
     }
     assertThat(TaskStalls.of(walk.metrics).orElseThrow()).contains("schema registry");
+    assertThat(walk.metrics.getStall()).isEqualTo("dropping");
 
     walk.broker.sendMany(1);
     walk.acknowledge(walk.poll());
@@ -200,7 +203,7 @@ class SourceEngineStateTest {
     EngineWalk walk = EngineWalk.over();
     walk.poll();
     AtomicLong depth = new AtomicLong(3);
-    QueueDepths.Lookup lookup =
+    DepthCheck lookup =
         () -> {
           long now = depth.get();
           if (now < 0) {
@@ -208,7 +211,13 @@ class SourceEngineStateTest {
           }
           return Map.of("q", now);
         };
-    QueueDepths depths = new QueueDepths(Duration.ofMillis(5), lookup, walk.metrics, any -> {});
+    QueueDepths depths =
+        new QueueDepths(
+            Duration.ofMillis(5),
+            () -> QueueDepthsTest.reading("q"),
+            config -> lookup,
+            walk.metrics,
+            any -> {});
     try {
       for (long next : new long[] {3, -1, 4}) {
         depth.set(next);
@@ -230,5 +239,25 @@ class SourceEngineStateTest {
       assertThat(TaskStalls.report(0, task).code()).isEqualTo(code);
     }
     assertThat(task.getWaitingMessages()).isEqualTo(7);
+    assertThat(task.getStall()).isEqualTo("not receiving");
+
+    task.connected(true);
+    task.intake(Intake.PAUSED);
+    assertThat(task.getStall()).isEqualTo("none");
+  }
+
+  @Test
+  void anUnavailableStoreIsAStall() {
+    TestTicker ticker = new TestTicker();
+    SourceMetrics task = new SourceMetrics(ticker);
+    task.connected(true);
+    task.intake(Intake.STORE_AWAY);
+    task.oldest(task.now());
+    assertThat(task.getStall()).isEqualTo("none");
+
+    ticker.advance(Duration.ofSeconds(20));
+
+    assertThat(task.getStall()).isEqualTo("blocked");
+    assertThat(TaskStalls.report(0, task).text()).contains("idempotency store");
   }
 }

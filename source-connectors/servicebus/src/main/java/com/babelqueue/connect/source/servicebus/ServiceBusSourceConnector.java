@@ -2,10 +2,12 @@ package com.babelqueue.connect.source.servicebus;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
+import com.babelqueue.connect.broker.servicebus.EntityCounts;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
 import com.babelqueue.connect.broker.servicebus.ServiceBusSettings;
 import com.babelqueue.connect.source.BridgeSourceConnector;
+import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import java.util.List;
@@ -118,8 +120,22 @@ public final class ServiceBusSourceConnector extends BridgeSourceConnector {
   }
 
   @Override
-  protected Map<String, Long> depths(SourceConfig parsed) {
+  protected DepthCheck depthCheck(SourceConfig parsed) {
     ServiceBusSourceConfig config = (ServiceBusSourceConfig) parsed;
-    return ServiceBusClients.depths(config.settings(), config.entities());
+    if (!config.settings().hasManagement()) {
+      return Map::of;
+    }
+    EntityCounts counts = new EntityCounts(config.settings());
+    return new DepthCheck() {
+      @Override
+      public Map<String, Long> run() {
+        return counts.of(config.entities());
+      }
+
+      @Override
+      public boolean includesDeferred() {
+        return true;
+      }
+    };
   }
 }

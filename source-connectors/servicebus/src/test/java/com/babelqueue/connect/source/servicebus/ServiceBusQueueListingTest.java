@@ -8,7 +8,9 @@ import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusServer;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.ConfigErrors;
+import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,27 @@ class ServiceBusQueueListingTest {
     assertThat(list(settings)).hasSize(250).contains("orders-249").doesNotContain("orders-topic");
     settings.put("servicebus.sessions.enabled", "true");
     assertThat(list(settings)).containsExactly("orders-by-session");
+  }
+
+  @Test
+  void aDepthThatTheServiceDoesNotGiveIsUnknown() throws Exception {
+    emulator.createQueue("deep", EntityOptions.standard());
+    emulator.createQueue("empty", EntityOptions.standard());
+    ServiceBusSourceConfig config =
+        new ServiceBusSourceConfig(ClientTimeouts.generous(settings("missing,deep,empty")));
+    try (ServiceBusTestBroker broker = ServiceBusTestBroker.on(emulator);
+        DepthCheck check = new ServiceBusSourceConnector().depthCheck(config)) {
+      broker.send("deep", List.of("a", "b"));
+
+      emulator.describeWithout("CountDetails");
+      assertThat(check.run()).isEmpty();
+      emulator.describeWithout("CountDetails", "MessageCount", "SizeInBytes");
+      assertThat(check.run()).isEmpty();
+
+      emulator.describeWithout();
+      assertThat(check.run()).isEqualTo(Map.of("deep", 2L, "empty", 0L));
+      assertThat(check.includesDeferred()).isTrue();
+    }
   }
 
   private static Iterable<String> list(Map<String, String> settings) throws Exception {

@@ -6,14 +6,13 @@ import com.babelqueue.connect.broker.SideBySide;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsFailures;
-import com.babelqueue.connect.broker.sqs.SqsQueue;
 import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.BridgeSourceConnector;
+import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
@@ -127,15 +126,7 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
   }
 
   @Override
-  protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
-    SqsSourceConfig config = (SqsSourceConfig) parsed;
-    Map<String, Long> depths = new HashMap<>();
-    try (SqsClients clients =
-        SqsClients.open(config.settings(), SqsSourceConfig.QUEUES.key(), config.references())) {
-      for (SqsQueue queue : config.references()) {
-        clients.depth(queue).ifPresent(depth -> depths.put(queue.name(), depth));
-      }
-    }
-    return depths;
+  protected DepthCheck depthCheck(SourceConfig parsed) throws BrokerException {
+    return new SqsDepthCheck((SqsSourceConfig) parsed);
   }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.harness.ClientTimeouts;
+import com.babelqueue.connect.harness.TcpProxy;
+import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import java.util.HashMap;
 import java.util.List;
@@ -51,5 +53,26 @@ class SqsQueueListingTest {
             .filter(value -> value.name().equals(SqsSourceConfig.QUEUES.key()))
             .flatMap(value -> value.recommendedValues().stream())
             .toList();
+  }
+
+  @Test
+  void aRepeatedDepthCheckIsOneCall() throws Exception {
+    try (SqsTestBroker broker = SqsTestBroker.start();
+        TcpProxy proxy = TcpProxy.to(broker.address())) {
+      broker.createQueue("deep");
+      broker.send("deep", List.of("a", "b"));
+      Map<String, String> settings =
+          ConnectFixture.sourceSettings(broker, "deep", "any", "name", "test");
+      settings.putAll(broker.connection(proxy.address()));
+
+      try (DepthCheck check =
+          new SqsSourceConnector()
+              .depthCheck(new SqsSourceConfig(ClientTimeouts.generous(settings)))) {
+        assertThat(check.run()).isEqualTo(Map.of("deep", 2L));
+        long before = proxy.posts();
+        assertThat(check.run()).isEqualTo(Map.of("deep", 2L));
+        assertThat(proxy.posts() - before).isOne();
+      }
+    }
   }
 }

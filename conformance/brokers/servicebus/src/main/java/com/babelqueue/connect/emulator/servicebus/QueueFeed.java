@@ -53,6 +53,9 @@ final class QueueFeed implements AutoCloseable {
   private final Namespace namespace;
   private final Function<Supplier<String>, String> onServerThread;
 
+  /** A regular expression for the names of elements to leave out. Set by a test's thread. */
+  volatile String omitted = "";
+
   /**
    * @param onServerThread runs what uses the namespace
    */
@@ -76,7 +79,7 @@ final class QueueFeed implements AutoCloseable {
         allowed
             ? onServerThread.apply(() -> handle(call, request))
             : "<Error><Code>401</Code><Detail>Manage,EntityRead claims required</Detail></Error>";
-    byte[] body = text.getBytes(UTF_8);
+    byte[] body = text.replaceAll("(?s)<(" + omitted + ")[ >].*?</\\1>", "").getBytes(UTF_8);
     try (call) {
       call.getResponseHeaders().set("Content-Type", "application/atom+xml;charset=utf-8");
       call.sendResponseHeaders(allowed ? 200 : 401, body.length);

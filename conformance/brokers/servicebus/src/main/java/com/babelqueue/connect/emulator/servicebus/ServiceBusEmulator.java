@@ -140,6 +140,11 @@ public final class ServiceBusEmulator implements ServiceBusServer {
     run(() -> namespace.createQueue(name, options));
   }
 
+  /** Describes queues without these elements from now on, as a throttled namespace does. */
+  public void describeWithout(String... elements) {
+    feed.omitted = String.join("|", elements);
+  }
+
   /** Adds a topic unless it exists. */
   public void createTopic(String name) {
     run(() -> namespace.createTopic(name));

@@ -1,0 +1,22 @@
+package com.babelqueue.connect.source;
+
+import com.babelqueue.connect.broker.BrokerException;
+import java.util.Map;
+
+/**
+ * Asks a broker how many messages wait in a source's queues, without taking any. It keeps its own
+ * connection between runs, and is closed after a failure. For one thread.
+ */
+@FunctionalInterface
+public interface DepthCheck extends AutoCloseable {
+  /** The depths by queue, without those that the broker did not give. */
+  Map<String, Long> run() throws BrokerException;
+
+  /** Whether a depth includes deferred messages, which the broker delivers to no consumer. */
+  default boolean includesDeferred() {
+    return false;
+  }
+
+  @Override
+  default void close() {}
+}

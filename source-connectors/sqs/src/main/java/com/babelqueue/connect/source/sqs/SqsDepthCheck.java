@@ -1,0 +1,37 @@
+package com.babelqueue.connect.source.sqs;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.sqs.SqsClients;
+import com.babelqueue.connect.broker.sqs.SqsQueue;
+import com.babelqueue.connect.source.DepthCheck;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads one attribute of each queue. Its client keeps the queues' URLs and an assumed role. For one
+ * thread.
+ */
+final class SqsDepthCheck implements DepthCheck {
+  private final List<SqsQueue> queues;
+  private final SqsClients clients;
+
+  SqsDepthCheck(SqsSourceConfig config) throws BrokerException {
+    queues = config.references();
+    clients = SqsClients.open(config.settings(), SqsSourceConfig.QUEUES.key(), queues);
+  }
+
+  @Override
+  public Map<String, Long> run() throws BrokerException {
+    Map<String, Long> depths = new HashMap<>();
+    for (SqsQueue queue : queues) {
+      clients.depth(queue).ifPresent(depth -> depths.put(queue.name(), depth));
+    }
+    return depths;
+  }
+
+  @Override
+  public void close() {
+    clients.close();
+  }
+}
