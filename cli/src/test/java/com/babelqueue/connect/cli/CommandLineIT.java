@@ -8,12 +8,14 @@ import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConnectWorker;
 import com.babelqueue.connect.harness.KafkaServer;
+import com.babelqueue.connect.harness.LogWarnings;
 import com.babelqueue.connect.harness.PluginJar;
 import com.babelqueue.connect.harness.RecordText;
 import com.babelqueue.connect.harness.TopicReader;
 import com.babelqueue.connect.harness.WorkerSettings;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,6 +23,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -307,6 +310,93 @@ class CommandLineIT {
         .contains("analytics", "is compacted", "prices.return-to.");
     assertThat(cli.run("check own.json").exits(0).out())
         .doesNotContain("analytics", "is compacted");
+  }
+
+  @Test
+  void aTransformMayGiveTheKeysForACompactedTopic() throws Exception {
+    kafka.createTopic("keyed", 1, Map.of("cleanup.policy", "compact"));
+    kafka.createTopic("keyed.dlq", 1, Map.of());
+    Map<String, String> source =
+        savedSource(
+            "keyed",
+            Map.of(
+                "kafka.topic",
+                "keyed",
+                "key.converter",
+                "JsonConverter",
+                "value.converter",
+                "JsonConverter",
+                "transforms",
+                "parse,key",
+                "transforms.parse.type",
+                "com.babelqueue.connect.transforms.ParseJson",
+                "transforms.key.type",
+                "org.apache.kafka.connect.transforms.ValueToKey",
+                "transforms.key.fields",
+                "id"));
+    cli.run("check keyed.json").exits(0);
+
+    worker.rest().put("keyed", source);
+    redis.send("keyed", List.of("{\"id\":7}"));
+    Await.until("it is written", LIMIT, () -> all("keyed").size() + all("keyed.dlq").size() > 0);
+    worker.rest().delete("keyed");
+    assertThat(all("keyed")).hasSize(1);
+
+    write("none", List.of(Installation.record("keyed.dlq", "{}".getBytes(UTF_8))));
+    assertThat(cli.run("dlq redrive keyed.dlq").exits(0).toString())
+        .contains("Topic keyed is compacted", "without a key");
+  }
+
+  @Test
+  void checkAndTheLogNameASmallTopicAndADeadLetterIsSplitForIt() throws Exception {
+    kafka.createTopic("narrow", 1, Map.of("max.message.bytes", "50000"));
+    kafka.createTopic("narrow.dlq", 1, Map.of("max.message.bytes", "50000"));
+    Map<String, String> source =
+        savedSource("narrow", Map.of("kafka.topic", "${queue}", "errors.tolerance", "all"));
+    String warning = "Topic narrow takes 50000 bytes";
+    assertThat(cli.run("check narrow.json").exits(0).out()).contains(warning);
+
+    try (LogWarnings log = LogWarnings.collect()) {
+      worker.rest().put("narrow", source);
+      redis.send("narrow", List.of("x".repeat(120_000), "small"));
+      Await.until("the dead letter has its parts", LIMIT, () -> all("narrow.dlq").size() == 3);
+      Await.until("the queue is empty", LIMIT, () -> redis.unsettled("narrow") == 0);
+      worker.rest().delete("narrow");
+      assertThat(log.lines()).filteredOn(line -> line.contains(warning)).hasSize(1);
+
+      kafka.createTopic("wide", 1, Map.of());
+      Map<String, String> sink = new HashMap<>(redis.sink("wide", redis.address()));
+      sink.putAll(
+          Map.of(
+              "topics",
+              "wide",
+              "dead.letter.topic",
+              "narrow.dlq",
+              "kafka.bootstrap.servers",
+              kafka.bootstrapServers()));
+      worker.rest().put("wide", sink);
+      Await.until(
+          "a sink warns too", LIMIT, () -> log.lines().toString().contains("but a record of wide"));
+      worker.rest().delete("wide");
+    }
+  }
+
+  private static Map<String, String> savedSource(String name, Map<String, String> more)
+      throws IOException {
+    Map<String, String> settings = new HashMap<>(redis.source(name, redis.address()));
+    settings.putAll(
+        Map.of(
+            "message.format",
+            "raw",
+            "value.converter",
+            "ByteArrayConverter",
+            "validate.connection.timeout.ms",
+            "60000",
+            "kafka.bootstrap.servers",
+            kafka.bootstrapServers()));
+    settings.putAll(more);
+    new ObjectMapper().writeValue(folder.resolve(name + ".json").toFile(), settings);
+    return settings;
   }
 
   @Test

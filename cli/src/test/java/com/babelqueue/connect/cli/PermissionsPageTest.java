@@ -11,6 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The Kafka ACLs in docs/permissions.md are those that {@code check --acls} prints. */
 class PermissionsPageTest {
@@ -45,8 +47,26 @@ class PermissionsPageTest {
                 "sink",
                 DEAD_LETTERS,
                 "kafka.client.* of a sink",
+                "a retry or redrive with a key, to reach only the sink that failed",
                 "delivery.guarantee of a sink",
                 "exactly once into Redis, to detect a loss across a restart"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RedisSource redis.queues=a kafka.topic=${queue}, DescribeConfigs --topic a.dlq",
+    "SqsSource sqs.queues=arn:aws:sqs:eu-west-1:1:a kafka.topic=${queue}, Write --topic a.dlq",
+    "RedisSource kafka.topic=a transforms=p transforms.p.type=ParseJson transforms.p.behavior=route transforms.p.route.topic=bad, Write --topic bad",
+    "ReinjectSink topics=a.retry.1, Write --operation DescribeConfigs --topic a",
+    "ReinjectSink topics=a.retry.1, Write --topic a.return-to. --resource-pattern-type prefixed",
+    "ReinjectSink topics=a.dlq mode=redrive redrive.sink=shop, Describe --group connect-shop"
+  })
+  void leavesNothingToAddByHand(String settings, String grant) throws IOException {
+    String text = "kafka.bootstrap.servers=kafka:9092 connector.class=" + settings;
+    Path file = Files.writeString(folder.resolve("a.properties"), text.replace(' ', '\n'));
+
+    assertThat(InProcess.piped("check", file, "--acls").exits(0).out().lines())
+        .anyMatch(line -> line.endsWith(grant));
   }
 
   private static List<String> listed(String... rows) {

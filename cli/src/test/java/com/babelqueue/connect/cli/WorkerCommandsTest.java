@@ -269,7 +269,8 @@ class WorkerCommandsTest {
         .containsExactly(
             "--add --allow-principal User:WORKER --operation Read --topic orders.eu --resource-pattern-type prefixed",
             "--add --allow-principal User:WORKER --operation Read --group 'connect-it'\\''s'",
-            "--add --allow-principal User:bridge --operation Write --topic orders.eu --resource-pattern-type prefixed");
+            "--add --allow-principal User:bridge --operation Write --topic orders.eu --resource-pattern-type prefixed",
+            "--add --allow-principal User:bridge --operation DescribeConfigs --topic orders.eu --resource-pattern-type prefixed");
     assertThat(run.err()).contains("Replace WORKER");
     assertThat(request).isNull();
   }

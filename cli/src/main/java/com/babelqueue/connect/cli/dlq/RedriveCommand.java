@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.LogContext;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.kafka.TopicReaders;
+import com.babelqueue.connect.broker.kafka.TopicRules;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Terminal;
@@ -27,7 +28,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -139,7 +139,7 @@ final class RedriveCommand extends TopicCommand {
     CountDownLatch done = new CountDownLatch(1);
     Runtime.getRuntime().addShutdownHook(LogContext.thread(() -> stop(done), "babelqueue-stop"));
     try (TopicLedger ledger =
-        TopicLedger.read(kafka.reader(), kafka.writer(), range, context.clock())) {
+        TopicLedger.read(kafka.admin(), kafka.writer(), range, context.clock())) {
       takeOver(kafka, ledger);
       try {
         for (TopicPartition partition : range.partitions()) {
@@ -160,10 +160,12 @@ final class RedriveCommand extends TopicCommand {
           if (targets.isHidden(target)) {
             summary.warn("Kafka denies access to topic " + target + ". Grant Write on it.");
           } else if (redrive.report().repeats() && !target.contains(ReturnAddress.INFIX)) {
-            TopicReaders.warning(kafka.reader(), target, redrive.recipients().groups())
+            TopicReaders.warning(kafka.admin(), target, redrive.recipients().groups())
                 .ifPresent(summary::warn);
           }
         }
+        TopicRules.ofKeylessRedrive(redrive.report().keyless(), kafka.admin())
+            .forEach(summary::warn);
         missing.removeIf(target -> !targets.isMissing(target));
       }
       redrive.recipients().warnings().forEach(summary::warn);
@@ -188,8 +190,8 @@ final class RedriveCommand extends TopicCommand {
         new RedriveTarget(to, Set.copyOf(workTopics), bypass, timestamp == Timestamp.created),
         new Recipients(
             sink,
-            group -> TopicReaders.topicsOf(kafka.reader(), group),
-            name -> TopicReaders.groupsOf(kafka.reader(), name)),
+            group -> TopicReaders.topicsOf(kafka.admin(), group),
+            name -> TopicReaders.groupsOf(kafka.admin(), name)),
         kafka.writer(),
         context.clock());
   }
@@ -221,12 +223,9 @@ final class RedriveCommand extends TopicCommand {
     }
     // Such offsets could also be those of a sink that forwards dead letters, so a person decides.
     try {
-      for (GroupListing group :
-          kafka.reader().ask("listing groups", admin -> admin.listGroups().valid())) {
-        String id = group.groupId();
-        if (id.startsWith("connect-")
-            && group.protocol().matches("consumer|")
-            && !ledger.offsetsWithoutLedger(id).isEmpty()) {
+      for (String id : kafka.admin().groups()) {
+        if (id.startsWith("connect-") && !ledger.offsetsWithoutLedger(id).isEmpty()) {
+
           terminal.note(
               "Connector %1$s has read %2$s before. If it was a redrive without a ledger, as in the first 1.0.0, add --after-connector %1$s, or its dead letters return again."
                   .formatted(id.substring("connect-".length()), topic));
@@ -277,7 +276,7 @@ final class RedriveCommand extends TopicCommand {
       try {
         PartitionRedrive.Progress progress = partition.flush(writeWait());
         if (progress == PartitionRedrive.Progress.WRITING) {
-          throw kafka.reader().timedOut("writing the dead letters of " + topic);
+          throw kafka.admin().timedOut("writing the dead letters of " + topic);
         }
         if (progress == PartitionRedrive.Progress.LOCKED) {
           if (!told) {

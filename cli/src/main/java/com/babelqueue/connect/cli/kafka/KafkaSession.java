@@ -3,7 +3,7 @@ package com.babelqueue.connect.cli.kafka;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
 import com.babelqueue.connect.broker.kafka.CarriedRecord;
-import com.babelqueue.connect.broker.kafka.KafkaReader;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.KafkaWriter;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
@@ -23,18 +23,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +45,7 @@ public final class KafkaSession implements AutoCloseable {
   private final Context context;
   private final Set<String> warned = new HashSet<>();
 
-  private @Nullable KafkaReader reader;
+  private @Nullable KafkaAdmin admin;
   private @Nullable KafkaWriter writer;
   private @Nullable Consumer<byte[], byte[]> consumer;
 
@@ -83,11 +77,11 @@ public final class KafkaSession implements AutoCloseable {
     return address;
   }
 
-  public KafkaReader reader() throws BrokerException {
-    if (reader == null) {
-      reader = KafkaReader.open(settings, CLIENT_ID, timeout);
+  public KafkaAdmin admin() throws BrokerException {
+    if (admin == null) {
+      admin = KafkaAdmin.open(settings, CLIENT_ID, timeout);
     }
-    return reader;
+    return admin;
   }
 
   /** Makes the producer with the first record, so that commands that only read have none. */
@@ -100,59 +94,13 @@ public final class KafkaSession implements AutoCloseable {
     };
   }
 
-  /** Starts requests of the admin client without waiting, so that several run in parallel. */
-  <T> T send(Function<Admin, T> requests) throws BrokerException, InterruptedException {
-    return reader()
-        .ask("asking Kafka", admin -> KafkaFuture.completedFuture(requests.apply(admin)));
-  }
-
-  /** Waits for what {@link #send} has started. */
-  <T> T await(String attempted, KafkaFuture<T> response)
-      throws BrokerException, InterruptedException {
-    return reader().ask(attempted, admin -> response);
-  }
-
-  /** Whether the brokers create topics on first use; empty if this user may not know. */
-  public Optional<Boolean> createsTopics() throws BrokerException, InterruptedException {
-    Node node =
-        reader()
-            .ask("describing the cluster", admin -> admin.describeCluster().nodes())
-            .iterator()
-            .next();
-    return setting(
-            new ConfigResource(ConfigResource.Type.BROKER, node.idString()),
-            "auto.create.topics.enable")
-        .map(Boolean::valueOf);
-  }
-
-  /** One setting of a topic or a broker; empty if Kafka does not tell this user. */
-  public Optional<String> setting(ConfigResource resource, String key)
-      throws BrokerException, InterruptedException {
-    try {
-      return reader()
-          .ask(
-              "reading the settings of " + resource.name(),
-              admin -> admin.describeConfigs(List.of(resource)).all())
-          .values()
-          .stream()
-          .flatMap(config -> Stream.ofNullable(config.get(key)))
-          .flatMap(entry -> Stream.ofNullable(entry.value()))
-          .findFirst();
-    } catch (BrokerException e) {
-      if (e.isRetriable() && !(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-        throw e;
-      }
-      return Optional.empty();
-    }
-  }
-
   /**
    * Says so if this is not the worker's cluster.
    *
    * @param clusterId the worker's; empty if it does not tell
    */
   public Optional<String> mismatch(String clusterId) throws BrokerException, InterruptedException {
-    return clusterId.isEmpty() || clusterId.equals(clusterId())
+    return clusterId.isEmpty() || clusterId.equals(admin().clusterId())
         ? Optional.empty()
         : Optional.of(
             "The worker uses another Kafka cluster than "
@@ -161,11 +109,7 @@ public final class KafkaSession implements AutoCloseable {
   }
 
   public Set<String> topics() throws BrokerException, InterruptedException {
-    return reader().ask("listing topics", admin -> admin.listTopics().names());
-  }
-
-  private String clusterId() throws BrokerException, InterruptedException {
-    return reader().ask("describing the cluster", admin -> admin.describeCluster().clusterId());
+    return admin().topics();
   }
 
   /**
@@ -174,7 +118,7 @@ public final class KafkaSession implements AutoCloseable {
    * @throws CommandFailure if there is no such topic
    */
   public TopicRange range(String topic) throws BrokerException, InterruptedException {
-    Optional<TopicRange> range = TopicRange.of(reader(), topic);
+    Optional<TopicRange> range = TopicRange.of(admin(), topic);
     if (range.isEmpty()) {
       String nearest = NearestName.of(topic, topics());
       throw new CommandFailure(
@@ -191,7 +135,7 @@ public final class KafkaSession implements AutoCloseable {
 
   /** What has been redriven of a topic, for commands that can do without. */
   public Ledger redriven(TopicRange range) throws BrokerException, InterruptedException {
-    try (TopicLedger ledger = TopicLedger.read(reader(), writer(), range, context.clock())) {
+    try (TopicLedger ledger = TopicLedger.read(admin(), writer(), range, context.clock())) {
       return ledger;
     } catch (BrokerException e) {
       if (!TopicLedger.isForbidden(e)) {
@@ -216,7 +160,7 @@ public final class KafkaSession implements AutoCloseable {
   public void read(TopicPartition partition, long from, long to, Batch batch)
       throws BrokerException, InterruptedException {
     if (consumer == null) {
-      consumer = reader().consumer();
+      consumer = admin().consumer();
     }
     String attempted = "reading topic " + partition.topic();
     try {
@@ -233,11 +177,11 @@ public final class KafkaSession implements AutoCloseable {
           position = reached;
           progressAt = System.nanoTime();
         } else if (System.nanoTime() - progressAt > timeout.toNanos()) {
-          throw reader().timedOut(attempted);
+          throw admin().timedOut(attempted);
         }
       }
     } catch (KafkaException e) {
-      throw reader().failed(attempted, e);
+      throw admin().failed(attempted, e);
     }
   }
 
@@ -324,13 +268,13 @@ public final class KafkaSession implements AutoCloseable {
   @Override
   public void close() {
     if (consumer != null) {
-      KafkaReader.close(consumer);
+      KafkaAdmin.close(consumer);
     }
     if (writer != null) {
       writer.close();
     }
-    if (reader != null) {
-      reader.close();
+    if (admin != null) {
+      admin.close();
     }
   }
 }

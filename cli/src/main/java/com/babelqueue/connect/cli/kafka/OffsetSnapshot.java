@@ -4,6 +4,7 @@ import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
 import static org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.StallReport;
 import java.util.Collection;
 import java.util.Comparator;
@@ -15,19 +16,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
-import org.apache.kafka.common.errors.InvalidTopicException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,35 +53,28 @@ public final class OffsetSnapshot {
     // Groups first, so that no committed offset is beyond the end of its partition.
     snapshot.readGroups(kafka, groups);
     Set<TopicPartition> partitions = snapshot.describe(kafka, topics);
-    ListOffsetsResult first = list(kafka, partitions, OffsetSpec.earliest(), READ_COMMITTED);
-    ListOffsetsResult last = list(kafka, partitions, OffsetSpec.latest(), READ_COMMITTED);
-    ListOffsetsResult high = list(kafka, partitions, OffsetSpec.latest(), READ_UNCOMMITTED);
-    for (TopicPartition partition : partitions) {
-      String attempted = "listing the offsets of topic " + partition.topic();
-      snapshot.starts.put(
-          partition, kafka.await(attempted, first.partitionResult(partition)).offset());
-      snapshot.ends.put(
-          partition, kafka.await(attempted, last.partitionResult(partition)).offset());
-      snapshot.highWatermarks.put(
-          partition, kafka.await(attempted, high.partitionResult(partition)).offset());
-    }
+    var first = kafka.admin().offsets(partitions, OffsetSpec.earliest(), READ_COMMITTED);
+    var last = kafka.admin().offsets(partitions, OffsetSpec.latest(), READ_COMMITTED);
+    var high = kafka.admin().offsets(partitions, OffsetSpec.latest(), READ_UNCOMMITTED);
+    snapshot.starts.putAll(first.get());
+    snapshot.ends.putAll(last.get());
+    snapshot.highWatermarks.putAll(high.get());
     return snapshot;
   }
 
   private Set<TopicPartition> describe(KafkaSession kafka, Set<String> topics)
       throws BrokerException, InterruptedException {
     Set<TopicPartition> partitions = new HashSet<>();
-    for (var topic :
-        kafka.send(admin -> admin.describeTopics(topics).topicNameValues()).entrySet()) {
+    for (var topic : kafka.admin().describe(topics).entrySet()) {
       String name = topic.getKey();
       try {
-        kafka
-            .await("describing topic " + name, topic.getValue())
+        topic
+            .getValue()
+            .get()
             .partitions()
             .forEach(partition -> partitions.add(new TopicPartition(name, partition.partition())));
       } catch (BrokerException e) {
-        if (e.getCause() instanceof UnknownTopicOrPartitionException
-            || e.getCause() instanceof InvalidTopicException) {
+        if (KafkaAdmin.isMissing(e)) {
           missing.add(name);
         } else if (e.getCause() instanceof AuthorizationException) {
           hidden.add(name);
@@ -100,32 +86,14 @@ public final class OffsetSnapshot {
     return partitions;
   }
 
-  private static ListOffsetsResult list(
-      KafkaSession kafka,
-      Set<TopicPartition> partitions,
-      OffsetSpec which,
-      IsolationLevel isolation)
-      throws BrokerException, InterruptedException {
-    Map<TopicPartition, OffsetSpec> wanted = new HashMap<>();
-    partitions.forEach(partition -> wanted.put(partition, which));
-    return kafka.send(admin -> admin.listOffsets(wanted, new ListOffsetsOptions(isolation)));
-  }
-
   private void readGroups(KafkaSession kafka, Set<String> groups)
       throws BrokerException, InterruptedException {
-    Map<String, KafkaFuture<Map<TopicPartition, OffsetAndMetadata>>> offsets = new HashMap<>();
-    for (String group : groups) {
-      offsets.put(
-          group,
-          kafka.send(
-              admin -> admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()));
-    }
-    Map<String, KafkaFuture<ConsumerGroupDescription>> descriptions =
-        kafka.send(admin -> admin.describeConsumerGroups(groups).describedGroups());
+    var offsets = kafka.admin().committed(groups);
+    var descriptions = kafka.admin().members(groups);
     for (var group : offsets.entrySet()) {
       String name = group.getKey();
       try {
-        committed.put(name, kafka.await("reading the offsets of group " + name, group.getValue()));
+        committed.put(name, group.getValue().get());
       } catch (BrokerException e) {
         if (e.isRetriable()) {
           throw e;
@@ -136,10 +104,9 @@ public final class OffsetSnapshot {
     for (var group : descriptions.entrySet()) {
       String name = group.getKey();
       try {
-        members.put(
-            name, List.copyOf(kafka.await("describing group " + name, group.getValue()).members()));
+        members.put(name, group.getValue().get());
       } catch (BrokerException e) {
-        if (e.isRetriable() && !(e.getCause() instanceof GroupIdNotFoundException)) {
+        if (e.isRetriable()) {
           throw e;
         }
       }

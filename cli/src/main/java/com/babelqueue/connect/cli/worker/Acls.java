@@ -2,10 +2,15 @@ package com.babelqueue.connect.cli.worker;
 
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.kafka.SourceTopics;
+import com.babelqueue.connect.broker.kafka.TopicRules;
+import com.babelqueue.connect.sink.reinject.redrive.Recipients;
 import com.babelqueue.connect.sink.reinject.redrive.TopicLedger;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,6 +21,8 @@ final class Acls {
   private static final Pattern USER = Pattern.compile("\\busername\\s*=\\s*\"([^\"$]+)\"");
   private static final String TOPIC = "--topic";
   private static final String GROUP = "--group";
+  private static final String CONFIGS = "DescribeConfigs";
+  private static final String QUEUE = "${queue}";
 
   private final ConnectorState connector;
   private final Set<List<String>> grants = new LinkedHashSet<>();
@@ -51,23 +58,23 @@ final class Acls {
 
   private void ofSource() {
     String producer = user("producer.override.", "WORKER");
-    String topic = connector.setting(ConnectorState.TOPIC);
-    List<String> topics = new ArrayList<>(connector.list("kafka.topic.allowed"));
-    if (topics.isEmpty()) {
-      topics.add(topic.isEmpty() ? "${queue}" : topic);
-    }
-    if (connector.writesDeadLetters()) {
-      topics.add(
-          connector.deadLetterTopic(topic.isEmpty() || topic.contains("${") ? "${queue}" : topic));
-    }
+    Set<String> topics = new LinkedHashSet<>(connector.list("kafka.topic.allowed"));
+    List<String> queues = TopicProblems.queuesOf(connector);
+    (queues.isEmpty() ? List.of(QUEUE) : queues).forEach(queue -> topics.addAll(topicsOf(queue)));
+    connector
+        .list("transforms")
+        .forEach(alias -> topics.addAll(connector.list("transforms." + alias + ".topics.allowed")));
     for (String name : topics) {
       allow(producer, TOPIC, name, "Write");
       if (connector.createsTopics()) {
         allow(user("admin.override.", "WORKER"), TOPIC, name, "Create", "Describe");
       }
       if (connector.hasOwnClients()) {
-        // Validation asks whether this user could write.
-        allow(ownUser(), TOPIC, name, "Write");
+        // The source asks whether this user could write, and what the topic takes.
+        allow(ownUser(), TOPIC, name, "Write", CONFIGS);
+        if (connector.createsTopics()) {
+          allow(ownUser(), TOPIC, name, "Create");
+        }
       }
     }
     if (connector.mayRoute()) {
@@ -78,6 +85,23 @@ final class Acls {
           "Exactly-once also needs the worker's offsets topic, and the transactional ids that begin"
               + " with its group.id. See Kafka's documentation of Connect.");
     }
+  }
+
+  /** With a template in place of each name that is not certain. */
+  private List<String> topicsOf(String queue) {
+    Map<String, String> named = new SourceTopics(connector.config()).named(List.of(queue));
+    List<String> topics = new ArrayList<>(named.keySet());
+    String name = queue.matches("[\\w.*-]+") ? queue : QUEUE;
+    String topic = connector.setting(SourceTopics.TARGET).replace(QUEUE, name);
+    if (!named.containsValue(SourceTopics.TARGET)
+        && connector.list("kafka.topic.allowed").isEmpty()) {
+      topics.add(topic.isEmpty() ? QUEUE : topic);
+    }
+    if (!named.containsValue(SourceTopics.DEAD_LETTERS) && connector.writesDeadLetters()) {
+      boolean chosenByMessage = topic.isEmpty() || topic.replace(QUEUE, "").contains("${");
+      topics.add(connector.deadLetterTopic(chosenByMessage ? name : topic).replace(QUEUE, name));
+    }
+    return topics;
   }
 
   private void ofSink() {
@@ -99,7 +123,7 @@ final class Acls {
     }
     if (connector.isReinjector()) {
       topics.forEach(this::ofReinjector);
-      connector.list("work.topics").forEach(work -> allow(ownUser(), TOPIC, work, "Write"));
+      connector.list("work.topics").forEach(this::returnTo);
     } else if (connector.hasOwnClients()) {
       ofOwnClients(topics);
     }
@@ -108,8 +132,11 @@ final class Acls {
   private void ofOwnClients(List<String> topics) {
     List<String> all = new ArrayList<>(topics);
     all.addAll(connector.list("work.topics"));
-    for (String work : all) {
-      connector.sideTopics(work).forEach(side -> allow(ownUser(), TOPIC, side, "Write"));
+    TopicRules.ofSink(connector.config(), all)
+        .topics()
+        .forEach(side -> allow(ownUser(), TOPIC, side, "Write"));
+    if (!connector.list("retry.tiers").isEmpty()) {
+      all.forEach(topic -> allow(ownUser(), TOPIC, RetryTopic.workTopicOf(topic), CONFIGS));
     }
     if (!connector.setting("delivery.guarantee").matches("(?i)(at-least-once)?")) {
       topics.forEach(topic -> allow(ownUser(), TOPIC, topic, "Describe"));
@@ -122,17 +149,29 @@ final class Acls {
     String target = connector.setting("redrive.topic");
     String work = target.isEmpty() ? RetryTopic.workTopicOf(topic) : target;
     if (!work.equals(topic) || topic.endsWith("*")) {
-      allow(user, TOPIC, work, "Write");
+      returnTo(work);
     }
-    notes.add(
-        "Where a sink has a return topic, also grant Write on that"
-            + (connector.isRedrive() ? ". Grant Describe on the groups of the sinks." : "."));
     allow(user, TOPIC, topic, "Describe");
     if (connector.isRedrive()) {
       allow(user, TOPIC, TopicLedger.topicOf(topic), "Create", "Read", "Write");
       allow(user, GROUP, connector.group(), "Describe");
-    } else if (connector.createsRetryTopics()) {
-      allow(user, TOPIC, topic, "Create");
+      String sink = connector.setting("redrive.sink");
+      if (!sink.equals(Recipients.ALL)) {
+        allow(user, GROUP, ReturnAddress.groupOf(sink.isEmpty() ? "*" : sink), "Describe");
+        notes.add("If a sink sets consumer.override.group.id, grant Describe on that group too.");
+      }
+    } else {
+      allow(user, TOPIC, topic, CONFIGS);
+      if (connector.createsRetryTopics()) {
+        allow(user, TOPIC, topic, "Create");
+      }
+    }
+  }
+
+  private void returnTo(String work) {
+    allow(ownUser(), TOPIC, work, "Write", CONFIGS);
+    if (!work.endsWith("*")) {
+      allow(ownUser(), TOPIC, work + ReturnAddress.INFIX + "*", "Write");
     }
   }
 

@@ -155,7 +155,7 @@ final class BridgeStatus {
     }
     after.failures().forEach(failure -> errors.add(kafka.explain(failure)));
     Movement movement = new Movement(before, after, clock);
-    TopicRules rules = new TopicRules(kafka, existing, after, all);
+    TopicProblems rules = new TopicProblems(kafka, existing, after, all);
     for (var entry : topicsOf.entrySet()) {
       ConnectorState connector = entry.getKey();
       String name = connector.name();

@@ -1,14 +1,13 @@
 package com.babelqueue.connect.cli.worker;
 
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
-import com.babelqueue.connect.broker.kafka.DeadLetterTopics;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
+import com.babelqueue.connect.broker.kafka.SourceTopics;
 import com.babelqueue.connect.broker.kafka.TransformChain;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -162,7 +161,7 @@ record ConnectorState(String name, JsonNode status, Map<String, String> config) 
 
   /** Whether Connect creates the topics that a source writes. */
   boolean createsTopics() {
-    return new DeadLetterTopics(config).areCreated();
+    return new SourceTopics(config).areCreated();
   }
 
   boolean hasOwnClients() {
@@ -206,7 +205,7 @@ record ConnectorState(String name, JsonNode status, Map<String, String> config) 
   }
 
   boolean writesDeadLetters() {
-    return new DeadLetterTopics(config).takePoison();
+    return new SourceTopics(config).takePoison();
   }
 
   /** May still have variables. */
@@ -217,29 +216,14 @@ record ConnectorState(String name, JsonNode status, Map<String, String> config) 
         .replace("${topic}", topic);
   }
 
-  /** The dead-letter and retry topics that a sink writes itself for the records of a topic. */
-  List<String> sideTopics(String topic) {
-    List<String> topics = new ArrayList<>();
-    if (isOurs() && !isReinjector() && writesToKafka()) {
-      String work = RetryTopic.workTopicOf(topic);
-      topics.add(deadLetterTopic(work));
-      for (int tier = 1; tier <= list("retry.tiers").size(); tier++) {
-        topics.add(new RetryTopic(work, tier).name());
-      }
-    }
-    return topics;
-  }
-
   /** The topics that Connect's own clients use for certain, each with the key that names it. */
   Map<String, String> namedTopics() {
     Map<String, String> topics = new TreeMap<>();
     if (!isSource()) {
       list("topics").forEach(topic -> topics.put(topic, "topics"));
-    } else if (isOurs() && !mayRoute() && !setting(TOPIC).isEmpty()) {
-      if (writesDeadLetters()) {
-        topics.put(deadLetterTopic(setting(TOPIC)), "dead.letter.topic");
-      }
-      topics.put(setting(TOPIC), TOPIC);
+    } else if (isOurs() && !mayRoute()) {
+      topics.putAll(new SourceTopics(config).named(List.of()));
+      topics.values().removeIf(setting -> setting.startsWith("transforms."));
     }
     topics.keySet().removeIf(topic -> topic.isEmpty() || topic.contains("${"));
     return topics;

@@ -96,8 +96,7 @@ final class FileCheck {
   private void checkTopics(Worker worker, KafkaSession kafka, List<ConnectorState> connectors)
       throws BrokerException, InterruptedException {
     Set<String> named = new TreeSet<>();
-    connectors.forEach(connector -> named.addAll(connector.namedTopics().keySet()));
-    connectors.forEach(connector -> named.addAll(TopicRules.deadLetterTopics(connector).keySet()));
+    connectors.forEach(connector -> named.addAll(TopicProblems.topicsOf(connector)));
     OffsetSnapshot topics = OffsetSnapshot.take(kafka, named, Set.of());
     List<ConnectorState> neighbours = new ArrayList<>(connectors);
     try {
@@ -105,11 +104,9 @@ final class FileCheck {
     } catch (CommandFailure e) {
       unchecked.add("Whether another connector creates its topics is unknown. " + e.getMessage());
     }
-    TopicRules rules = new TopicRules(kafka, kafka.topics(), topics, neighbours);
+    TopicProblems rules = new TopicProblems(kafka, kafka.topics(), topics, neighbours);
     for (ConnectorState connector : connectors) {
-      List<Problem> found = new ArrayList<>(rules.missing(connector));
-      found.addAll(rules.limits(connector));
-      found.addAll(rules.deadLetters(connector));
+      List<Problem> found = new ArrayList<>(rules.all(connector));
       // With kafka.bootstrap.servers the worker has looked, too.
       found.removeIf(
           problem -> !problem.isWarning() && hasProblem(problem.connector(), problem.setting()));

@@ -1,22 +1,19 @@
 package com.babelqueue.connect.cli.worker;
 
-import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.kafka.ProducerAdvice;
 import com.babelqueue.connect.broker.kafka.SourceWarnings;
 import com.babelqueue.connect.broker.validation.JobIdLists;
 import com.babelqueue.connect.broker.validation.MisreadValues;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
+import com.babelqueue.connect.broker.validation.UnknownSettings;
 import com.babelqueue.connect.cli.console.Secrets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Finds what a worker accepts, and reads otherwise than its writer meant. Stateless. */
 final class FileMistakes {
-  private static final Pattern CHAIN = Pattern.compile("(transforms|predicates)\\.([^.]+)\\..+");
 
   private FileMistakes() {}
 
@@ -47,22 +44,12 @@ final class FileMistakes {
       checkLaravelKeys(connector, problems);
     }
     if (connector.isOurs()) {
-      if (!connector.isReinjector() && connector.setting("message.format").isEmpty()) {
-        problems.add(
-            Problem.warning(
-                connector.name(),
-                "message.format",
-                "It is not set, so every message that is no BabelQueue envelope is poison",
-                "Set raw for ordinary messages, babelqueue for envelopes, or auto for both."));
-      }
-      SettingsValidation.unusedTasks(connector.config())
-          .ifPresent(
-              warning -> problems.add(Problem.warning(connector.name(), "tasks.max", warning, "")));
+
       ProducerAdvice.warning(connector.config())
           .filter(text -> connector.isSource())
           .map(text -> Problem.warning(connector.name(), ProducerAdvice.IN_FLIGHT, text, ""))
           .ifPresent(problems::add);
-      ConverterCheck.warnings(connector.config())
+      SettingsValidation.advice(connector.config())
           .forEach((key, text) -> problems.add(Problem.warning(connector.name(), key, text, "")));
     }
     if (connector.isOurs() && connector.isSource()) {
@@ -115,23 +102,16 @@ final class FileMistakes {
               "Write ${env:%s}, and add env to the worker's config.providers."
                   .formatted(hidden ? "NAME" : variable.get())));
     }
-    Matcher chain = CHAIN.matcher(key);
-    if (chain.matches() && isIgnored(connector, key, chain.group(1), chain.group(2))) {
-      problems.add(
-          Problem.warning(
-              connector.name(),
-              key,
-              "%s is not listed in %s, so it is ignored".formatted(chain.group(2), chain.group(1)),
-              "Add %s to %s.".formatted(chain.group(2), chain.group(1))));
-    }
-  }
-
-  /** An alias with a type is reported once, for that. Aliases may have dots. */
-  private static boolean isIgnored(
-      ConnectorState connector, String key, String chain, String alias) {
-    String type = chain + "." + alias + ".type";
-    return connector.list(chain).stream().noneMatch(one -> key.startsWith(chain + "." + one + "."))
-        && (key.equals(type) || connector.setting(type).isEmpty());
+    UnknownSettings.unlisted(key, connector.config())
+        .ifPresent(
+            step ->
+                problems.add(
+                    Problem.warning(
+                        connector.name(),
+                        key,
+                        "%s is not listed in %s, so it is ignored"
+                            .formatted(step.alias(), step.chain()),
+                        "Add %s to %s.".formatted(step.alias(), step.chain()))));
   }
 
   private static void checkLaravelKeys(ConnectorState connector, List<Problem> problems) {

@@ -8,12 +8,15 @@ import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TestBroker;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,6 +129,60 @@ abstract class PluginContract {
     }
     envelopesOnly.replaceAll((key, value) -> value.replace(QUEUE, "envelopes"));
     assertThat(run("envelopes", envelopesOnly, "envelopes", 1)).containsExactly(Envelopes.of(5));
+  }
+
+  @Test
+  @SystemTest
+  final void theSecondPostWorks() throws Exception {
+    String name = "second-post";
+    broker().createQueue(name);
+    fixture.kafka().createTopic(name, 1, Map.of());
+    boolean source = direction.equals("source");
+    InetSocketAddress at = broker().address();
+    Map<String, String> settings =
+        new HashMap<>(source ? broker().source(name, at) : broker().sink(name, at));
+    settings.put(source ? "kafka.topic" : "topics", name);
+    settings.put("name", name);
+    settings.put("validate.connection.timeout.ms", "60000");
+
+    List<String> errors = shownErrors(settings);
+    assertThat(errors).hasSize(1);
+    String pasted = errors.get(0).substring(errors.get(0).indexOf('"'));
+    new ObjectMapper()
+        .readTree("{" + pasted + "}")
+        .properties()
+        .forEach(added -> settings.put(added.getKey(), added.getValue().asText()));
+    // So the harness adds none of its own.
+    assertThat(settings).containsKeys("key.converter", "value.converter", "header.converter");
+    fixture.rest().put(name, settings);
+    String plain = "{\"order\": 1.50, \"city\":\"Köln\"}";
+    send(name, plain);
+    assertThat(take(name, 1)).containsExactly(plain);
+    fixture.rest().delete(name);
+
+    for (String key :
+        List.of(
+            "mesage.format",
+            "tasks.mx",
+            "kafka.client.acks",
+            "consumer.override.enable.auto.commit")) {
+      Map<String, String> mistaken = new HashMap<>(settings);
+      mistaken.put(key, "true");
+      assertThat(shownErrors(mistaken)).singleElement().asString().contains(key);
+    }
+  }
+
+  /** The errors that a UI shows beside the fields of its form. */
+  private List<String> shownErrors(Map<String, String> settings) {
+    List<String> errors = new ArrayList<>();
+    for (JsonNode entry :
+        fixture.rest().validation(settings.get("connector.class"), settings).path("configs")) {
+      assertThat(entry.hasNonNull("definition"))
+          .as("%s is defined", entry.at("/value/name"))
+          .isTrue();
+      entry.at("/value/errors").forEach(error -> errors.add(error.asText()));
+    }
+    return errors;
   }
 
   /** Sends an ordinary message and an envelope, and returns so many bodies that arrive. */

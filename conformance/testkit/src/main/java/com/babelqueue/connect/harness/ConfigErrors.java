@@ -14,6 +14,9 @@ import org.apache.kafka.connect.connector.Connector;
 public record ConfigErrors(String key, List<String> errors) {
   private static final String CONNECTION_TIMEOUT = "validate.connection.timeout.ms";
 
+  /** Has each error stay under its exact key, also where no definition has that. */
+  static final String AS_COMMAND_LINE = "cli.check.keys";
+
   /** Copies the messages. */
   public ConfigErrors {
     errors = List.copyOf(errors);
@@ -23,6 +26,7 @@ public record ConfigErrors(String key, List<String> errors) {
   public static List<ConfigErrors> of(Connector connector, Map<String, String> settings) {
     Map<String, String> whole = new HashMap<>(settings);
     WorkerSettings.addConverters(whole);
+    whole.put(AS_COMMAND_LINE, "true");
     if (connector.config().names().contains(CONNECTION_TIMEOUT)) {
       whole.putIfAbsent(CONNECTION_TIMEOUT, "60000");
     }

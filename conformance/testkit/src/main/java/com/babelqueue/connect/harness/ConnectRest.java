@@ -73,11 +73,8 @@ public final class ConnectRest {
     whole.putIfAbsent("connector.class", connectorClass);
     whole = completed(whole);
     whole.putIfAbsent("name", "validated");
-    JsonNode answer =
-        change(
-            "PUT",
-            "/connector-plugins/" + encoded(connectorClass) + "/config/validate",
-            JSON.valueToTree(whole));
+    whole.put(ConfigErrors.AS_COMMAND_LINE, "true");
+    JsonNode answer = validation(connectorClass, whole);
     List<ConfigErrors> found = new ArrayList<>();
     for (JsonNode entry : answer.path("configs")) {
       JsonNode value = entry.path("value");
@@ -88,6 +85,14 @@ public final class ConnectRest {
       }
     }
     return found;
+  }
+
+  /** The worker's whole answer for exactly these settings. */
+  public JsonNode validation(String connectorClass, Map<String, String> config) {
+    return change(
+        "PUT",
+        "/connector-plugins/" + encoded(connectorClass) + "/config/validate",
+        JSON.valueToTree(config));
   }
 
   /** Creates a connector or changes its configuration. */

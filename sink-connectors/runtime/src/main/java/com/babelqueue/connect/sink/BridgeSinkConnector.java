@@ -84,7 +84,7 @@ public abstract class BridgeSinkConnector extends SinkConnector {
     // Configurations from before this rule were accepted without it.
     SinkConfig config = configure(props);
     config.checkDestination(SettingsValidation.failing());
-    ReturnTopics.warnOfOtherReaders(config);
+    KafkaChecks.warnOfTopics(config);
     settings = Map.copyOf(props);
   }
 

@@ -2,7 +2,7 @@ package com.babelqueue.connect.sink;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
-import com.babelqueue.connect.broker.kafka.KafkaReader;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.config.EnumSetting;
@@ -77,20 +77,14 @@ final class DeliveryCheck {
       return true;
     }
     String group = ReturnAddress.groupOf(config.originalsStrings());
-    try (KafkaReader kafka =
-        KafkaReader.open(
+    try (KafkaAdmin kafka =
+        KafkaAdmin.open(
             config.kafka(), config.connectorName() + "-offsets", Duration.ofSeconds(10))) {
-      return kafka
-          .ask(
-              "reading the offsets of group " + group,
-              admin -> admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
-          .entrySet()
-          .stream()
+      return kafka.committed(group).entrySet().stream()
           .anyMatch(
               one ->
-                  one.getValue() != null
-                      && Objects.requireNonNullElse(offsets.get(one.getKey()), Long.MAX_VALUE)
-                          < one.getValue().offset());
+                  Objects.requireNonNullElse(offsets.get(one.getKey()), Long.MAX_VALUE)
+                      < one.getValue().offset());
     } catch (BrokerException e) {
       // Without the permission, skipping ahead must stay possible.
       return false;

@@ -2,24 +2,32 @@ package com.babelqueue.connect.sink;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
+import com.babelqueue.connect.broker.LogContext;
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
-import com.babelqueue.connect.broker.kafka.KafkaTopics;
-import com.babelqueue.connect.broker.kafka.RetryTopic;
-import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.kafka.TopicFacts;
+import com.babelqueue.connect.broker.kafka.TopicRules;
 import com.babelqueue.connect.broker.kafka.TopicState;
 import com.babelqueue.connect.config.TopicTemplate;
+import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.errors.OwnTopics;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
- * What validation checks of a connector that writes retries and dead letters to Kafka itself.
- * Stateless.
+ * What validation and the start check of a connector that writes retries and dead letters to Kafka
+ * itself. Stateless.
  */
 final class KafkaChecks {
+  private static final EscapingLogger LOG = EscapingLogger.of(KafkaChecks.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
   /** Connect's own, absent where {@code topics.regex} stands. */
   private static final String TOPICS = "topics";
 
@@ -105,28 +113,18 @@ final class KafkaChecks {
     if (!parsed.kafka().isPresent()) {
       return;
     }
-    try (KafkaTopics topics = KafkaTopics.open(parsed.kafka(), parsed.connectorName() + "-check")) {
-      Set<String> existing = topics.names();
+    try (KafkaAdmin topics = KafkaAdmin.open(parsed.kafka(), parsed.connectorName() + "-check")) {
+      Set<String> existing = topics.topics();
       if (ConverterCheck.firstDecoding(parsed.originalsStrings()).isPresent()) {
         return;
       }
-      for (String topic : parsed.topics()) {
-        String letters = parsed.deadLetterTopic().render(ReturnAddress.workTopicOf(topic));
-        if (!existing.contains(letters) && topics.state(letters) == TopicState.MISSING) {
-          throw BrokerException.misconfigured(
-              SinkConfig.DEAD_LETTER_TOPIC.key(),
-              "Kafka has no topic " + letters + ", and it is not created automatically; create it",
-              null);
-        }
-        if (parsed.kafka().checksTopics()) {
-          String work = RetryTopic.workTopicOf(topic);
-          topics.requireWritable(
-              parsed.deadLetterTopic().render(work), SinkConfig.DEAD_LETTER_TOPIC.key());
-          for (String retry : parsed.retryTiers().topics(work)) {
-            topics.requireWritable(retry, SinkConfig.RETRY_TIERS.key());
-          }
-        }
-      }
+      // A worker refuses only missing topics, so it need not describe the others.
+      TopicRules.ofSink(parsed.originalsStrings(), parsed.topics())
+          .validate(
+              topic ->
+                  existing.contains(topic) && !parsed.kafka().checksTopics()
+                      ? TopicFacts.EXISTING
+                      : topics.factsForWriter(topic));
       Optional<String> read = new OwnTopics(parsed).example(existing);
       if (read.isPresent()) {
         throw BrokerException.misconfigured(OwnTopics.TOPICS_REGEX, goesRound(read.get()), null);
@@ -136,5 +134,41 @@ final class KafkaChecks {
           ? BrokerException.misconfigured(KafkaSettings.BOOTSTRAP_SERVERS, e.getMessage(), e)
           : e;
     }
+  }
+
+  /**
+   * Logs the findings of the topic rules. Returns at once, so that Kafka cannot delay the
+   * connector's start.
+   */
+  static void warnOfTopics(SinkConfig config) {
+    if (config.kafka().isPresent()) {
+      LogContext.thread(() -> warn(config), "babelqueue-topic-check").start();
+    }
+  }
+
+  private static void warn(SinkConfig config) {
+    Map<String, String> settings = config.originalsStrings();
+    String regex = settings.getOrDefault(OwnTopics.TOPICS_REGEX, "");
+    List<TopicRules.Finding> found = new ArrayList<>();
+    try (KafkaAdmin kafka =
+        KafkaAdmin.open(config.kafka(), config.connectorName() + "-topics", TIMEOUT)) {
+      Set<String> others = new TreeSet<>(kafka.topics());
+      Set<String> read = new TreeSet<>(config.topics());
+      others.stream().filter(topic -> topic.matches(regex)).forEach(read::add);
+      others.removeAll(read);
+      for (var topic : kafka.facts(read).entrySet()) {
+        if (topic.getValue().state() == TopicState.MISSING) {
+          found.add(TopicRules.ofMissingInput(topic.getKey(), others));
+        } else {
+          found.addAll(TopicRules.ofInput(settings, topic.getKey(), kafka));
+        }
+      }
+      found.addAll(TopicRules.ofSink(settings, read).findings(kafka::factsForWriter));
+    } catch (BrokerException e) {
+      LOG.debug("The topics were not checked", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    found.forEach(finding -> LOG.warn("{}: {}", finding.setting(), finding.line()));
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -282,8 +283,10 @@ class BridgeSinkConnectorTest {
   }
 
   private Map<String, List<String>> errors(String... settings) {
+    Map<String, String> asCommandLine = new HashMap<>(TestSinkConfig.settings(settings));
+    asCommandLine.put("cli.check.keys", "true");
     Map<String, List<String>> errors = new TreeMap<>();
-    for (ConfigValue value : connector.validate(TestSinkConfig.settings(settings)).configValues()) {
+    for (ConfigValue value : connector.validate(asCommandLine).configValues()) {
       if (!value.errorMessages().isEmpty()) {
         assertThat(value.errorMessages()).allMatch(message -> message.contains(value.name()));
         errors.put(value.name(), value.errorMessages());

@@ -9,6 +9,7 @@ import com.babelqueue.connect.source.offsets.StoredOffset;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -48,7 +49,7 @@ class BridgeSourceConnectorTest {
     assertThat(connector.validate(settings).configValues())
         .filteredOn(value -> !value.errorMessages().isEmpty())
         .extracting(ConfigValue::name)
-        .containsExactly(key);
+        .containsExactly("poison.policy");
     connector.start(settings);
     assertThat(connector.taskConfigs(1)).hasSize(1);
   }
@@ -197,6 +198,27 @@ class BridgeSourceConnectorTest {
   }
 
   @Test
+  void aRefusedConnectionNamesTheWayAroundItAndTheFormat() {
+    connector.failure = BrokerException.outage("cannot connect", null);
+    assertThat(
+            connector
+                .validate(TestSourceConfig.settings("connector.class", "ScriptedSource"))
+                .configValues())
+        .flatMap(ConfigValue::errorMessages)
+        .singleElement()
+        .asString()
+        .contains("cannot connect. ", "validate.connection=false")
+        .endsWith("add \"message.format\": \"auto\"");
+  }
+
+  @Test
+  void aMissingConverterHidesNoOtherMistake() {
+    connector.crossProblem = "scripted.address";
+    assertThat(errors(TestSourceConfig.settings("value.converter", "")))
+        .containsOnlyKeys("value.converter", "scripted.address");
+  }
+
+  @Test
   void anOutageIsBlamedOnTheAddress() {
     connector.failure = BrokerException.outage("cannot connect", null);
 
@@ -324,8 +346,10 @@ class BridgeSourceConnectorTest {
   }
 
   private Map<String, List<String>> errors(Map<String, String> settings) {
+    Map<String, String> asCommandLine = new HashMap<>(settings);
+    asCommandLine.put("cli.check.keys", "true");
     Map<String, List<String>> errors = new TreeMap<>();
-    for (ConfigValue value : connector.validate(settings).configValues()) {
+    for (ConfigValue value : connector.validate(asCommandLine).configValues()) {
       if (!value.errorMessages().isEmpty()) {
         assertThat(value.errorMessages()).allMatch(message -> message.contains(value.name()));
         errors.put(value.name(), value.errorMessages());

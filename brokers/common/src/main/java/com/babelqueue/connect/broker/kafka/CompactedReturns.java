@@ -76,8 +76,8 @@ final class CompactedReturns {
   }
 
   private boolean lookUp(String topic) {
-    try (KafkaReader kafka = KafkaReader.open(settings, clientId, KafkaClients.LIMIT)) {
-      return TopicReaders.hasCompactPolicy(kafka, topic);
+    try (KafkaAdmin kafka = KafkaAdmin.open(settings, clientId)) {
+      return kafka.facts(topic).state() != TopicState.OPEN;
     } catch (BrokerException e) {
       LOG.debug("The settings of topic {} cannot be read", topic, e);
     } catch (InterruptedException e) {

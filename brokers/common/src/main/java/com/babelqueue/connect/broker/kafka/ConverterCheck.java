@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker.kafka;
 
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.kafka.TransformChain.Value;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +22,7 @@ public final class ConverterCheck {
   private static final String KEY = "key.converter";
   private static final String VALUE = "value.converter";
   private static final String HEADERS = "header.converter";
+  private static final String FORMAT = "message.format";
 
   private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
 
@@ -54,16 +56,19 @@ public final class ConverterCheck {
    * @param problems takes one message per key at fault
    */
   public static void source(Map<String, String> props, boolean hasKey, ConfigErrors problems) {
+    List<String> needed = new ArrayList<>();
     if (!changesBodies(props)) {
+      needed.add(VALUE);
       refuse(VALUE, props, Stream.of(NUMBERS, FRAMES), problems);
     }
     String encoding = props.getOrDefault(ENCODING, "UTF-8").strip();
     if (uses(props, VALUE, STRING) && !encoding.matches("(?i)UTF-?8")) {
       problems.add(ENCODING, "would re-encode the message body; remove it, or set UTF-8");
     }
-    if (hasKey && isMissing(KEY, props)) {
-      problems.add(KEY, missing(KEY, props));
+    if (hasKey) {
+      needed.add(KEY);
     }
+    require(needed, props, problems);
     sourceChain(props, problems::add);
   }
 
@@ -129,7 +134,7 @@ public final class ConverterCheck {
   public static void sink(Map<String, String> props, ConfigErrors problems) {
     sinkChain(props, problems);
     refuse(VALUE, props, Stream.of(NUMBERS), problems);
-    refuse(KEY, props, Stream.of(), problems);
+    require(List.of(VALUE, KEY, HEADERS), props, problems);
     refuse(HEADERS, props, Stream.of(NUMBERS, List.of("JsonConverter")), problems);
   }
 
@@ -142,8 +147,9 @@ public final class ConverterCheck {
    */
   public static void carried(Map<String, String> props, ConfigErrors problems) {
     sinkChain(props, problems);
+    require(List.of(VALUE, KEY, HEADERS), props, problems);
     for (String setting : List.of(KEY, VALUE, HEADERS)) {
-      if (!uses(props, setting, BYTE_ARRAY)) {
+      if (!isMissing(setting, props) && !uses(props, setting, BYTE_ARRAY)) {
         problems.add(
             setting, "must be " + BYTES + " on this connector: records are carried byte for byte");
       }
@@ -306,10 +312,7 @@ public final class ConverterCheck {
       Stream<List<String>> harmful,
       ConfigErrors problems) {
     String converter = props.getOrDefault(setting, "").strip();
-    if (converter.isEmpty()) {
-      problems.add(setting, missing(setting, props));
-      return;
-    }
+
     harmful
         .flatMap(List::stream)
         .filter(name -> isOne(converter, name))
@@ -334,12 +337,33 @@ public final class ConverterCheck {
     return props.getOrDefault(setting, "").isBlank();
   }
 
-  private static String missing(String setting, Map<String, String> props) {
-    return setting
-        + " is not set, and the worker's default converter may change the data; add "
-        + Stream.of(KEY, VALUE, HEADERS)
-            .filter(one -> isMissing(one, props))
-            .map(one -> "\"%s\": \"%s\"".formatted(one, BYTES))
+  /** One error with all that a first connector lacks, ending in the JSON to paste. */
+  private static void require(
+      List<String> needed, Map<String, String> props, ConfigErrors problems) {
+    String lacking =
+        Stream.concat(
+                Stream.of(KEY, VALUE, HEADERS)
+                    .filter(one -> isMissing(one, props))
+                    .map(one -> "\"%s\": \"%s\"".formatted(one, BYTES)),
+                lackingFormat(props).stream())
             .collect(Collectors.joining(", "));
+    needed.stream()
+        .filter(setting -> isMissing(setting, props))
+        .findFirst()
+        .ifPresent(
+            setting ->
+                problems.add(
+                    setting,
+                    setting
+                        + " is not set, and the worker's default converter may change the data; add "
+                        + lacking));
+  }
+
+  /** The JSON that lets ordinary messages through, for a source or sink that names no format. */
+  public static Optional<String> lackingFormat(Map<String, String> props) {
+    boolean bridge = props.getOrDefault("connector.class", "").matches("(?!.*Reinject).+");
+    return bridge && isMissing(FORMAT, props)
+        ? Optional.of("\"" + FORMAT + "\": \"auto\"")
+        : Optional.empty();
   }
 }

@@ -12,7 +12,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.security.auth.login.Configuration;
 import org.apache.kafka.clients.CommonClientConfigs;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigDef;
@@ -46,24 +45,6 @@ final class KafkaClients {
           "metadata.recovery.strategy", "none");
 
   private KafkaClients() {}
-
-  /**
-   * Makes an admin client for a cluster that responds.
-   *
-   * @throws BrokerException when Kafka is not there, or the client rejects its settings
-   */
-  static Admin admin(KafkaSettings settings, String clientId) throws BrokerException {
-    return admin(probed(settings.adminProperties(clientId), LIMIT));
-  }
-
-  /** The same with properties that are {@link #probed}. */
-  static Admin admin(Map<String, Object> properties) throws BrokerException {
-    try {
-      return Admin.create(properties);
-    } catch (KafkaException e) {
-      throw rejected(e);
-    }
-  }
 
   /**
    * A client's properties with only those bootstrap addresses that cannot harm it, and with

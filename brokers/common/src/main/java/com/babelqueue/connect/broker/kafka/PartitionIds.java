@@ -17,13 +17,12 @@ public final class PartitionIds implements AutoCloseable {
   /** No topic id has a colon. Brokers store this, so it must not change. */
   private static final String BY_NAME = "name:";
 
-  private final ClientHolder<KafkaTopics> lookups;
+  private final KafkaAdmin lookups;
   private final Map<String, String> topicIds = new HashMap<>();
   private final Map<TopicPartition, Long> latest = new HashMap<>();
 
   private PartitionIds(KafkaSettings settings, String clientId) {
-    lookups =
-        new ClientHolder<>(() -> KafkaTopics.openForTask(settings, clientId), System::nanoTime);
+    lookups = KafkaAdmin.forTask(settings, clientId, System::nanoTime);
   }
 
   /**
@@ -64,7 +63,7 @@ public final class PartitionIds implements AutoCloseable {
     }
     String id = topicIds.get(partition.topic());
     if (id == null) {
-      id = lookups.run(topics -> topics.id(partition.topic()));
+      id = ofTopic(lookups.describe(partition.topic()));
       topicIds.put(partition.topic(), id);
     }
     return id + "-" + partition.partition();

@@ -19,7 +19,7 @@ final class RefusedTopics implements AutoCloseable {
   private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final KafkaSettings settings;
-  private final ClientHolder<KafkaTopics> lookups;
+  private final KafkaAdmin lookups;
   private final LongSupplier ticker;
   private final Map<String, Refusal> refusals = new ConcurrentHashMap<>();
 
@@ -35,8 +35,7 @@ final class RefusedTopics implements AutoCloseable {
   RefusedTopics(KafkaSettings settings, String clientId, LongSupplier ticker) {
     this.settings = settings;
     this.ticker = ticker;
-    lookups =
-        new ClientHolder<>(() -> KafkaTopics.openForTask(settings, clientId + "-access"), ticker);
+    lookups = KafkaAdmin.forTask(settings, clientId + "-access", ticker);
   }
 
   void add(String topic, BrokerException cause) {
@@ -72,7 +71,7 @@ final class RefusedTopics implements AutoCloseable {
   private boolean stands(String topic, BrokerException refusal) throws BrokerException {
     boolean ofLogin = refusal.getCause() instanceof AuthenticationException;
     try {
-      return lookups.run(topics -> topics.state(topic)) == TopicState.FORBIDDEN && !ofLogin;
+      return lookups.factsForWriter(topic).state() == TopicState.FORBIDDEN && !ofLogin;
     } catch (BrokerException e) {
       return ofLogin && e.getCause() instanceof AuthenticationException;
     } catch (InterruptedException e) {

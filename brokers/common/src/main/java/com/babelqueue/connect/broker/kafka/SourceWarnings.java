@@ -28,7 +28,7 @@ public final class SourceWarnings {
   public static Map<String, String> of(Map<String, String> settings) {
     Map<String, String> warnings = new LinkedHashMap<>();
     unmasked(settings).ifPresent(warning -> warnings.put("poison.policy", warning));
-    new DeadLetterTopics(settings)
+    new SourceTopics(settings)
         .compactedBehindRouters()
         .ifPresent(
             example ->
@@ -60,7 +60,7 @@ public final class SourceWarnings {
   private static Optional<String> unmasked(Map<String, String> settings) {
     List<Step> steps = new TransformChain(settings).steps();
     List<String> remedies = new ArrayList<>();
-    if (new DeadLetterTopics(settings).takePoison()) {
+    if (new SourceTopics(settings).takePoison()) {
       remedies.add("poison.policy=reject (with a dead-letter queue at the broker)");
     }
     steps.stream()
@@ -102,37 +102,6 @@ public final class SourceWarnings {
                 : "The task fails at the first of either kind")
             + ". Add org.apache.kafka.common.metrics.JmxReporter to the worker's metric.reporters,"
             + " or set errors.tolerance=none");
-  }
-
-  /**
-   * For one of the {@link DeadLetterTopics#named} topics.
-   *
-   * @param state what Kafka says of it; unknown also for one that is yet to be created
-   */
-  public static Optional<String> ofDeadLetterTopic(
-      Map<String, String> settings, String topic, TopicState state) {
-    if (state == TopicState.MISSING) {
-      return Optional.of(
-          "Kafka has no topic "
-              + topic
-              + ", so the first dead letter can hold up all messages. Create it, or set"
-              + " topic.creation.default.partitions and topic.creation.default.replication.factor");
-    }
-    boolean created = new DeadLetterTopics(settings).isCreatedCompacted(topic);
-    if (state != TopicState.COMPACTED && !(created && state == TopicState.UNKNOWN)) {
-      return Optional.empty();
-    }
-    boolean noticed =
-        created
-            || (!is(settings, KafkaSettings.BOOTSTRAP_SERVERS, "")
-                && !new TransformChain(settings).renames());
-    return Optional.of(
-        "The dead-letter topic "
-            + topic
-            + (state == TopicState.COMPACTED ? " is" : ", if Connect creates it, is")
-            + " compacted, so it keeps only the last dead letter of each key"
-            + (noticed ? "" : ", and refuses those without a key")
-            + ". Give it cleanup.policy=delete");
   }
 
   private static boolean is(Map<String, String> settings, String key, String pattern) {

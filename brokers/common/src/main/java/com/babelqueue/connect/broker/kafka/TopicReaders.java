@@ -2,73 +2,42 @@ package com.babelqueue.connect.broker.kafka;
 
 import com.babelqueue.connect.broker.BrokerException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Asks Kafka who reads a topic, and so who would get a record that returns to it. Stateless. */
 public final class TopicReaders {
   private TopicReaders() {}
 
   /** The topics that a group's members are assigned now. */
-  public static Set<String> topicsOf(KafkaReader kafka, String group)
+  public static Set<String> topicsOf(KafkaAdmin kafka, String group)
       throws BrokerException, InterruptedException {
-    try {
-      return kafka
-          .ask(
-              "describing group " + group,
-              admin -> admin.describeConsumerGroups(List.of(group)).all())
-          .values()
-          .stream()
-          .flatMap(found -> found.members().stream())
-          .flatMap(member -> member.assignment().topicPartitions().stream())
-          .map(TopicPartition::topic)
-          .collect(Collectors.toSet());
-    } catch (BrokerException e) {
-      if (e.getCause() instanceof GroupIdNotFoundException) {
-        return Set.of();
-      }
-      throw e;
-    }
+    return kafka.members(group).stream()
+        .flatMap(member -> member.assignment().topicPartitions().stream())
+        .map(TopicPartition::topic)
+        .collect(Collectors.toSet());
   }
 
   /**
    * The groups in which a sink's tasks run now, among those that this user may see. Connect puts
    * the connector's name into their client ids, whatever the group.
    */
-  public static Set<String> groupsOf(KafkaReader kafka, String connector)
+  public static Set<String> groupsOf(KafkaAdmin kafka, String connector)
       throws BrokerException, InterruptedException {
     Predicate<String> isTask =
         Pattern.compile(Pattern.quote("connector-consumer-" + connector) + "-\\d+")
             .asMatchPredicate();
-    List<String> all = allGroups(kafka);
-    var described =
-        kafka.ask(
-            "describing groups",
-            admin ->
-                KafkaFuture.completedFuture(admin.describeConsumerGroups(all).describedGroups()));
+
     Set<String> found = new TreeSet<>();
-    for (var group : described.entrySet()) {
+    for (var group : kafka.members(kafka.groups()).entrySet()) {
       try {
-        if (kafka
-            .ask("describing group " + group.getKey(), admin -> group.getValue())
-            .members()
-            .stream()
-            .anyMatch(member -> isTask.test(member.clientId()))) {
+        if (group.getValue().get().stream().anyMatch(member -> isTask.test(member.clientId()))) {
           found.add(group.getKey());
         }
       } catch (BrokerException e) {
@@ -86,7 +55,7 @@ public final class TopicReaders {
    * @param own the groups that it is meant for
    * @return empty if it does nothing, as far as this user may see
    */
-  public static Optional<String> warning(KafkaReader kafka, String topic, Set<String> own)
+  public static Optional<String> warning(KafkaAdmin kafka, String topic, Set<String> own)
       throws BrokerException, InterruptedException {
     List<String> effects = new ArrayList<>();
     Set<String> others = groups(kafka, topic);
@@ -97,7 +66,7 @@ public final class TopicReaders {
               + String.join(", ", others)
               + ", which get a returned record again unless they are BabelQueue sinks");
     }
-    if (isCompacted(kafka, topic)) {
+    if (kafka.facts(topic).state() == TopicState.COMPACTED) {
       effects.add(
           "is compacted, so a returned record replaces the newer value of its key and reaches every sink");
     }
@@ -108,31 +77,13 @@ public final class TopicReaders {
                 .formatted(topic, String.join(", and ", effects), ReturnAddress.INFIX));
   }
 
-  @SuppressWarnings("removal") // Its replacement came with Kafka 4.1.
-  private static List<String> allGroups(KafkaReader kafka)
+  private static Set<String> groups(KafkaAdmin kafka, String topic)
       throws BrokerException, InterruptedException {
-    return kafka.ask("listing groups", admin -> admin.listConsumerGroups().valid()).stream()
-        .map(group -> group.groupId())
-        .toList();
-  }
-
-  private static Set<String> groups(KafkaReader kafka, String topic)
-      throws BrokerException, InterruptedException {
-    Map<String, ListConsumerGroupOffsetsSpec> all = new HashMap<>();
-    allGroups(kafka).forEach(group -> all.put(group, new ListConsumerGroupOffsetsSpec()));
-    ListConsumerGroupOffsetsResult offsets =
-        kafka.ask(
-            "listing offsets",
-            admin -> KafkaFuture.completedFuture(admin.listConsumerGroupOffsets(all)));
     Set<String> readers = new TreeSet<>();
-    for (String group : all.keySet()) {
+    for (var offsets : kafka.committed(kafka.groups()).entrySet()) {
+      String group = offsets.getKey();
       try {
-        Set<TopicPartition> committed =
-            kafka
-                .ask(
-                    "reading the offsets of group " + group,
-                    admin -> offsets.partitionsToOffsetAndMetadata(group))
-                .keySet();
+        Set<TopicPartition> committed = offsets.getValue().get().keySet();
         if (committed.isEmpty()
             ? topicsOf(kafka, group).contains(topic)
             : committed.stream().anyMatch(partition -> partition.topic().equals(topic))) {
@@ -145,30 +96,5 @@ public final class TopicReaders {
       }
     }
     return readers;
-  }
-
-  private static boolean isCompacted(KafkaReader kafka, String topic)
-      throws BrokerException, InterruptedException {
-    try {
-      return hasCompactPolicy(kafka, topic);
-    } catch (BrokerException e) {
-      if (e.isRetriable() && !(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-        throw e;
-      }
-      return false;
-    }
-  }
-
-  static boolean hasCompactPolicy(KafkaReader kafka, String topic)
-      throws BrokerException, InterruptedException {
-    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-    return kafka
-        .ask(
-            "reading the settings of " + topic,
-            admin -> admin.describeConfigs(List.of(resource)).all())
-        .values()
-        .stream()
-        .flatMap(config -> Stream.ofNullable(config.get("cleanup.policy")))
-        .anyMatch(policy -> String.valueOf(policy.value()).contains("compact"));
   }
 }

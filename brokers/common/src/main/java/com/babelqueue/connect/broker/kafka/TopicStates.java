@@ -23,7 +23,8 @@ public final class TopicStates implements AutoCloseable {
   /** Messages may name topics without end; memory has one. */
   private static final int MOST_TOPICS = 1_000;
 
-  private final ClientHolder<KafkaTopics> lookups;
+  private final TopicRules.Lookup lookup;
+  private final Runnable disconnect;
   private final OutageLog outage = new OutageLog(LOG, "Still cannot check topics");
   private final Runnable refused;
   private final LongSupplier ticker;
@@ -43,41 +44,49 @@ public final class TopicStates implements AutoCloseable {
   /** Ticker value of the next attempt; meaningless unless {@link #away}. */
   private long retryAt;
 
+  /** Connects when it is first asked. */
+  public static TopicStates open(KafkaSettings settings, String clientId, LongSupplier ticker) {
+    KafkaAdmin kafka = KafkaAdmin.forTask(settings, clientId, ticker);
+    return new TopicStates(
+        kafka::factsForWriter, kafka::close, settings::rereadCredentials, ticker);
+  }
+
   /**
-   * @param source makes the client when it is first needed
    * @param refused runs when Kafka has refused a client's settings, before the next one is made
    * @param ticker nanoseconds that only grow
    */
-  public TopicStates(Source source, Runnable refused, LongSupplier ticker) {
+  public TopicStates(
+      TopicRules.Lookup lookup, Runnable disconnect, Runnable refused, LongSupplier ticker) {
+    this.lookup = lookup;
+    this.disconnect = disconnect;
     this.refused = refused;
-    this.lookups = new ClientHolder<>(source::open, ticker);
     this.ticker = ticker;
   }
 
-  /** The state of a topic, at most half a minute old. Takes seconds at worst, and never throws. */
-  public synchronized TopicState of(String topic) {
+  /** The facts of a topic, at most half a minute old. Takes seconds at worst, and never throws. */
+  public synchronized TopicFacts of(String topic) {
     long now = ticker.getAsLong();
     Seen last = seen.get(topic);
     if (last != null && now - last.at < FRESH_NANOS) {
-      return last.state;
+      return last.facts;
     }
     if (closed || (away && now - retryAt < 0)) {
-      return TopicState.UNKNOWN;
+      return TopicFacts.UNKNOWN;
     }
-    TopicState state = look(topic);
-    if (state != TopicState.UNKNOWN) {
+    TopicFacts facts = look(topic);
+    if (!facts.equals(TopicFacts.UNKNOWN)) {
       seen.remove(topic);
-      seen.put(topic, new Seen(state, now));
+      seen.put(topic, new Seen(facts, now));
     }
-    return state;
+    return facts;
   }
 
-  private TopicState look(String topic) {
+  private TopicFacts look(String topic) {
     try {
-      TopicState state = lookups.run(topics -> topics.state(topic));
+      TopicFacts facts = lookup.of(topic);
       away = false;
       outage.end();
-      return state;
+      return facts;
     } catch (BrokerException e) {
       if (outage.failed(e, ticker.getAsLong())) {
         LOG.warn(
@@ -92,25 +101,14 @@ public final class TopicStates implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return TopicState.UNKNOWN;
+    return TopicFacts.UNKNOWN;
   }
 
   @Override
   public synchronized void close() {
     closed = true;
-    lookups.close();
+    disconnect.run();
   }
 
-  private record Seen(TopicState state, long at) {}
-
-  /** Makes the client that looks. */
-  @FunctionalInterface
-  public interface Source {
-    /**
-     * Opens a client.
-     *
-     * @throws BrokerException when its settings are refused
-     */
-    KafkaTopics open() throws BrokerException;
-  }
+  private record Seen(TopicFacts facts, long at) {}
 }

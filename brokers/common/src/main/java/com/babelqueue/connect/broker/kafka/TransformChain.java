@@ -123,12 +123,7 @@ public final class TransformChain {
 
   /** The same with each TimestampRouter, for a record of this time. */
   public List<String> renamesOf(String topic, long timestamp) {
-    return renamesBy(
-        topic,
-        (step, name) ->
-            step.alwaysRuns("TimestampRouter")
-                ? Optional.of(step.dated(name, timestamp))
-                : step.renamed(name));
+    return renamesBy(topic, (step, name) -> step.renamed(name, timestamp));
   }
 
   private List<String> renamesBy(String topic, BiFunction<Step, String, Optional<String>> router) {
@@ -186,6 +181,21 @@ public final class TransformChain {
                 + (takesBytes ? "bytes" : "string"));
       }
     }
+  }
+
+  /** Whether every record gets a key. */
+  public boolean setsKey() {
+    return steps.stream()
+        .anyMatch(
+            step ->
+                step.alwaysRuns("ValueToKey")
+                    || step.alwaysRuns("HoistField$Key")
+                    || (step.alwaysRuns("ToStruct") && !step.is("key.fields", "", "")));
+  }
+
+  /** False only if each transform is known to leave the key alone. */
+  public boolean maySetKey() {
+    return !steps.stream().allMatch(Step::keepsKey);
   }
 
   /** Whether keys come from the value's fields, and so are no bytes. */
@@ -268,6 +278,11 @@ public final class TransformChain {
           : Optional.empty();
     }
 
+    /** The same with a TimestampRouter, for a record of this time. */
+    Optional<String> renamed(String topic, long timestamp) {
+      return alwaysRuns("TimestampRouter") ? Optional.of(dated(topic, timestamp)) : renamed(topic);
+    }
+
     /** What a TimestampRouter with these settings makes of a topic. */
     private String dated(String topic, long timestamp) {
       SimpleDateFormat format = new SimpleDateFormat(get("timestamp.format", "yyyyMMdd"));
@@ -279,6 +294,12 @@ public final class TransformChain {
 
     boolean isDebeziumsRouter() {
       return name().matches("io\\.debezium\\.transforms\\.(ByLogicalTable|ToLogicalTopic)Router");
+    }
+
+    boolean keepsKey() {
+      return name().matches("ParseJson|(Extract|Wrap)Payload|Cast\\$Value")
+          || ((KEEP_VALUE.contains(name()) || NEED_FIELDS.contains(name()))
+              && !name().equals("ValueToKey"));
     }
 
     boolean keepsValue() {

@@ -37,13 +37,15 @@ public final class MisreadValues {
     return COMMENT.matcher(value).find();
   }
 
-  /** A message for each such key of ours. */
+  /** A message for each such key of ours, and for any key with a shell variable. */
   static Map<String, String> in(Map<String, String> props, ConfigDef def, List<String> prefixes) {
     Map<String, String> found = new TreeMap<>();
     props.forEach(
         (key, value) -> {
           if (value != null
-              && (def.names().contains(key) || prefixes.stream().anyMatch(key::startsWith))) {
+              && (def.names().contains(key)
+                  || shellVariable(value).isPresent()
+                  || prefixes.stream().anyMatch(key::startsWith))) {
             mistake(key, value.strip()).ifPresent(text -> found.put(key, key + " " + text));
           }
         });

@@ -8,6 +8,7 @@ import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,6 +28,8 @@ public final class SettingsValidation {
   private static final EscapingLogger LOG = EscapingLogger.of(SettingsValidation.class);
 
   private static final String AUTO_COMMIT = "consumer.override.enable.auto.commit";
+  private static final String SKIP_CHECK =
+      "To skip this check, set " + ConnectionKeys.VALIDATE_CONNECTION.key() + "=false";
 
   private SettingsValidation() {}
 
@@ -39,16 +42,18 @@ public final class SettingsValidation {
    */
   public static <T extends AbstractConfig> Config validate(
       Map<String, String> posted, ConfigDef def, Rules<T> rules) {
-    Config checked = check(posted, def, rules);
+    Map<String, String> props = new HashMap<>(posted);
+    props.values().removeIf(Objects::isNull);
+    Config checked = check(posted, props, def, rules);
     MisreadValues.explain(
         MisreadValues.in(posted, def, rules.passThroughPrefixes()), checked.configValues());
+    RestErrors.complete(checked, props, def);
     return checked;
   }
 
   private static <T extends AbstractConfig> Config check(
-      Map<String, String> posted, ConfigDef def, Rules<T> rules) {
-    Map<String, String> props = new HashMap<>(posted);
-    props.values().removeIf(Objects::isNull);
+      Map<String, String> posted, Map<String, String> props, ConfigDef def, Rules<T> rules) {
+
     Config byKey = new Config(def.validate(props));
     Map<String, String> unresolved =
         Placeholders.unresolved(props, def, rules.passThroughPrefixes());
@@ -71,8 +76,10 @@ public final class SettingsValidation {
       problems.add(
           AUTO_COMMIT, "would commit offsets of records that are still in flight; set it to false");
     }
+    // A converter does not keep the settings from being parsed, so one answer can have all errors.
+    boolean parsable = !problems.any();
     rules.checkRaw(props, problems);
-    if (problems.any()) {
+    if (!parsable) {
       return byKey;
     }
     T parsed;
@@ -90,7 +97,12 @@ public final class SettingsValidation {
               ConnectionKeys.validateTimeout(parsed))
           .ifPresent(
               failure -> {
-                problems.add(failure.setting(), failure.message());
+                // Skipping the check is no remedy for a running connector, about which status asks.
+                problems.add(
+                    failure.setting(),
+                    props.containsKey(ConnectionKeys.CHECK_TASKS)
+                        ? failure.message()
+                        : RestErrors.joined(failure.message(), SKIP_CHECK));
                 failure.addCode(props, byKey);
               });
     }
@@ -111,9 +123,21 @@ public final class SettingsValidation {
     IntendedValues.check(def, props, (key, message) -> warnings.add(message));
     warnings.addAll(MisreadValues.in(props, def, prefixes).values());
     warnings.addAll(ConfigSection.ignored(def, props));
-    warnings.addAll(ConverterCheck.warnings(props).values());
-    unusedTasks(props).ifPresent(warnings::add);
+    warnings.addAll(advice(props).values());
     return warnings;
+  }
+
+  /** The warnings that need no definition, so that {@code check} has them too, by setting. */
+  public static Map<String, String> advice(Map<String, String> props) {
+    Map<String, String> advice = new LinkedHashMap<>();
+    if (ConverterCheck.lackingFormat(props).isPresent()) {
+      advice.put(
+          "message.format",
+          "message.format is not set, so every message that is no BabelQueue envelope is poison. Set raw for ordinary messages, babelqueue for envelopes, or auto for both.");
+    }
+    unusedTasks(props).ifPresent(warning -> advice.put("tasks.max", warning));
+    advice.putAll(ConverterCheck.warnings(props));
+    return advice;
   }
 
   /**
@@ -168,7 +192,7 @@ public final class SettingsValidation {
   }
 
   /** The warning for a source that has fewer queues to assign than {@code tasks.max}. */
-  public static Optional<String> unusedTasks(Map<String, String> props) {
+  private static Optional<String> unusedTasks(Map<String, String> props) {
     String tasks = props.getOrDefault("tasks.max", "1").strip();
     String readers = props.getOrDefault("consumers.per.queue", "1").strip();
     if (!(tasks + " " + readers).matches("\\d{1,6} \\d{1,3}")) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -119,12 +120,15 @@ public final class UnknownSettings {
                                     : ", and set message.format=raw for ordinary messages")
                                 + ". babelqueue-connect init --from converts another connector's file"))
                 .orElse(unknown));
-      } else if (isOutsideItsChain(key, props)) {
-        found.add(
-            new Unknown(
-                key,
-                false,
-                "add " + segment(key, 1) + " to " + segment(key, 0) + ", or it is ignored"));
+      } else {
+        unlisted(key, props)
+            .ifPresent(
+                step ->
+                    found.add(
+                        new Unknown(
+                            key,
+                            false,
+                            "add " + step.alias() + " to " + step.chain() + ", or it is ignored")));
       }
     }
     return found;
@@ -194,10 +198,22 @@ public final class UnknownSettings {
         .toList();
   }
 
-  private static boolean isOutsideItsChain(String key, Map<String, String> props) {
-    return key.matches("(transforms|predicates)\\.[^.]+\\.type")
-        && Stream.of(props.getOrDefault(segment(key, 0), "").split(",", -1))
-            .noneMatch(alias -> alias.strip().equals(segment(key, 1)));
+  /** A transform or predicate that has settings, and that its chain does not list. */
+  public record Unlisted(String chain, String alias) {}
+
+  /** An alias with a type is reported once, for that. Aliases may have dots. */
+  public static Optional<Unlisted> unlisted(String key, Map<String, String> props) {
+    if (!key.matches("(transforms|predicates)\\.[^.]+\\..+")) {
+      return Optional.empty();
+    }
+    String chain = segment(key, 0);
+    String type = chain + "." + segment(key, 1) + ".type";
+    boolean listed =
+        Stream.of(props.getOrDefault(chain, "").split(",", -1))
+            .anyMatch(alias -> key.startsWith(chain + "." + alias.strip() + "."));
+    return !listed && (key.equals(type) || !props.containsKey(type))
+        ? Optional.of(new Unlisted(chain, segment(key, 1)))
+        : Optional.empty();
   }
 
   private static String segment(String key, int index) {

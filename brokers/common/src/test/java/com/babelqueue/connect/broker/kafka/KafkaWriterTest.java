@@ -166,9 +166,8 @@ class KafkaWriterTest {
       KafkaSettings settings = plain(Map.of("bootstrap.servers", address));
       List<ThrowingCallable> clients =
           List.of(
-              () -> KafkaTopics.open(settings, "test"),
-              () -> KafkaReader.open(settings, "test", LIMIT),
-              () -> CommittedOffsets.of(settings, "test", "group"),
+              () -> KafkaAdmin.open(settings, "test"),
+              () -> KafkaAdmin.forTask(settings, "test", System::nanoTime).committed("group"),
               () -> PartitionIds.open(settings, "test").of(new TopicPartition("orders", 0), 0),
               () -> {
                 throw write(KafkaWriter.open(settings, "test")).orElseThrow();
@@ -210,7 +209,7 @@ class KafkaWriterTest {
     Map<String, String> client = new HashMap<>(kafka.login("any"));
     client.put(key, value);
 
-    assertThatThrownBy(() -> KafkaTopics.open(plain(client), "test"))
+    assertThatThrownBy(() -> KafkaAdmin.open(plain(client), "test"))
         .hasMessageContaining(cause)
         .hasMessageNotContaining("hunter2");
   }

@@ -45,14 +45,12 @@ class MovedBrokersTest {
                 FreePorts.next());
         KafkaWriter sameTopic = KafkaWriter.open(settings, "same");
         KafkaWriter newTopic = KafkaWriter.open(settings, "new");
-        KafkaReader reader =
+        KafkaAdmin reader =
             Await.value(
                 "Kafka responds",
                 LIMIT,
-                () -> Optional.of(KafkaReader.open(settings, "reader", KafkaClients.LIMIT)));
-        ClientHolder<KafkaTopics> lookups =
-            new ClientHolder<>(
-                () -> KafkaTopics.openForTask(settings, "lookups"), System::nanoTime)) {
+                () -> Optional.of(KafkaAdmin.open(settings, "reader", KafkaClients.LIMIT)));
+        KafkaAdmin lookups = KafkaAdmin.forTask(settings, "lookups", System::nanoTime)) {
       for (String topic : List.of("before", "after")) {
         if (topic.equals("after")) {
           before.hangUp();
@@ -61,13 +59,8 @@ class MovedBrokersTest {
         Await.until("a known topic is written " + topic, LIMIT, () -> writes(sameTopic, "same"));
         Await.until("a new topic is written " + topic, LIMIT, () -> writes(newTopic, topic));
         Await.until(
-            "the reader lists topics " + topic,
-            LIMIT,
-            () -> reader.ask("listing", admin -> admin.listTopics().names()).contains(topic));
-        Await.until(
-            "a task lists topics " + topic,
-            LIMIT,
-            () -> lookups.run(KafkaTopics::names).contains(topic));
+            "the reader lists topics " + topic, LIMIT, () -> reader.topics().contains(topic));
+        Await.until("a task lists topics " + topic, LIMIT, () -> lookups.topics().contains(topic));
       }
       assertThat(after.connections()).isPositive();
     }

@@ -56,7 +56,7 @@ class MskServerlessTest {
                 "auto.create.topics.enable",
                 "false",
                 "create.topic.policy.class.name",
-                TopicRules.class.getName(),
+                EditableSettings.class.getName(),
                 "authorizer.class.name",
                 Refusals.class.getName(),
                 "super.users",
@@ -73,21 +73,24 @@ class MskServerlessTest {
   @Test
   void aMissingTopicIsNamedAlthoughTheBrokersHideTheirSettings() throws Exception {
     kafka.createTopic("orders", 1, Map.of("max.message.bytes", "8388608"));
-    try (KafkaTopics topics = KafkaTopics.open(settings(kafka), "test")) {
-      assertThat(topics.state("orders")).isEqualTo(TopicState.OPEN);
-      assertThat(topics.sizeLimits(List.of("orders"))).containsEntry("orders", 8_388_608);
-      assertThat(topics.brokerValue("message.max.bytes")).isNull();
-      assertThatThrownBy(() -> topics.requireWritable("orders.dlq", "dead.letter.topic"))
-          .hasMessageContainingAll("dead.letter.topic", "no topic orders.dlq", "create it");
+    try (KafkaAdmin topics = KafkaAdmin.open(settings(kafka), "test")) {
+      assertThat(topics.factsForWriter("orders").state()).isEqualTo(TopicState.OPEN);
+      assertThat(topics.facts("orders").maxBytes()).isEqualTo(8_388_608);
+      assertThat(topics.brokerValue("message.max.bytes")).isEmpty();
+      assertThatThrownBy(
+              () ->
+                  TopicRules.ofSource(Map.of("kafka.topic", "orders"), List.of())
+                      .validate(topics::factsForWriter))
+          .hasMessageContainingAll("dead.letter.topic", "no topic orders.dlq", "Create it");
     }
   }
 
   @Test
   void retryTopicsAreCreatedWithinTheRules() throws Exception {
-    try (KafkaTopics topics = KafkaTopics.open(settings(kafka), "test")) {
+    try (KafkaAdmin topics = KafkaAdmin.open(settings(kafka), "test")) {
       topics.createWithLogAppendTime("orders.retry.1", Optional.empty());
 
-      Await.until("it is known", LIMIT, () -> topics.names().contains("orders.retry.1"));
+      Await.until("it is known", LIMIT, () -> topics.topics().contains("orders.retry.1"));
       assertThat(topics.withCreateTime(List.of("orders.retry.1"))).isEmpty();
     }
   }
@@ -165,7 +168,7 @@ class MskServerlessTest {
   }
 
   /** MSK Developer Guide, "Configuration for serverless clusters". */
-  public static final class TopicRules implements CreateTopicPolicy {
+  public static final class EditableSettings implements CreateTopicPolicy {
     private static final Set<String> EDITABLE =
         Set.of(
             "cleanup.policy",

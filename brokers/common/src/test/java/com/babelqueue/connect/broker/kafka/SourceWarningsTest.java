@@ -35,12 +35,13 @@ class SourceWarningsTest {
           topic.creation.default.cleanup.policy=compact | cleanup.policy=delete
           topic.creation.default.cleanup.policy=compact topic.creation.groups=g topic.creation.g.include=.*dlq topic.creation.g.cleanup.policy=delete |
           """)
-  void warnsOnAWorkerWithoutJmx(String pairs, String expected) {
+  void warnsOnAWorkerWithoutJmx(String pairs, String expected) throws Exception {
     Map<String, String> settings = settings(pairs);
     List<String> warnings = new ArrayList<>(SourceWarnings.of(settings).values());
     SourceWarnings.withoutJmx(settings).ifPresent(warnings::add);
-    SourceWarnings.ofDeadLetterTopic(settings, "orders.dlq", TopicState.UNKNOWN)
-        .ifPresent(warnings::add);
+    TopicRules.ofSource(settings, List.of())
+        .findings(topic -> topic.equals("orders") ? TopicFacts.EXISTING : TopicFacts.UNKNOWN)
+        .forEach(finding -> warnings.add(finding.line()));
 
     assertThat(warnings).hasSize(expected == null ? 0 : 1).allMatch(one -> one.contains(expected));
   }
@@ -64,8 +65,42 @@ class SourceWarningsTest {
           a.type=TimestampRouter | []
           """)
   void knowsTheDeadLetterTopicsThatAreCertain(String pairs, String topics) {
-    assertThat(new DeadLetterTopics(settings(pairs)).named(List.of("p", "q", "r*")).keySet())
+    assertThat(new SourceTopics(settings(pairs)).deadLetters(List.of("p", "q", "r*")))
         .hasToString(topics);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          orders | COMPACTED | kafka.key=none | REFUSAL kafka.key
+          orders | COMPACTED | a.type=ParseJson | REFUSAL kafka.key
+          orders | COMPACTED | a.type=ParseJson b.type=ValueToKey |
+          orders | COMPACTED | a.type=com.example.SetKey |
+          orders | COMPACTED | kafka.key=id |
+          orders.dlq | MISSING | kafka.key=id | REFUSAL dead.letter.topic
+          dead | MISSING | kafka.topic=${queue} dead.letter.topic=dead | PROBLEM dead.letter.topic
+          q | MISSING | kafka.topic=${queue} | WARNING kafka.topic
+          q | small | kafka.topic=${queue} | WARNING max.record.bytes
+          a_b | small | kafka.topic=${queue} kafka.topic.sanitize=true | WARNING max.record.bytes
+          eu.orders | small | a.type=RegexRouter a.regex=.+ a.replacement=eu.$0 | WARNING max.record.bytes
+          orders | small | max.record.bytes=9000 |
+          orders.dlq | small | errors.tolerance=all | WARNING max.record.bytes
+          orders.dlq | small | kafka.bootstrap.servers=kafka:9092 |
+          """)
+  void judgesATopic(String topic, String state, String pairs, String expected) throws Exception {
+    TopicFacts facts =
+        state.equals("small")
+            ? new TopicFacts(TopicState.OPEN, true, 9_000)
+            : new TopicFacts(
+                TopicState.valueOf(state), !state.equals("MISSING"), Integer.MAX_VALUE);
+
+    assertThat(
+            TopicRules.ofSource(settings(pairs), List.of("q", "a:b"))
+                .findings(name -> name.equals(topic) ? facts : TopicFacts.EXISTING))
+        .map(finding -> finding.severity() + " " + finding.setting())
+        .isEqualTo(expected == null ? List.of() : List.of(expected));
   }
 
   /** The keys of the transforms a and b lack their prefix. */

@@ -87,24 +87,24 @@ class TopicStatesTest {
   void aTopicIsWhatKafkaWouldSayOfIt(
       String topic, TopicState state, TopicState whereConnectMakesTopics) {
     try (TopicStates states = states(settings())) {
-      assertThat(states.of(topic)).isEqualTo(state);
+      assertThat(states.of(topic).state()).isEqualTo(state);
     }
     Map<String, String> making = settings();
     making.put("topic.creation.default.replication.factor", "1");
     try (TopicStates states = states(making)) {
-      assertThat(states.of(topic)).isEqualTo(whereConnectMakesTopics);
+      assertThat(states.of(topic).state()).isEqualTo(whereConnectMakesTopics);
     }
   }
 
   @Test
   void aTopicThatIsMadeIsSeenSoon() {
     try (TopicStates states = states(settings())) {
-      assertThat(states.of("later")).isEqualTo(TopicState.MISSING);
+      assertThat(states.of("later").state()).isEqualTo(TopicState.MISSING);
       kafka.createTopic("later", 1, Map.of());
-      assertThat(states.of("later")).isEqualTo(TopicState.MISSING);
+      assertThat(states.of("later").state()).isEqualTo(TopicState.MISSING);
       Await.until("Kafka tells of the topic", LIMIT, () -> kafka.topics().contains("later"));
       ticker.addAndGet(Duration.ofSeconds(30).toNanos());
-      assertThat(states.of("later")).isEqualTo(TopicState.OPEN);
+      assertThat(states.of("later").state()).isEqualTo(TopicState.OPEN);
     }
   }
 
@@ -113,17 +113,18 @@ class TopicStatesTest {
     List<String> asked = new ArrayList<>();
     try (TopicStates states =
         new TopicStates(
-            () -> {
+            topic -> {
               asked.add("again");
               throw BrokerException.outage("no answer", null);
             },
             () -> {},
+            () -> {},
             ticker::get)) {
-      assertThat(states.of("a")).isEqualTo(TopicState.UNKNOWN);
-      assertThat(states.of("b")).isEqualTo(TopicState.UNKNOWN);
+      assertThat(states.of("a").state()).isEqualTo(TopicState.UNKNOWN);
+      assertThat(states.of("b").state()).isEqualTo(TopicState.UNKNOWN);
       assertThat(asked).hasSize(1);
       ticker.addAndGet(Duration.ofSeconds(30).toNanos());
-      assertThat(states.of("b")).isEqualTo(TopicState.UNKNOWN);
+      assertThat(states.of("b").state()).isEqualTo(TopicState.UNKNOWN);
       assertThat(asked).hasSize(2);
     }
   }
@@ -157,8 +158,7 @@ class TopicStatesTest {
   }
 
   private TopicStates states(Map<String, String> settings) {
-    return new TopicStates(
-        () -> KafkaTopics.open(kafkaSettings(settings), "looking"), () -> {}, ticker::get);
+    return TopicStates.open(kafkaSettings(settings), "looking", ticker::get);
   }
 
   private static KafkaSettings kafkaSettings(Map<String, String> settings) {

@@ -36,6 +36,9 @@ class SettingsValidationTest {
     "template, ${QUEUE}, write ${env:NAME}",
     "template, amqp://me:$RABBIT_PASSWORD@host, write ${env:NAME}",
     "template, $(QUEUE), write ${env:NAME}",
+    "connector.class, RedisSink, message.format is not set",
+    "topics, ${TOPIC}, write ${env:NAME}",
+    "transforms.x.field, a, add x to transforms",
     "owner, me, Unknown setting owner",
     "template, a-${secrets:/etc/x:y}, add secrets to config.providers",
     "idempotency.ttl.ms, 5, has no effect with the current idempotency.store"

@@ -4,11 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
-import com.babelqueue.connect.broker.kafka.CommittedOffsets;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.redis.NodeConnections;
 import com.babelqueue.connect.broker.redis.RedisFailures;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.LossDetection;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -100,8 +101,9 @@ final class OffsetAudit implements LossDetection {
 
   private Map<TopicPartition, OffsetAndMetadata> committed()
       throws BrokerException, InterruptedException {
-    try {
-      return CommittedOffsets.of(config.kafka(), config.clientName() + "-offsets", config.group());
+    try (KafkaAdmin kafka =
+        KafkaAdmin.open(config.kafka(), config.clientName() + "-offsets", Duration.ofSeconds(10))) {
+      return kafka.committed(config.group());
     } catch (BrokerException e) {
       if (Causes.find(e, AuthorizationException.class).isEmpty()) {
         throw e;

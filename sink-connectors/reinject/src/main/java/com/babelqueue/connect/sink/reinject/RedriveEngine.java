@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -47,7 +48,7 @@ final class RedriveEngine implements TaskEngine {
   private final String task;
   private final SinkTaskContext context;
   private final Redrive run;
-  private final RedriveLedgers.Source ledgers;
+  private final Lookups ledgers;
   private final TargetOutages outages;
   private final ReinjectMetrics metrics;
   private final Clock clock;
@@ -68,7 +69,7 @@ final class RedriveEngine implements TaskEngine {
       String task,
       SinkTaskContext context,
       Redrive run,
-      RedriveLedgers.Source ledgers,
+      Lookups ledgers,
       TargetOutages outages,
       ReinjectMetrics metrics,
       Clock clock) {
@@ -156,6 +157,9 @@ final class RedriveEngine implements TaskEngine {
       over = true;
       LOG.info("{}: {}", task, summary());
       run.recipients().warnings().forEach(warning -> LOG.warn("{}: {}", task, warning));
+      if (run.isDryRun()) {
+        ledgers.warnOfKeyless(run.report().keyless());
+      }
     }
   }
 
@@ -305,5 +309,14 @@ final class RedriveEngine implements TaskEngine {
       }
       paused = hold;
     }
+  }
+
+  /** What the engine asks of Kafka. */
+  @FunctionalInterface
+  interface Lookups {
+    RedriveLedgers.Start of(TopicPartition partition) throws BrokerException, InterruptedException;
+
+    /** Logs which of a dry run's targets would refuse its records without a key. */
+    default void warnOfKeyless(Set<String> targets) {}
   }
 }

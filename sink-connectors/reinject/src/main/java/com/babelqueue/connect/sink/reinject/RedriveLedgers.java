@@ -1,10 +1,11 @@
 package com.babelqueue.connect.sink.reinject;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.kafka.KafkaReader;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
 import com.babelqueue.connect.broker.kafka.TopicReaders;
+import com.babelqueue.connect.broker.kafka.TopicRules;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.reinject.redrive.Ledger;
 import com.babelqueue.connect.sink.reinject.redrive.TopicLedger;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Reads what earlier redrives and tasks have stored: the ledger of each dead-letter topic, once,
  * and the connector's checkpoints. For the task's thread.
  */
-final class RedriveLedgers implements AutoCloseable {
+final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(RedriveLedgers.class);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -40,7 +41,7 @@ final class RedriveLedgers implements AutoCloseable {
   private final List<TopicLedger> opened = new ArrayList<>();
 
   /** Null until it is needed. */
-  private @Nullable KafkaReader kafka;
+  private @Nullable KafkaAdmin kafka;
 
   /** Whether Kafka has denied access to the connector's offsets. */
   private boolean offsetsDenied;
@@ -55,12 +56,6 @@ final class RedriveLedgers implements AutoCloseable {
    */
   record Start(Ledger ledger, RedriveCheckpoint checkpoint, long newer) {}
 
-  /** What the engine asks. */
-  @FunctionalInterface
-  interface Source {
-    Start of(TopicPartition partition) throws BrokerException, InterruptedException;
-  }
-
   RedriveLedgers(ReinjectConfig config, String clientId, RecordWriter writer, Clock clock) {
     this.config = config;
     this.clientId = clientId;
@@ -68,9 +63,10 @@ final class RedriveLedgers implements AutoCloseable {
     this.clock = clock;
   }
 
-  Start of(TopicPartition at) throws BrokerException, InterruptedException {
+  @Override
+  public Start of(TopicPartition at) throws BrokerException, InterruptedException {
     if (kafka == null) {
-      kafka = KafkaReader.open(config.kafka(), clientId + "-ledger", TIMEOUT);
+      kafka = KafkaAdmin.open(config.kafka(), clientId + "-ledger", TIMEOUT);
     }
     return start(kafka, at);
   }
@@ -85,7 +81,7 @@ final class RedriveLedgers implements AutoCloseable {
     return TopicReaders.groupsOf(Objects.requireNonNull(kafka), connector);
   }
 
-  private Start start(KafkaReader reader, TopicPartition at)
+  private Start start(KafkaAdmin reader, TopicPartition at)
       throws BrokerException, InterruptedException {
     Topic topic = topic(reader, at.topic());
     // Read for each partition, since another task may have had it a moment ago.
@@ -110,18 +106,16 @@ final class RedriveLedgers implements AutoCloseable {
   }
 
   /** Those of the redrive with these settings, by partition. */
-  private Map<Integer, RedriveCheckpoint> checkpoints(KafkaReader reader, String topic)
+  private Map<Integer, RedriveCheckpoint> checkpoints(KafkaAdmin reader, String topic)
       throws BrokerException, InterruptedException {
     Map<Integer, RedriveCheckpoint> stored = new HashMap<>();
     String group = config.consumerGroup();
     try {
       reader
-          .ask(
-              "reading the offsets of group " + group,
-              admin -> admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
+          .committed(group)
           .forEach(
               (at, offset) -> {
-                if (offset != null && at.topic().equals(topic)) {
+                if (at.topic().equals(topic)) {
                   RedriveCheckpoint.in(offset.metadata())
                       .filter(found -> found.selection().equals(config.selectionDigest()))
                       .ifPresent(found -> stored.put(at.partition(), found));
@@ -143,8 +137,7 @@ final class RedriveLedgers implements AutoCloseable {
     return stored;
   }
 
-  private Topic topic(KafkaReader reader, String name)
-      throws BrokerException, InterruptedException {
+  private Topic topic(KafkaAdmin reader, String name) throws BrokerException, InterruptedException {
     Topic topic = topics.get(name);
     if (topic == null) {
       TopicRange range =
@@ -162,7 +155,7 @@ final class RedriveLedgers implements AutoCloseable {
     return topic;
   }
 
-  private Ledger ledger(KafkaReader reader, TopicRange range)
+  private Ledger ledger(KafkaAdmin reader, TopicRange range)
       throws BrokerException, InterruptedException {
     boolean writes = !config.selection().dryRun();
     TopicLedger ledger = null;
@@ -211,6 +204,20 @@ final class RedriveLedgers implements AutoCloseable {
     opened.forEach(TopicLedger::close);
     if (kafka != null) {
       kafka.close();
+    }
+  }
+
+  @Override
+  public void warnOfKeyless(Set<String> targets) {
+    if (kafka == null || targets.isEmpty()) {
+      return;
+    }
+    try {
+      TopicRules.ofKeylessRedrive(targets, kafka).forEach(warning -> LOG.warn("{}", warning));
+    } catch (BrokerException e) {
+      LOG.debug("The targets were not checked", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 }

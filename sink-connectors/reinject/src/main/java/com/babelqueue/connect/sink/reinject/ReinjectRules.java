@@ -4,9 +4,10 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
-import com.babelqueue.connect.broker.kafka.KafkaTopics;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
+import com.babelqueue.connect.broker.kafka.TopicRules;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
 import java.util.List;
@@ -119,7 +120,7 @@ final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
 
   @Override
   public void connect(ReinjectConfig parsed) throws BrokerException, InterruptedException {
-    try (KafkaTopics topics = KafkaTopics.open(parsed.kafka(), parsed.connectorName() + "-check")) {
+    try (KafkaAdmin topics = KafkaAdmin.open(parsed.kafka(), parsed.connectorName() + "-check")) {
       Set<String> missing = topics.missing(parsed.topics());
       boolean created = parsed.mode() == ReinjectConfig.Mode.RETRY && parsed.createsTopics();
       if (!missing.isEmpty() && !created) {
@@ -135,10 +136,9 @@ final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
                     : ""),
             null);
       }
-      if (parsed.kafka().checksTopics() && parsed.mode() == ReinjectConfig.Mode.RETRY) {
-        for (String work : parsed.workTopics()) {
-          topics.requireWritable(work, ReinjectConfig.TOPICS);
-        }
+      if (parsed.mode() == ReinjectConfig.Mode.RETRY) {
+        TopicRules.ofReinjector(parsed.originalsStrings(), parsed.workTopics())
+            .validate(topics::factsForWriter);
       }
     }
   }

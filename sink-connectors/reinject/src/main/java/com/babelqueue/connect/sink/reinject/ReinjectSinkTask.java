@@ -74,7 +74,7 @@ public final class ReinjectSinkTask extends SinkTask {
                   ReinjectConfig.REDRIVE_SINK.of(config), ledgers::topicsOf, ledgers::groupsOf),
               writer::write,
               clock);
-      engine = new RedriveEngine(task, context, run, ledgers::of, outages, metrics, clock);
+      engine = new RedriveEngine(task, context, run, ledgers, outages, metrics, clock);
     }
     registration =
         MetricsRegistration.of("reinject-task", config.connectorName(), config.taskId(), metrics);

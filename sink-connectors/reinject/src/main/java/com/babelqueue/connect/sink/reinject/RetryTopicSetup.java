@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink.reinject;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.kafka.KafkaTopics;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.logging.ConnectErrors;
@@ -51,7 +51,7 @@ final class RetryTopicSetup {
   /** Why topics that are to be created are not all there; null if they are, or need not be. */
   private static @Nullable BrokerException attempt(ReinjectConfig config)
       throws InterruptedException {
-    try (KafkaTopics topics = KafkaTopics.open(config.kafka(), config.connectorName() + "-setup")) {
+    try (KafkaAdmin topics = KafkaAdmin.open(config.kafka(), config.connectorName() + "-setup")) {
       List<String> wanted = new ArrayList<>();
       config.workTopics().forEach(work -> wanted.addAll(config.tiers().topics(work)));
       Set<String> missing = topics.missing(wanted);
@@ -71,13 +71,13 @@ final class RetryTopicSetup {
     return null;
   }
 
-  private static void create(Set<String> missing, KafkaTopics topics)
+  private static void create(Set<String> missing, KafkaAdmin topics)
       throws BrokerException, InterruptedException {
     for (String topic : missing) {
       String work = RetryTopic.parse(topic).orElseThrow().workTopic();
       Optional<Integer> partitions =
           topics.missing(List.of(work)).isEmpty()
-              ? Optional.of(topics.partitions(work))
+              ? Optional.of(topics.describe(work).partitions().size())
               : Optional.empty();
       topics.createWithLogAppendTime(topic, partitions);
       LOG.info("Created topic {} with message.timestamp.type=LogAppendTime", topic);
@@ -85,7 +85,7 @@ final class RetryTopicSetup {
   }
 
   /** What ends in warnings at most keeps no connector from starting. */
-  private static void look(ReinjectConfig config, List<String> retryTopics, KafkaTopics topics)
+  private static void look(ReinjectConfig config, List<String> retryTopics, KafkaAdmin topics)
       throws InterruptedException {
     try {
       warn(config, topics.withCreateTime(retryTopics), topics.missing(config.workTopics()));

@@ -3,9 +3,8 @@ package com.babelqueue.connect.sink.reinject;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.ConfigSection;
-import com.babelqueue.connect.broker.kafka.KafkaReader;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
-import com.babelqueue.connect.broker.kafka.KafkaTopics;
 import com.babelqueue.connect.broker.kafka.KafkaWriter;
 import com.babelqueue.connect.broker.kafka.PartitionIds;
 import com.babelqueue.connect.broker.kafka.TopicReaders;
@@ -41,7 +40,7 @@ class EventHubsTest {
   private static KafkaServer kafka;
   private static EventHubsProxy proxy;
   private static KafkaSettings hubs;
-  private static KafkaReader reader;
+  private static KafkaAdmin reader;
 
   @BeforeAll
   static void start() throws Exception {
@@ -49,7 +48,7 @@ class EventHubsTest {
     kafka.createTopic("orders", 1, Map.of());
     proxy = EventHubsProxy.to(kafka);
     hubs = settings(proxy.bootstrapServers());
-    reader = KafkaReader.open(hubs, "test", LIMIT);
+    reader = KafkaAdmin.open(hubs, "test", LIMIT);
   }
 
   @AfterAll
@@ -86,11 +85,11 @@ class EventHubsTest {
 
   @Test
   void topicsAreCheckedAndCreated() throws Exception {
-    try (KafkaTopics topics = KafkaTopics.open(hubs, "test")) {
-      assertThat(topics.state("orders")).isEqualTo(TopicState.OPEN);
-      assertThat(topics.state("missing")).isEqualTo(TopicState.OPEN);
+    try (KafkaAdmin topics = KafkaAdmin.open(hubs, "test")) {
+      assertThat(topics.factsForWriter("orders").state()).isEqualTo(TopicState.OPEN);
+      assertThat(topics.factsForWriter("missing").state()).isEqualTo(TopicState.OPEN);
       topics.createWithLogAppendTime("orders.retry.1", Optional.empty());
-      Await.until("it is known", LIMIT, () -> topics.names().contains("orders.retry.1"));
+      Await.until("it is known", LIMIT, () -> topics.topics().contains("orders.retry.1"));
       assertThat(topics.withCreateTime(List.of("orders", "orders.retry.1")))
           .containsExactly("orders");
     }

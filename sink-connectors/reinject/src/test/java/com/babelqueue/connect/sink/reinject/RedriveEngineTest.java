@@ -181,7 +181,7 @@ class RedriveEngineTest {
               result.accept(null);
             },
             clock);
-    RedriveLedgers.Source ledgers =
+    RedriveEngine.Lookups ledgers =
         partition -> {
           if (failure != null) {
             throw failure;

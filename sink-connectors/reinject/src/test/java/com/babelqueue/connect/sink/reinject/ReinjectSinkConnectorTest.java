@@ -121,6 +121,7 @@ class ReinjectSinkConnectorTest {
       props.put(pairs[i], pairs[i + 1]);
     }
     Map<String, List<String>> errors = new HashMap<>();
+    props.put("cli.check.keys", "true");
     for (ConfigValue value : new ReinjectSinkConnector().validate(props).configValues()) {
       if (!value.errorMessages().isEmpty()) {
         errors.put(value.name(), value.errorMessages());

@@ -3,7 +3,6 @@ package com.babelqueue.connect.source.engine;
 import com.babelqueue.connect.broker.BrokerBinding;
 import com.babelqueue.connect.broker.CallPool;
 import com.babelqueue.connect.broker.LogContext;
-import com.babelqueue.connect.broker.kafka.KafkaTopics;
 import com.babelqueue.connect.broker.kafka.TopicStates;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
 import com.babelqueue.connect.broker.retry.Backoff;
@@ -122,11 +121,9 @@ public final class EngineThread implements Runnable {
 
   private static @Nullable TopicStates topicStates(SourceConfig config) {
     return config.kafka().isPresent()
-        ? new TopicStates(
-            () ->
-                KafkaTopics.openForTask(
-                    config.kafka(), config.connectorName() + "-" + config.taskId() + "-topics"),
-            config.kafka()::rereadCredentials,
+        ? TopicStates.open(
+            config.kafka(),
+            config.connectorName() + "-" + config.taskId() + "-topics",
             System::nanoTime)
         : null;
   }

@@ -1,14 +1,15 @@
 package com.babelqueue.connect.source.mapping;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.kafka.KafkaTopics;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.ProducerAdvice;
+import com.babelqueue.connect.broker.kafka.SourceTopics;
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.SourceConfig;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,7 @@ final class BatchSizeCheck {
    * @param worker the version of the worker's Kafka client
    * @throws BrokerException naming the batch size
    */
-  static void run(SourceConfig config, KafkaTopics topics, Set<String> existing, String worker)
+  static void run(SourceConfig config, KafkaAdmin topics, Set<String> existing, String worker)
       throws BrokerException, InterruptedException {
     Integer batch = number(config.originalsStrings().get(BATCH_SIZE));
     if (batch == null) {
@@ -95,19 +96,17 @@ final class BatchSizeCheck {
 
   /** Of the topics that get all records, and of existing ones that may get some. */
   private static Map<String, Integer> limits(
-      SourceConfig config, KafkaTopics topics, Set<String> existing, Set<String> certain)
+      SourceConfig config, KafkaAdmin topics, Set<String> existing, Set<String> certain)
       throws BrokerException, InterruptedException {
     Set<String> written = new TreeSet<>(certain);
     if (config.messagesChooseTopics()) {
       existing.stream().filter(config.allowedTopics()::allow).forEach(written::add);
     }
-    if (TopicCheck.writesOneDeadLetterTopic(config)) {
-      List<String> names =
-          config.messagesChooseTopics() ? config.deliveryQueues() : List.copyOf(certain);
-      names.forEach(name -> written.add(config.deadLetterTopic().render(name)));
-    }
+    written.addAll(
+        new SourceTopics(config.originalsStrings()).deadLetters(config.deliveryQueues()));
     written.retainAll(existing);
-    Map<String, Integer> limits = topics.sizeLimits(written);
+    Map<String, Integer> limits = new TreeMap<>();
+    topics.facts(written).forEach((topic, facts) -> limits.put(topic, facts.maxBytes()));
     Integer ofNew = existing.containsAll(certain) ? null : limitOfNewTopics(config, topics);
     if (ofNew != null) {
       certain.stream()
@@ -118,14 +117,14 @@ final class BatchSizeCheck {
   }
 
   /** Null where it is not known, as when a creation group may give a topic another. */
-  private static @Nullable Integer limitOfNewTopics(SourceConfig config, KafkaTopics topics)
+  private static @Nullable Integer limitOfNewTopics(SourceConfig config, KafkaAdmin topics)
       throws BrokerException, InterruptedException {
     Map<String, String> settings = config.originalsStrings();
     if (settings.containsKey(CREATION_GROUPS)) {
       return null;
     }
     String own = settings.get(CREATED_WITH);
-    return number(own == null ? topics.brokerValue("message.max.bytes") : own);
+    return number(own == null ? topics.brokerValue("message.max.bytes").orElse(null) : own);
   }
 
   /** Connect itself reports what is no number. */

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.mapping;
 
 import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.kafka.DeadLetterTopics;
+import com.babelqueue.connect.broker.kafka.SourceTopics;
 import com.babelqueue.connect.broker.kafka.TransformChain;
 import com.babelqueue.connect.envelope.DeadLetter;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
@@ -43,7 +43,7 @@ final class DeadLetters {
   private final KeySource key;
   private final HeaderFormat keyFormat;
   private final int maxRecordBytes;
-  private final DeadLetterTopics creation;
+  private final SourceTopics creation;
   private final TransformChain chain;
   private final boolean hasTransforms;
 
@@ -67,7 +67,7 @@ final class DeadLetters {
     this.key = config.key();
     this.keyFormat = config.keyFormat();
     this.maxRecordBytes = SourceConfig.MAX_RECORD_BYTES.of(config);
-    this.creation = new DeadLetterTopics(config.originalsStrings());
+    this.creation = new SourceTopics(config.originalsStrings());
     this.chain = new TransformChain(config.originalsStrings());
     this.hasTransforms = config.hasTransforms();
     this.sequence = new AtomicLong(Math.multiplyExact(clock.millis(), 1_000_000L));
@@ -144,7 +144,8 @@ final class DeadLetters {
   }
 
   private int maxBytes(String topic) {
-    return Math.min(maxRecordBytes, creation.createdMaxBytes(inKafka(topic)));
+    int ofTopic = Math.min(topics.maxBytes(topic), creation.createdMaxBytes(inKafka(topic)));
+    return Math.min(maxRecordBytes, ofTopic);
   }
 
   /**

@@ -1,32 +1,36 @@
 package com.babelqueue.connect.source.mapping;
 
-import com.babelqueue.connect.broker.kafka.DeadLetterTopics;
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.SourceTopics;
 import com.babelqueue.connect.broker.kafka.SourceWarnings;
-import com.babelqueue.connect.broker.kafka.TopicState;
+import com.babelqueue.connect.broker.kafka.TopicFacts;
+import com.babelqueue.connect.broker.kafka.TopicRules;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.SourceConfig;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.Set;
 
-/** Logs the {@link SourceWarnings} of a task that starts. Immutable. */
+/**
+ * Logs the {@link SourceWarnings} and the findings of the {@link TopicRules} of a task that starts.
+ * Immutable.
+ */
 public final class StartWarnings {
   private static final EscapingLogger LOG = EscapingLogger.of(StartWarnings.class);
 
   /** Each lookup delays the first message. The command line checks them all. */
-  private static final int MOST_TOPICS = 10;
+  private static final int MOST_QUEUES = 10;
 
   private final SourceConfig config;
   private final Map<String, String> settings;
-  private final List<String> topics;
+  private final List<String> queues;
 
   /** Takes the task's queues as far as they are known at its start. */
   public StartWarnings(SourceConfig config, List<String> queues) {
     this.config = config;
     this.settings = config.originalsStrings();
-    this.topics =
-        new DeadLetterTopics(settings).named(queues).keySet().stream().limit(MOST_TOPICS).toList();
+    this.queues = queues.stream().limit(MOST_QUEUES).toList();
   }
 
   /** Those that need no request to Kafka. */
@@ -40,8 +44,9 @@ public final class StartWarnings {
     if (config.kafka().isPresent()) {
       return;
     }
-    ofTopics(topic -> TopicState.UNKNOWN);
-    if (!topics.isEmpty() && !new DeadLetterTopics(settings).areCreated()) {
+    ofTopics(topic -> TopicFacts.UNKNOWN);
+    Set<String> topics = new SourceTopics(settings).deadLetters(queues);
+    if (!topics.isEmpty() && !new SourceTopics(settings).areCreated()) {
       LOG.info(
           "Task {} of {} writes dead letters to {}. If Kafka lacks that topic and does not create it,"
               + " the first one holds up all messages. To find out, run babelqueue-connect check or set kafka.bootstrap.servers",
@@ -51,10 +56,14 @@ public final class StartWarnings {
     }
   }
 
-  /** Those of the dead-letter topics, by what Kafka says of each. */
-  public void ofTopics(Function<String, TopicState> kafka) {
-    for (String topic : topics) {
-      SourceWarnings.ofDeadLetterTopic(settings, topic, kafka.apply(topic)).ifPresent(this::warn);
+  /** Those of the topics, by what Kafka says of each. */
+  public void ofTopics(TopicRules.Lookup kafka) {
+    try {
+      TopicRules.ofSource(settings, queues).findings(kafka).forEach(found -> warn(found.line()));
+    } catch (BrokerException e) {
+      LOG.debug("The topics were not checked", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -1,10 +1,10 @@
 package com.babelqueue.connect.source.mapping;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
-import com.babelqueue.connect.broker.kafka.KafkaTopics;
-import com.babelqueue.connect.broker.kafka.TopicState;
-import com.babelqueue.connect.broker.kafka.TransformChain;
+import com.babelqueue.connect.broker.kafka.SourceTopics;
+import com.babelqueue.connect.broker.kafka.TopicRules;
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.config.AllowedNames;
 import com.babelqueue.connect.config.TopicTemplate;
@@ -57,7 +57,7 @@ public final class TopicCheck {
 
   /** Whether Kafka knows the topics by the names that records have here. */
   public static boolean canAsk(SourceConfig config) {
-    return config.kafka().isPresent() && !new TransformChain(config.originalsStrings()).renames();
+    return new SourceTopics(config.originalsStrings()).canBeLookedUp();
   }
 
   /** Reports what the connector's own producer settings would do to messages. */
@@ -91,52 +91,19 @@ public final class TopicCheck {
     if (!config.kafka().isPresent()) {
       return;
     }
-    TopicState state = TopicState.UNKNOWN;
-    TopicState letters = TopicState.UNKNOWN;
-    try (KafkaTopics topics = KafkaTopics.open(config.kafka(), config.connectorName() + "-check")) {
-      if (config.topic().isFixed() && canAsk(config)) {
-        String topic = config.topic().render("");
-        state = topics.state(topic);
-        if (writesOneDeadLetterTopic(config)) {
-          letters = topics.state(config.deadLetterTopic().render(topic));
-        }
-      }
-      Set<String> existing = topics.names();
+
+    try (KafkaAdmin topics = KafkaAdmin.open(config.kafka(), config.connectorName() + "-check")) {
+      Set<String> existing = topics.topics();
       checkRoutes(config, existing);
       if (canAsk(config)) {
         BatchSizeCheck.run(config, topics, existing, WorkerVersion.current());
       }
+      TopicRules.ofSource(config.originalsStrings(), List.of()).validate(topics::factsForWriter);
     } catch (BrokerException e) {
       throw e.isRetriable()
           ? BrokerException.misconfigured(KafkaSettings.BOOTSTRAP_SERVERS, e.getMessage(), e)
           : e;
     }
-    switch (state) {
-      case MISSING -> refuse("Kafka has no such topic, and nobody makes it");
-      case ILLEGAL -> refuse("Kafka refuses the topic's name");
-      case FORBIDDEN -> refuse("there is no right to write the topic");
-      case COMPACTED -> {
-        if (SourceConfig.KEY.of(config).equals(KeySource.NONE)) {
-          throw BrokerException.misconfigured(
-              SourceConfig.KEY.key(), "must not be none, since the topic is compacted", null);
-        }
-      }
-      default -> {}
-    }
-    if (letters == TopicState.MISSING || letters == TopicState.FORBIDDEN) {
-      throw BrokerException.misconfigured(
-          SourceConfig.DEAD_LETTER_TOPIC.key(),
-          letters == TopicState.MISSING
-              ? "Kafka has no such topic, and nobody makes it"
-              : "there is no right to write the topic",
-          null);
-    }
-  }
-
-  static boolean writesOneDeadLetterTopic(SourceConfig config) {
-    return config.poisonPolicy() != PoisonPolicy.REJECT
-        && config.poisonPolicy() != PoisonPolicy.FAIL
-        && !config.deadLetterTopic().takesMoreThan(Set.of(SourceConfig.VARIABLE_TOPIC));
   }
 
   /** A record that a transform routes is looked at by nobody before Connect's producer has it. */
@@ -156,10 +123,6 @@ public final class TopicCheck {
         }
       }
     }
-  }
-
-  private static void refuse(String fault) throws BrokerException {
-    throw BrokerException.misconfigured(SourceConfig.TOPIC.key(), fault, null);
   }
 
   /** Refuses named queues whose messages would all be dead letters, or warns if others work. */

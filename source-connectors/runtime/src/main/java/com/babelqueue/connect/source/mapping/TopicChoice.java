@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.mapping;
 import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.kafka.TopicState;
 import com.babelqueue.connect.broker.kafka.TopicStates;
+import com.babelqueue.connect.broker.kafka.TransformChain;
 import com.babelqueue.connect.broker.message.BodyPath;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.config.AllowedNames;
@@ -23,6 +24,9 @@ final class TopicChoice {
   private final AllowedNames allowed;
   private final boolean sanitizes;
 
+  /** Whether a record without a key may have one when Kafka gets it. */
+  private final boolean keyedLater;
+
   /** Null where nothing is known of the topics. */
   private final @Nullable TopicStates states;
 
@@ -35,6 +39,13 @@ final class TopicChoice {
     this.allowed = config.allowedTopics();
     this.sanitizes = SourceConfig.TOPIC_SANITIZE.of(config);
     this.states = states;
+    TransformChain chain = new TransformChain(config.originalsStrings());
+    // An unknown transform counts only where no record could be written without its key.
+    this.keyedLater =
+        chain.setsKey()
+            || (chain.maySetKey()
+                && SourceConfig.KEY.of(config).equalsIgnoreCase(KeySource.NONE)
+                && !config.messagesChooseTopics());
   }
 
   /**
@@ -134,11 +145,11 @@ final class TopicChoice {
    * @param keyless whether the record has no key
    */
   @Nullable Poison refusalByKafka(String topic, boolean keyless) {
-    if (states == null || (template.isFixed() && !keyless)) {
+    if (states == null || (template.isFixed() && (!keyless || keyedLater))) {
       return null;
     }
-    TopicState state = states.of(topic);
-    if (state == TopicState.COMPACTED && keyless) {
+    TopicState state = states.of(topic).state();
+    if (state == TopicState.COMPACTED && keyless && !keyedLater) {
       return new Poison(
           Poison.KEY_MISSING,
           "The topic is compacted, and "
@@ -153,12 +164,19 @@ final class TopicChoice {
 
   /** Why Kafka would refuse a dead letter; null when it would not, or nobody knows. */
   @Nullable Poison letterRefusedByKafka(String topic) {
-    return states == null ? null : refusal(states.of(topic), "The dead-letter topic " + topic);
+    return states == null
+        ? null
+        : refusal(states.of(topic).state(), "The dead-letter topic " + topic);
+  }
+
+  /** The most bytes that a topic takes; the largest int where nobody knows. */
+  int maxBytes(String topic) {
+    return states == null ? Integer.MAX_VALUE : states.of(topic).maxBytes();
   }
 
   /** False also where nobody knows. */
   boolean isCompacted(String topic) {
-    return states != null && states.of(topic) == TopicState.COMPACTED;
+    return states != null && states.of(topic).state() == TopicState.COMPACTED;
   }
 
   private static @Nullable Poison refusal(TopicState state, String topic) {

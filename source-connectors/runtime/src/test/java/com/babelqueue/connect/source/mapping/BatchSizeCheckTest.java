@@ -3,7 +3,7 @@ package com.babelqueue.connect.source.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.kafka.KafkaTopics;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.KafkaServer;
@@ -69,7 +69,7 @@ class BatchSizeCheckTest {
   }
 
   private static String outcome(TestSourceConfig config, String worker) throws Exception {
-    try (KafkaTopics topics = KafkaTopics.open(config.kafka(), "test");
+    try (KafkaAdmin topics = KafkaAdmin.open(config.kafka(), "test");
         LogCapture log = LogCapture.of("producer.override.batch.size")) {
       BatchSizeCheck.run(config, topics, kafka.topics(), worker);
       return String.join("\n", log.lines());

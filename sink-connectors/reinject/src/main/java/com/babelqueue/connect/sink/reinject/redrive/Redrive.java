@@ -129,6 +129,9 @@ public final class Redrive {
     if (address != null) {
       record.headers().add(ContractHeaders.SINK, address.header().getBytes(UTF_8));
     }
+    if (record.key() == null) {
+      report.noteKeyless(topic);
+    }
     return new Decision(record, null);
   }
 

@@ -3,7 +3,7 @@ package com.babelqueue.connect.sink.reinject.redrive;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.kafka.KafkaReader;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
 import java.time.Clock;
 import java.time.Duration;
@@ -19,7 +19,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -30,7 +29,6 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.TopicExistsException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +44,7 @@ public final class TopicLedger implements Ledger, AutoCloseable {
   private static final String SUFFIX = ".redriven";
   private static final Duration POLL = Duration.ofMillis(100);
 
-  private final KafkaReader kafka;
+  private final KafkaAdmin kafka;
   private final RecordWriter writer;
   private final TopicRange range;
   private final TopicPartition log;
@@ -64,7 +62,7 @@ public final class TopicLedger implements Ledger, AutoCloseable {
   /** The offset of the first entry that was not applied. */
   private long seen;
 
-  private TopicLedger(KafkaReader kafka, RecordWriter writer, TopicRange range, Clock clock) {
+  private TopicLedger(KafkaAdmin kafka, RecordWriter writer, TopicRange range, Clock clock) {
     this.kafka = kafka;
     this.writer = writer;
     this.range = range;
@@ -89,7 +87,7 @@ public final class TopicLedger implements Ledger, AutoCloseable {
 
   /** Reads what has been redriven of a range. A ledger that does not exist is empty. */
   public static TopicLedger read(
-      KafkaReader kafka, RecordWriter writer, TopicRange range, Clock clock)
+      KafkaAdmin kafka, RecordWriter writer, TopicRange range, Clock clock)
       throws BrokerException, InterruptedException {
     TopicLedger ledger = new TopicLedger(kafka, writer, range, clock);
     boolean loaded = false;
@@ -124,16 +122,10 @@ public final class TopicLedger implements Ledger, AutoCloseable {
     if (exists) {
       return;
     }
-    NewTopic topic =
-        new NewTopic(log.topic(), Optional.of(1), Optional.empty())
-            .configs(Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT));
-    try {
-      kafka.ask("creating topic " + log.topic(), admin -> admin.createTopics(List.of(topic)).all());
-    } catch (BrokerException e) {
-      if (!(e.getCause() instanceof TopicExistsException)) {
-        throw e;
-      }
-    }
+    kafka.create(
+        log.topic(),
+        Optional.of(1),
+        Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT));
     consumer();
   }
 
@@ -164,14 +156,11 @@ public final class TopicLedger implements Ledger, AutoCloseable {
       throws BrokerException, InterruptedException {
     Map<Integer, Long> offsets = new HashMap<>();
     kafka
-        .ask(
-            "reading the offsets of group " + group,
-            admin -> admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
+        .committed(group)
         .forEach(
             (partition, committed) -> {
               // The connector commits its version; an offset that a person has set has no metadata.
-              if (committed != null
-                  && partition.topic().equals(range.topic())
+              if (partition.topic().equals(range.topic())
                   && committed.metadata().matches("\\d+\\.\\d+\\.\\d+\\S*")
                   && !containsAllBefore(partition.partition(), committed.offset())) {
                 offsets.put(partition.partition(), committed.offset());
@@ -303,7 +292,7 @@ public final class TopicLedger implements Ledger, AutoCloseable {
   @Override
   public void close() {
     if (consumer != null) {
-      KafkaReader.close(consumer);
+      KafkaAdmin.close(consumer);
       consumer = null;
     }
   }

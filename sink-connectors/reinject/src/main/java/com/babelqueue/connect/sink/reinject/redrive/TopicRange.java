@@ -1,21 +1,15 @@
 package com.babelqueue.connect.sink.reinject.redrive;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.kafka.KafkaReader;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.PartitionIds;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.InvalidTopicException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * The offsets that a topic held at one moment. Immutable.
@@ -30,19 +24,13 @@ public record TopicRange(String topic, String id, List<Long> starts, List<Long> 
    *
    * @return empty if there is no such topic
    */
-  public static Optional<TopicRange> of(KafkaReader kafka, String topic)
+  public static Optional<TopicRange> of(KafkaAdmin kafka, String topic)
       throws BrokerException, InterruptedException {
     TopicDescription description;
     try {
-      description =
-          kafka.ask(
-              "describing topic " + topic,
-              admin ->
-                  Objects.requireNonNull(
-                      admin.describeTopics(List.of(topic)).topicNameValues().get(topic)));
+      description = kafka.describe(topic);
     } catch (BrokerException e) {
-      if (e.getCause() instanceof UnknownTopicOrPartitionException
-          || e.getCause() instanceof InvalidTopicException) {
+      if (KafkaAdmin.isMissing(e)) {
         return Optional.empty();
       }
       throw e;
@@ -61,18 +49,10 @@ public record TopicRange(String topic, String id, List<Long> starts, List<Long> 
   }
 
   private static List<Long> offsets(
-      KafkaReader kafka, List<TopicPartition> partitions, OffsetSpec which)
+      KafkaAdmin kafka, List<TopicPartition> partitions, OffsetSpec which)
       throws BrokerException, InterruptedException {
-    Map<TopicPartition, OffsetSpec> wanted = new HashMap<>();
-    partitions.forEach(partition -> wanted.put(partition, which));
-    ListOffsetsOptions options = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED);
-    var found =
-        kafka.ask(
-            "listing the offsets of topic " + partitions.get(0).topic(),
-            admin -> admin.listOffsets(wanted, options).all());
-    return partitions.stream()
-        .map(partition -> Objects.requireNonNull(found.get(partition)).offset())
-        .toList();
+    return List.copyOf(
+        kafka.offsets(partitions, which, IsolationLevel.READ_COMMITTED).get().values());
   }
 
   private static List<TopicPartition> partitions(String topic, int count) {

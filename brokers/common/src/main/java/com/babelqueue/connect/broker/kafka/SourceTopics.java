@@ -6,15 +6,21 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** What the settings of a source say about its dead-letter topics. Immutable. */
+/**
+ * What the settings of a source say about the topics of its records and dead letters. Immutable.
+ */
 @NullMarked
-public final class DeadLetterTopics {
-  private static final String SETTING = "dead.letter.topic";
+public final class SourceTopics {
+  /** The setting that names the topic of ordinary records. */
+  public static final String TARGET = "kafka.topic";
+
+  public static final String DEAD_LETTERS = "dead.letter.topic";
   private static final String CREATION = "topic.creation.";
 
   /** A name in which a variable remains is not known beforehand. */
@@ -24,7 +30,7 @@ public final class DeadLetterTopics {
 
   private final Map<String, String> settings;
 
-  public DeadLetterTopics(Map<String, String> settings) {
+  public SourceTopics(Map<String, String> settings) {
     this.settings = settings;
   }
 
@@ -35,50 +41,84 @@ public final class DeadLetterTopics {
     return !get("poison.policy").matches("(?i)reject|fail");
   }
 
+  /**
+   * Whether a task can ask Kafka about a topic by the name that a record has before the transforms.
+   */
+  public boolean canBeLookedUp() {
+    return !get(KafkaSettings.BOOTSTRAP_SERVERS).isEmpty()
+        && !new TransformChain(settings).renames();
+  }
+
+  /** Whether no record has a key, for certain. */
+  boolean areKeyless() {
+    return get("kafka.key").matches("(?i)(none)?") && !new TransformChain(settings).maySetKey();
+  }
+
   /** Whether Connect creates those that are missing. */
   public boolean areCreated() {
     return !get(CREATION + "default.replication.factor").isEmpty();
   }
 
   /**
-   * The topics whose names are certain, each with the setting that names it.
+   * The topics whose names are certain, as the routers leave them, each with the setting that names
+   * it.
    *
    * @param queues those of the source's queues that are known
    */
   public Map<String, String> named(Collection<String> queues) {
-    Map<String, String> topics = new TreeMap<>();
-    try {
-      topics.putAll(ofQueue(QUEUE));
-      queues.forEach(queue -> topics.putAll(ofQueue(queue)));
-    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-      // A router's expression is a placeholder, or a mistake that Connect reports.
-      return Map.of();
-    }
+    Map<String, String> topics = new TreeMap<>(ofQueue(QUEUE, false));
+    queues.forEach(queue -> topics.putAll(ofQueue(queue, false)));
     return topics;
   }
 
-  private Map<String, String> ofQueue(String queue) {
-    String topic = get("kafka.topic").replace(QUEUE, queue);
-    Map<String, String> letters = new TreeMap<>();
+  /** The same without those of ordinary records. */
+  public Set<String> deadLetters(Collection<String> queues) {
+    return withoutTarget(named(queues));
+  }
+
+  private static Set<String> withoutTarget(Map<String, String> topics) {
+    topics.values().removeIf(TARGET::equals);
+    return topics.keySet();
+  }
+
+  /**
+   * @param dated whether to follow a TimestampRouter too, as for a record of 1970
+   */
+  private Map<String, String> ofQueue(String name, boolean dated) {
+    boolean sanitized =
+        get("kafka.topic.sanitize").equalsIgnoreCase("true") && !name.matches(".*(\\*|\\$\\{).*");
+    String queue = sanitized ? TopicTemplate.legalized(name) : name;
+    String topic = get(TARGET).replace(QUEUE, queue);
+    Map<String, String> topics = new TreeMap<>();
     if (takePoison()) {
       boolean chosenByMessage = topic.matches(".*\\$\\{[^:}]*}.*");
-      add(letters, SETTING, chosenByMessage ? queue : topic, queue);
+      add(topics, DEAD_LETTERS, chosenByMessage ? queue : topic, queue);
     }
     for (Step step : new TransformChain(settings).steps()) {
       if (step.makesDeadLetters()) {
-        add(letters, step.prefix() + "route.topic", topic, queue);
+        add(topics, step.prefix() + "route.topic", topic, queue);
       }
+      boolean known =
+          step.alwaysRuns("RegexRouter") || (dated && step.alwaysRuns("TimestampRouter"));
       if (step.name().equals("RouteByUrn")) {
         topic = TOPIC;
-      } else if (step.alwaysRuns("RegexRouter") && TopicTemplate.isLegal(topic)) {
-        topic = step.renamed(topic).orElse(topic);
-        letters = renamed(letters, step, topic);
+      } else if (known && TopicTemplate.isLegal(topic)) {
+        try {
+          topic = step.renamed(topic, 0).orElse(topic);
+          topics = renamed(topics, step, topic);
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+          // The router's expression is a placeholder, or a mistake that Connect reports.
+          return new TreeMap<>();
+        }
       } else if (step.mayRoute()) {
         topic = TOPIC;
-        letters.clear();
+        topics.clear();
       }
     }
-    return letters;
+    if (TopicTemplate.isLegal(topic)) {
+      topics.put(topic, TARGET);
+    }
+    return topics;
   }
 
   private void add(Map<String, String> letters, String setting, String topic, String queue) {
@@ -96,7 +136,8 @@ public final class DeadLetterTopics {
     letters.forEach(
         (name, setting) ->
             renamed.put(
-                router.renamed(name).filter(next -> !next.equals(ordinary)).orElse(name), setting));
+                router.renamed(name, 0).filter(next -> !next.equals(ordinary)).orElse(name),
+                setting));
     return renamed;
   }
 
@@ -111,21 +152,10 @@ public final class DeadLetterTopics {
    * TimestampRouter.
    */
   Optional<String> compactedBehindRouters() {
-    String queue = "QUEUE";
-    if (!takePoison() || !named(List.of(queue)).isEmpty()) {
-      return Optional.empty();
-    }
-    Map<String, String> letters = new TreeMap<>();
-    add(letters, SETTING, get("kafka.topic").replace(QUEUE, queue), queue);
-    try {
-      return letters.keySet().stream()
-          .flatMap(name -> new TransformChain(settings).renamesOf(name, 0).stream())
-          .reduce((earlier, later) -> later)
-          .filter(this::isCreatedCompacted);
-    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-      // A placeholder, or a mistake that Connect reports.
-      return Optional.empty();
-    }
+    Set<String> certain = deadLetters(List.of("QUEUE"));
+    return withoutTarget(ofQueue("QUEUE", true)).stream()
+        .filter(topic -> !certain.contains(topic) && isCreatedCompacted(topic))
+        .findFirst();
   }
 
   /** The size limit with which Connect would create the topic; the largest int without one. */

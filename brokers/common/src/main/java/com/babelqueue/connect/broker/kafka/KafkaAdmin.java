@@ -1,0 +1,522 @@
+package com.babelqueue.connect.broker.kafka;
+
+import com.babelqueue.connect.broker.BrokerException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+
+/**
+ * All requests of Kafka's admin client, for validation, tasks and the command line, and consumers
+ * that belong to no group. For one thread.
+ *
+ * <p>Each request ends within the timeout. If Kafka refuses it or does not respond, the {@link
+ * BrokerException} has the client's exception as its cause.
+ */
+public final class KafkaAdmin implements AutoCloseable {
+  private static final String LOG_APPEND_TIME = "LogAppendTime";
+  private static final String AUTO_CREATE = "auto.create.topics.enable";
+  private static final int TASK_BACKOFF_MS = 30_000;
+  private static final int MAX_POLL_RECORDS = 1_000;
+
+  /** The default of 50 MiB does not fit a small heap. A larger record is still fetched. */
+  private static final int MAX_FETCH_BYTES = 4 * 1024 * 1024;
+
+  /** The fetch behind the end of one partition holds up the first of the next. */
+  private static final int MAX_FETCH_WAIT_MS = 25;
+
+  private final KafkaSettings settings;
+  private final Duration timeout;
+  private final ClientHolder<Connection> clients;
+
+  /** Kafka's clients register their id over JMX, so each needs its own. */
+  private int consumers;
+
+  /** Of a request that has been sent, so that several can run in parallel. */
+  @FunctionalInterface
+  public interface Response<T> {
+    T get() throws BrokerException, InterruptedException;
+  }
+
+  /** Gives the result that a failure stands for, or throws it. */
+  private interface Fallback<T> {
+    T of(BrokerException failure) throws BrokerException;
+  }
+
+  private final class Connection extends ClientHolder.Client {
+    private final List<Long> credentials = settings.credentialsAndStores();
+    private final boolean ofTask;
+    private final Map<String, Object> properties;
+    private final Admin admin;
+
+    Connection(String clientId, boolean ofTask) throws BrokerException {
+      this.ofTask = ofTask;
+      Map<String, Object> own = settings.adminProperties(clientId);
+      if (ofTask) {
+        own.putIfAbsent("retry.backoff.ms", TASK_BACKOFF_MS);
+        own.putIfAbsent("retry.backoff.max.ms", TASK_BACKOFF_MS);
+      }
+      properties = KafkaClients.probed(own, timeout);
+      try {
+        admin = Admin.create(properties);
+      } catch (KafkaException e) {
+        throw KafkaClients.rejected(e);
+      }
+    }
+
+    @Override
+    boolean isStale() {
+      return !credentials.equals(settings.credentialsAndStores());
+    }
+
+    @Override
+    boolean isQuietWhenRefused() {
+      return ofTask;
+    }
+
+    @Override
+    void close() {
+      // With zero, the client would wait for its thread without a limit.
+      admin.close(Duration.ofMillis(100));
+    }
+  }
+
+  private KafkaAdmin(
+      KafkaSettings settings,
+      String clientId,
+      Duration timeout,
+      boolean ofTask,
+      LongSupplier ticker) {
+    this.settings = settings;
+    this.timeout = timeout;
+    clients = new ClientHolder<>(() -> new Connection(clientId, ofTask), ticker);
+  }
+
+  /** Connects with a timeout of a few seconds. */
+  public static KafkaAdmin open(KafkaSettings settings, String clientId) throws BrokerException {
+    return open(settings, clientId, KafkaClients.LIMIT);
+  }
+
+  /**
+   * Connects.
+   *
+   * @param clientId tells the connector apart in Kafka's logs
+   * @throws BrokerException when Kafka is not there, or the client rejects its settings
+   */
+  public static KafkaAdmin open(KafkaSettings settings, String clientId, Duration timeout)
+      throws BrokerException {
+    KafkaAdmin kafka = new KafkaAdmin(settings, clientId, timeout, false, System::nanoTime);
+    kafka.clients.get();
+    return kafka;
+  }
+
+  /**
+   * One that a task keeps. It connects at the next request, also after {@link #close}, and repeats
+   * no request: the task does. Otherwise each refused login would leave another request for
+   * metadata behind, which logs its timeout.
+   */
+  public static KafkaAdmin forTask(KafkaSettings settings, String clientId, LongSupplier ticker) {
+    return new KafkaAdmin(settings, clientId, KafkaClients.LIMIT, true, ticker);
+  }
+
+  /** How long Kafka may take to respond. */
+  public Duration timeout() {
+    return timeout;
+  }
+
+  public String clusterId() throws BrokerException, InterruptedException {
+    return await("describing the cluster", admin().describeCluster().clusterId());
+  }
+
+  /** Whether the brokers create a topic on first use; empty if they do not tell this user. */
+  public Optional<Boolean> createsTopics() throws BrokerException, InterruptedException {
+    return brokerValue(AUTO_CREATE).map(Boolean::valueOf);
+  }
+
+  /** A setting of the brokers; empty if they do not tell this user. */
+  public Optional<String> brokerValue(String key) throws BrokerException, InterruptedException {
+    return brokerValue(key, Optional.empty());
+  }
+
+  /**
+   * @param ifHidden for brokers that tell their settings to nobody, as those of MSK Serverless
+   */
+  private Optional<String> brokerValue(String key, Optional<String> ifHidden)
+      throws BrokerException, InterruptedException {
+    String broker =
+        await("describing the cluster", admin().describeCluster().nodes())
+            .iterator()
+            .next()
+            .idString();
+    ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, broker);
+    return await(
+        "reading the settings of broker " + broker,
+        only(admin().describeConfigs(List.of(resource)).values()).thenApply(all -> value(all, key)),
+        e ->
+            e.getCause() instanceof InvalidRequestException
+                ? ifHidden
+                : instead(e, isWithheld(e), Optional.empty()));
+  }
+
+  /** The topics that this user may see, without Kafka's internal ones. */
+  public Set<String> topics() throws BrokerException, InterruptedException {
+    return await("listing topics", admin().listTopics().names());
+  }
+
+  /** Those that are not among the {@link #topics}, in alphabetical order. */
+  public Set<String> missing(Collection<String> topics)
+      throws BrokerException, InterruptedException {
+    Set<String> missing = new TreeSet<>(topics);
+    missing.removeAll(topics());
+    return missing;
+  }
+
+  /** Whether a request failed because there is no such topic. */
+  public static boolean isMissing(BrokerException failure) {
+    return failure.getCause() instanceof UnknownTopicOrPartitionException
+        || failure.getCause() instanceof InvalidTopicException;
+  }
+
+  public TopicDescription describe(String topic) throws BrokerException, InterruptedException {
+    return only(describe(List.of(topic))).get();
+  }
+
+  public Map<String, Response<TopicDescription>> describe(Collection<String> topics)
+      throws BrokerException {
+    Map<String, Response<TopicDescription>> responses = new TreeMap<>();
+    admin()
+        .describeTopics(topics)
+        .topicNameValues()
+        .forEach(
+            (topic, sent) -> responses.put(topic, () -> await("describing topic " + topic, sent)));
+    return responses;
+  }
+
+  /** What a topic's settings say, whoever writes it. Unknown without {@code DescribeConfigs}. */
+  public TopicFacts facts(String topic) throws BrokerException, InterruptedException {
+    return only(facts(List.of(topic)));
+  }
+
+  /** The same for several, in alphabetical order. */
+  public Map<String, TopicFacts> facts(Collection<String> topics)
+      throws BrokerException, InterruptedException {
+    Map<String, TopicFacts> facts = new TreeMap<>();
+    for (var topic : settingsOf(topics).entrySet()) {
+      String name = topic.getKey().name();
+      facts.put(
+          name,
+          await(
+              "reading the settings of topic " + name,
+              topic.getValue().thenApply(KafkaAdmin::factsIn),
+              e ->
+                  isMissing(e)
+                      ? TopicFacts.unseen(TopicState.MISSING)
+                      : instead(e, isWithheld(e), TopicFacts.UNKNOWN)));
+    }
+    return facts;
+  }
+
+  private static TopicFacts factsIn(Config topic) {
+    boolean compacted =
+        value(topic, TopicConfig.CLEANUP_POLICY_CONFIG).orElse("").contains("compact");
+    return new TopicFacts(
+        compacted ? TopicState.COMPACTED : TopicState.OPEN,
+        true,
+        value(topic, TopicConfig.MAX_MESSAGE_BYTES_CONFIG)
+            .filter(bytes -> bytes.matches("[1-9]\\d{0,8}"))
+            .map(Integer::valueOf)
+            .orElse(Integer.MAX_VALUE));
+  }
+
+  /**
+   * What Kafka would say to a record of this user. A missing topic is open if the record would
+   * create it, through Connect's {@code topic.creation} or the brokers.
+   */
+  public TopicFacts factsForWriter(String topic) throws BrokerException, InterruptedException {
+    DescribeTopicsOptions options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+    TopicState state =
+        await(
+            "describing topic " + topic,
+            only(admin().describeTopics(List.of(topic), options).topicNameValues())
+                .thenApply(TopicDescription::authorizedOperations)
+                .thenApply(
+                    allowed ->
+                        allowed == null || allowed.contains(AclOperation.WRITE)
+                            ? TopicState.OPEN
+                            : TopicState.FORBIDDEN),
+            KafkaAdmin::stateBy);
+    if (state != TopicState.OPEN) {
+      return TopicFacts.unseen(state == TopicState.MISSING ? stateOfNew(topic) : state);
+    }
+    TopicFacts facts = facts(topic);
+    return facts.exists() ? facts : TopicFacts.EXISTING;
+  }
+
+  /** Has the cluster try all but the creation itself: it refuses a name too close to another. */
+  private TopicState stateOfNew(String topic) throws BrokerException, InterruptedException {
+    // Hidden settings count as no, since a record for a topic that is not created stalls the task.
+    Optional<String> no = Optional.of("false");
+    if (!settings.hasConnectCreateTopics() && brokerValue(AUTO_CREATE, no).equals(no)) {
+      return TopicState.MISSING;
+    }
+    NewTopic wanted = new NewTopic(topic, Optional.empty(), Optional.empty());
+    CreateTopicsOptions options = new CreateTopicsOptions().validateOnly(true);
+    return await(
+        "trying to create topic " + topic,
+        admin().createTopics(List.of(wanted), options).all().thenApply(done -> TopicState.OPEN),
+        KafkaAdmin::stateBy);
+  }
+
+  private static TopicState stateBy(BrokerException e) throws BrokerException {
+    Throwable cause = e.getCause();
+    if (isMissing(e)) {
+      return cause instanceof InvalidTopicException ? TopicState.ILLEGAL : TopicState.MISSING;
+    }
+    return cause instanceof AuthorizationException || cause instanceof PolicyViolationException
+        ? TopicState.FORBIDDEN
+        : instead(e, cause instanceof TopicExistsException, TopicState.OPEN);
+  }
+
+  /** Those of the existing topics whose records carry their producers' clocks. */
+  public List<String> withCreateTime(Collection<String> topics)
+      throws BrokerException, InterruptedException {
+    Set<String> found = new TreeSet<>();
+    for (var topic : settingsOf(topics).entrySet()) {
+      value(await("describing topics", topic.getValue()), TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG)
+          .filter(type -> !type.equals(LOG_APPEND_TIME))
+          .ifPresent(type -> found.add(topic.getKey().name()));
+    }
+    return List.copyOf(found);
+  }
+
+  /** Creates a topic whose records carry the broker's clock, on which retry waits rest (TIER-2). */
+  public void createWithLogAppendTime(String topic, Optional<Integer> partitions)
+      throws BrokerException, InterruptedException {
+    create(topic, partitions, Map.of(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, LOG_APPEND_TIME));
+  }
+
+  /**
+   * Creates a topic with the cluster's default replication, unless it exists.
+   *
+   * @param partitions empty for the cluster's default
+   */
+  public void create(String topic, Optional<Integer> partitions, Map<String, String> configs)
+      throws BrokerException, InterruptedException {
+    NewTopic wanted = new NewTopic(topic, partitions, Optional.empty()).configs(configs);
+    await(
+        "creating topic " + topic,
+        admin().createTopics(List.of(wanted)).all().thenApply(done -> topic),
+        e -> instead(e, e.getCause() instanceof TopicExistsException, topic));
+  }
+
+  /** An offset of each partition, in their order. */
+  public Response<Map<TopicPartition, Long>> offsets(
+      Collection<TopicPartition> partitions, OffsetSpec which, IsolationLevel isolation)
+      throws BrokerException {
+    Map<TopicPartition, OffsetSpec> wanted = new HashMap<>();
+    partitions.forEach(partition -> wanted.put(partition, which));
+    ListOffsetsResult sent = admin().listOffsets(wanted, new ListOffsetsOptions(isolation));
+    return () -> {
+      Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+      for (TopicPartition partition : partitions) {
+        String attempted = "listing the offsets of topic " + partition.topic();
+        offsets.put(partition, await(attempted, sent.partitionResult(partition)).offset());
+      }
+      return offsets;
+    };
+  }
+
+  /** The consumer groups that this user may see. */
+  @SuppressWarnings("removal") // Its replacement came with Kafka 4.1.
+  public List<String> groups() throws BrokerException, InterruptedException {
+    return await("listing groups", admin().listConsumerGroups().valid()).stream()
+        .map(group -> group.groupId())
+        .toList();
+  }
+
+  /** The members of each group; none for one that does not exist. */
+  public Map<String, Response<List<MemberDescription>>> members(Collection<String> groups)
+      throws BrokerException {
+    Map<String, Response<List<MemberDescription>>> responses = new TreeMap<>();
+    for (var group : admin().describeConsumerGroups(groups).describedGroups().entrySet()) {
+      responses.put(
+          group.getKey(),
+          () ->
+              await(
+                  "describing group " + group.getKey(),
+                  group.getValue().thenApply(found -> List.copyOf(found.members())),
+                  e -> instead(e, e.getCause() instanceof GroupIdNotFoundException, List.of())));
+    }
+    return responses;
+  }
+
+  List<MemberDescription> members(String group) throws BrokerException, InterruptedException {
+    return only(members(List.of(group))).get();
+  }
+
+  /** A group's offsets with their metadata, which Connect does not show a task. None is null. */
+  public Map<TopicPartition, OffsetAndMetadata> committed(String group)
+      throws BrokerException, InterruptedException {
+    return only(committed(List.of(group))).get();
+  }
+
+  public Map<String, Response<Map<TopicPartition, OffsetAndMetadata>>> committed(
+      Collection<String> groups) throws BrokerException {
+    Map<String, ListConsumerGroupOffsetsSpec> wanted = new HashMap<>();
+    groups.forEach(group -> wanted.put(group, new ListConsumerGroupOffsetsSpec()));
+    ListConsumerGroupOffsetsResult sent = admin().listConsumerGroupOffsets(wanted);
+    Map<String, Response<Map<TopicPartition, OffsetAndMetadata>>> responses = new TreeMap<>();
+    for (String group : groups) {
+      String attempted = "reading the offsets of group " + group;
+      responses.put(
+          group,
+          () -> {
+            var offsets =
+                new HashMap<>(await(attempted, sent.partitionsToOffsetAndMetadata(group)));
+            offsets.values().removeIf(Objects::isNull);
+            return offsets;
+          });
+    }
+    return responses;
+  }
+
+  private Map<ConfigResource, KafkaFuture<Config>> settingsOf(Collection<String> topics)
+      throws BrokerException {
+    return admin()
+        .describeConfigs(
+            topics.stream()
+                .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
+                .toList())
+        .values();
+  }
+
+  private static Optional<String> value(Config config, String key) {
+    return Optional.ofNullable(config.get(key)).map(ConfigEntry::value);
+  }
+
+  /** Whether Kafka has accepted the login, and does not answer this request. */
+  private static boolean isWithheld(BrokerException failure) {
+    return !failure.isRetriable() && !(failure.getCause() instanceof AuthenticationException);
+  }
+
+  private static <T> T instead(BrokerException failure, boolean expected, T result)
+      throws BrokerException {
+    if (!expected) {
+      throw failure;
+    }
+    return result;
+  }
+
+  private static <T> T only(Map<?, T> responses) {
+    return responses.values().iterator().next();
+  }
+
+  private Admin admin() throws BrokerException {
+    return clients.get().admin;
+  }
+
+  private <T> T await(String attempted, KafkaFuture<T> sent)
+      throws BrokerException, InterruptedException {
+    return clients.run(client -> KafkaFailures.await(attempted, sent, timeout));
+  }
+
+  /** An expected failure is no reason for the holder to renew the client. */
+  private <T> T await(String attempted, KafkaFuture<T> sent, Fallback<T> fallback)
+      throws BrokerException, InterruptedException {
+    return clients.run(
+        client -> {
+          try {
+            return KafkaFailures.await(attempted, sent, timeout);
+          } catch (BrokerException e) {
+            return fallback.of(e);
+          }
+        });
+  }
+
+  /**
+   * Makes a consumer, which the caller assigns and closes. It creates no topic.
+   *
+   * @throws BrokerException when the client rejects its settings
+   */
+  public Consumer<byte[], byte[]> consumer() throws BrokerException {
+    Map<String, Object> own = new HashMap<>(clients.get().properties);
+    own.remove(ConsumerConfig.GROUP_ID_CONFIG);
+    own.put(
+        ConsumerConfig.CLIENT_ID_CONFIG,
+        own.get(ConsumerConfig.CLIENT_ID_CONFIG) + "-" + consumers++);
+    own.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
+    own.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
+    own.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
+    own.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
+    own.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, MAX_POLL_RECORDS);
+    own.putIfAbsent(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, MAX_FETCH_BYTES);
+    own.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, MAX_FETCH_WAIT_MS);
+    try {
+      return new KafkaConsumer<>(own, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    } catch (KafkaException e) {
+      throw KafkaClients.rejected(e);
+    }
+  }
+
+  /** Classifies what a client threw as an outage or a misconfiguration. */
+  public BrokerException failed(String attempted, Throwable failure) {
+    return clients.failed(KafkaFailures.of(attempted, failure));
+  }
+
+  /** The outage of a request without a response. */
+  public BrokerException timedOut(String attempted) {
+    return clients.failed(KafkaFailures.timedOut(attempted, timeout));
+  }
+
+  /** Closes a consumer without waiting for its last fetch. */
+  @SuppressWarnings("deprecation") // Its replacement came with Kafka 4.1.
+  public static void close(Consumer<?, ?> consumer) {
+    consumer.close(Duration.ZERO);
+  }
+
+  @Override
+  public void close() {
+    clients.close();
+  }
+}

@@ -1,0 +1,24 @@
+package com.babelqueue.connect.broker.kafka;
+
+/**
+ * What Kafka has said of a topic.
+ *
+ * @param exists false also where that is unknown
+ * @param maxBytes its {@code max.message.bytes}; the largest int where that is unknown
+ */
+public record TopicFacts(TopicState state, boolean exists, int maxBytes) {
+  public static final TopicFacts UNKNOWN = unseen(TopicState.UNKNOWN);
+
+  /** Exists, with settings that are unknown. */
+  public static final TopicFacts EXISTING =
+      new TopicFacts(TopicState.OPEN, true, Integer.MAX_VALUE);
+
+  /** Of a topic that is not known to exist. */
+  public static TopicFacts unseen(TopicState state) {
+    return new TopicFacts(state, false, Integer.MAX_VALUE);
+  }
+
+  public boolean hasKnownLimit() {
+    return maxBytes != Integer.MAX_VALUE;
+  }
+}

@@ -1,0 +1,104 @@
+package com.babelqueue.connect.broker.validation;
+
+import com.babelqueue.connect.broker.kafka.ConverterCheck;
+import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.kafka.SourceTopics;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.config.Config;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigValue;
+
+/**
+ * Completes a refusal for those who have only Connect's REST API, an operator or a UI. Stateless.
+ */
+final class RestErrors {
+  private static final String CLASS = "connector.class";
+
+  /** Those of Connect's settings that our rules blame, and that every worker defines. */
+  private static final Pattern CONNECTS =
+      Pattern.compile(
+          "(key|value|header)\\.converter|tasks\\.max|transforms(\\.[^.]+\\.type)?|errors\\.tolerance");
+
+  private static final Pattern CONNECTS_OF_SOURCE =
+      Pattern.compile("exactly\\.once\\.support|transaction\\.boundary");
+  private static final Pattern CONNECTS_OF_SINK = Pattern.compile("topics(\\.regex)?");
+  private static final Pattern KEY = Pattern.compile("\\w+(\\.\\w+)+");
+
+  private RestErrors() {}
+
+  /** The command line shows any key and has warnings, so its answers stay as they are. */
+  static void complete(Config checked, Map<String, String> props, ConfigDef def) {
+    List<ConfigValue> wrong =
+        checked.configValues().stream().filter(value -> !value.errorMessages().isEmpty()).toList();
+    if (wrong.isEmpty() || props.keySet().stream().anyMatch(key -> key.startsWith("cli.check."))) {
+      return;
+    }
+    if (wrong.stream()
+        .noneMatch(value -> value.errorMessages().toString().contains("message.format"))) {
+      List<String> errors = wrong.get(0).errorMessages();
+      ConverterCheck.lackingFormat(props)
+          .ifPresent(
+              json ->
+                  errors.set(
+                      0,
+                      joined(
+                          errors.get(0),
+                          "Unless all messages are BabelQueue envelopes, also add " + json)));
+    }
+    Pattern ofType =
+        def.names().contains(SourceTopics.TARGET) ? CONNECTS_OF_SOURCE : CONNECTS_OF_SINK;
+    for (ConfigValue value : wrong) {
+      String key = value.name();
+      // Connect gives any other key a null definition, on which some tools fail.
+      if (!def.names().contains(key)
+          && !CONNECTS.matcher(key).matches()
+          && !ofType.matcher(key).matches()) {
+        checked.configValues().remove(value);
+        value
+            .errorMessages()
+            .forEach(error -> attach(error, nearest(key, error, def), checked, props));
+      }
+    }
+  }
+
+  /** Appends a sentence. */
+  static String joined(String message, String sentence) {
+    return message + (message.matches("(?s).*[.?]") ? " " : ". ") + sentence;
+  }
+
+  /** The setting that the key belongs to, or else the one that its error suggests. */
+  private static String nearest(String key, String error, ConfigDef def) {
+    if (key.startsWith("transforms.")) {
+      return "transforms";
+    }
+    String text =
+        key.startsWith(KafkaSettings.CLIENT_PREFIX) ? KafkaSettings.BOOTSTRAP_SERVERS : error;
+    return KEY.matcher(text)
+        .results()
+        .map(found -> found.group())
+        .filter(def.names()::contains)
+        .findFirst()
+        .orElse(CLASS);
+  }
+
+  private static void attach(
+      String error, String setting, Config checked, Map<String, String> props) {
+    List<ConfigValue> values = checked.configValues();
+    ConfigValue value =
+        values.stream().filter(one -> one.name().equals(setting)).findFirst().orElse(null);
+    if (value == null) {
+      value = new ConfigValue(setting);
+      // It replaces Connect's entry, from which a form takes the value.
+      value.value(
+          ConfigDef.parseType(
+              setting,
+              props.get(setting),
+              setting.equals(CLASS) ? ConfigDef.Type.STRING : ConfigDef.Type.LIST));
+      values.add(value);
+    }
+    value.addErrorMessage(error);
+    value.visible(true);
+  }
+}
