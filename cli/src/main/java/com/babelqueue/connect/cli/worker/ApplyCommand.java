@@ -100,8 +100,22 @@ public final class ApplyCommand implements Callable<Integer> {
     if (present.isOk()) {
       noteChanges(
           ConnectorState.ofFile(ConnectorState.settings(present.body())), entry.connector());
+      warnIfPaused(worker, name);
     }
     return worker.change("PUT", path, config).status() == 201 ? "created" : "updated";
+  }
+
+  /** Connect makes new task settings only after a resume, when the old tasks already run again. */
+  private void warnIfPaused(Worker worker, String name) throws InterruptedException {
+    String path = Worker.connector(name);
+    if (ConnectorState.stateOf(worker.find(path + "/status").body().path("connector"))
+        .equals("PAUSED")) {
+      context
+          .terminal()
+          .note(
+              "warning: %s is paused, and its tasks would resume with the old settings. Stop it first (PUT %s/stop), then resume it."
+                  .formatted(name, path));
+    }
   }
 
   private void noteChanges(ConnectorState before, ConnectorState after) {

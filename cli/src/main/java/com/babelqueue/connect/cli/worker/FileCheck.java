@@ -58,6 +58,9 @@ final class FileCheck {
   }
 
   void run(Inspection servers) throws InterruptedException {
+    List<ConnectorState> deployed = deployed(servers.worker());
+    Topology topology =
+        new Topology(deployed, entries.stream().map(ConnectorFile.Entry::connector).toList());
     List<ConnectorState> readable = new ArrayList<>();
     for (ConnectorFile.Entry entry : entries) {
       ConnectorState connector = entry.connector();
@@ -73,6 +76,7 @@ final class FileCheck {
           config.put(SourceWarnings.CHECK_JMX, "true");
         }
         problems.addAll(validate(servers.worker(), config));
+        problems.addAll(topology.warnings(connector));
         readable.add(connector);
       }
     }
@@ -86,24 +90,32 @@ final class FileCheck {
       if (mismatch.isPresent()) {
         unchecked.add("Its topics were not checked. " + mismatch.get());
       } else {
-        checkTopics(servers.worker(), kafka, readable);
+        checkTopics(kafka, readable, deployed);
       }
     } catch (BrokerException e) {
       unchecked.add("Its topics were not checked. " + kafka.explain(e));
     }
   }
 
-  private void checkTopics(Worker worker, KafkaSession kafka, List<ConnectorState> connectors)
+  private List<ConnectorState> deployed(Worker worker) throws InterruptedException {
+    try {
+      return BridgeStatus.of(worker, null).connectors();
+    } catch (CommandFailure e) {
+      unchecked.add(
+          "Whether another connector creates its topics or uses its queues is unknown. "
+              + e.getMessage());
+      return List.of();
+    }
+  }
+
+  private void checkTopics(
+      KafkaSession kafka, List<ConnectorState> connectors, List<ConnectorState> deployed)
       throws BrokerException, InterruptedException {
     Set<String> named = new TreeSet<>();
     connectors.forEach(connector -> named.addAll(TopicProblems.topicsOf(connector)));
     OffsetSnapshot topics = OffsetSnapshot.take(kafka, named, Set.of());
     List<ConnectorState> neighbours = new ArrayList<>(connectors);
-    try {
-      neighbours.addAll(BridgeStatus.of(worker, null).connectors());
-    } catch (CommandFailure e) {
-      unchecked.add("Whether another connector creates its topics is unknown. " + e.getMessage());
-    }
+    neighbours.addAll(deployed);
     TopicProblems rules = new TopicProblems(kafka, kafka.topics(), topics, neighbours);
     for (ConnectorState connector : connectors) {
       List<Problem> found = new ArrayList<>(rules.all(connector));
