@@ -85,7 +85,11 @@ class CommandLineIT {
         " --topic orders --set message.format=babelqueue --set validate.connection.timeout.ms=60000 --address %s:%d"
             .formatted(redis.host(), redis.port());
     cli.run("init source redis --queue in -o source.json" + common).exits(0);
-    cli.run("init sink redis --queue out -o sink.json" + common).exits(0);
+    // One topic for the dead letters of both, so that each command meets both formats.
+    cli.run(
+            "init sink redis --queue out -o sink.json --set errors.deadletterqueue.topic.name=orders.dlq"
+                + common)
+        .exits(0);
     assertThat(cli.run("check source.json").exits(0).out()).isEqualTo("source.json: no problems\n");
     assertThat(cli.run("check sink.json").exits(1).out()).contains("Kafka has no topic orders");
     kafka.createTopic("orders", 1, Map.of());

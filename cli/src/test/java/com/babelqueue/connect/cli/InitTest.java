@@ -55,7 +55,7 @@ class InitTest {
               .exits(0)
               .json();
       assertThat(own.toString())
-          .doesNotContain("orders", "localhost")
+          .doesNotContain("orders", "shipping", "localhost")
           .containsOnlyOnce("\"jobs\"")
           .contains("\"work\"");
       assertThat(own.path("config").properties())
@@ -63,6 +63,17 @@ class InitTest {
           .singleElement()
           .matches(setting -> setting.getKey().matches(".*\\.(uri|url|endpoint|string|ports)"));
     }
+  }
+
+  @Test
+  void warnsOfASinkWhoseQueueIsNamedAfterItsTopic() {
+    Run run = InProcess.piped("init", "sink", "redis", "--topic", "jobs").exits(0);
+
+    assertThat(run.json().path("config").path("redis.queue").asText()).isEqualTo("jobs");
+    assertThat(run.err()).contains("loop");
+    assertThat(InProcess.piped("init", "sink", "redis").err()).isEmpty();
+    assertThat(InProcess.piped("init", "sink", "redis", "--topic", "a", "--queue", "b").err())
+        .doesNotContain("loop");
   }
 
   @Test

@@ -123,11 +123,11 @@ class SecuredSetupIT {
     deadLetterWithARenewedAuthority();
 
     assertThat(page.through("dlq redrive")).contains("1 dead letter waiting", "Redrove 1");
-    assertThat(read("orders.dlq", 2)).containsExactly(POISON, POISON);
+    assertThat(read("orders.sink.dlq", 2)).containsExactly(POISON, POISON);
     page.through("apply redrive.json");
     // Without access to the ledger, it would return the first dead letter again.
-    assertThat(read("orders.dlq", 3)).hasSize(3);
-    assertThat(read("_orders.dlq.redriven", 1)).isNotEmpty();
+    assertThat(read("orders.sink.dlq", 3)).hasSize(3);
+    assertThat(read("_orders.sink.dlq.redriven", 1)).isNotEmpty();
 
     page.through("resetpass");
     assertThat(page.isAtEnd()).isTrue();
@@ -167,7 +167,7 @@ class SecuredSetupIT {
       Await.until("the sink blames its trust store", LIMIT, () -> !log.lines().isEmpty());
     }
     Files.copy(trusted.resolveSibling("ca.pem"), trusted, StandardCopyOption.REPLACE_EXISTING);
-    assertThat(read("orders.dlq", 1)).hasSize(1);
+    assertThat(read("orders.sink.dlq", 1)).hasSize(1);
   }
 
   /** Ends all connections, so that each old password is refused. */
@@ -181,7 +181,7 @@ class SecuredSetupIT {
       redis.run(Command.CLIENT, "KILL", "USER", "store");
       assertFlows(2);
       sendPoison();
-      assertThat(read("orders.dlq", 4)).hasSize(4);
+      assertThat(read("orders.sink.dlq", 4)).hasSize(4);
       lines = log.lines();
     }
     assertThat(lines)

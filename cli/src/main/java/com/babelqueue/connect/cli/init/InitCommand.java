@@ -48,13 +48,16 @@ import picocli.CommandLine.Spec;
       "",
       "Examples:",
       "  babelqueue-connect init source sqs --queue orders --region us-east-1",
-      "  babelqueue-connect init sink rabbitmq --topic orders -o orders-sink.json",
+      "  babelqueue-connect init sink rabbitmq --topic orders --queue shipping",
       "  babelqueue-connect init source redis --queue jobs --format strimzi",
       "  babelqueue-connect init --from old.json --worker-config worker.properties"
     })
 public final class InitCommand implements Callable<Integer> {
-  /** What the examples call their queue and their topic. */
+  /** What the examples call their topic, and the queue that a source reads. */
   private static final String EXAMPLE = "orders";
+
+  /** The queue that their sinks write. */
+  private static final String EXAMPLE_DESTINATION = "shipping";
 
   private static final Pattern REGION = Pattern.compile("[.:/]([a-z]{2,4}(?:-[a-z]+)+-\\d)[.:]");
   private static final String EXACTLY_ONCE = "exactly.once.support";
@@ -232,7 +235,9 @@ public final class InitCommand implements Callable<Integer> {
           spec.commandLine(),
           "--exactly-once is for sources; for a sink use --set delivery.guarantee=...");
     }
-    Map<String, String> config = config(queueName, topicName);
+    Map<String, String> config =
+        config(queue == null && topic == null ? exampleQueue() : queueName, topicName);
+    warnOfLoop(config, queueName, topicName);
     String subject = topicName.contains("${") ? shortName(queueName) : topicName;
     if (name == null && queue != null && topic != null && !queue.equals(topic)) {
       context
@@ -265,6 +270,24 @@ public final class InitCommand implements Callable<Integer> {
     return 0;
   }
 
+  private String exampleQueue() {
+    return direction == Direction.source ? EXAMPLE : EXAMPLE_DESTINATION;
+  }
+
+  /** A source that is also given only one name has the same queue and topic. */
+  private void warnOfLoop(Map<String, String> config, String queueName, String topicName) {
+    boolean writesIt =
+        config.keySet().stream()
+            .anyMatch(key -> key.startsWith(broker + ".") && queueName.equals(config.get(key)));
+    if (direction == Direction.sink && (queue == null || topic == null) && writesIt) {
+      context
+          .terminal()
+          .note(
+              "The sink sends topic %s to queue %s. If a source reads that queue into that topic, messages loop: give both --topic and --queue."
+                  .formatted(topicName, queueName));
+    }
+  }
+
   private static String first(String names) {
     return names.split(",", -1)[0].strip();
   }
@@ -278,7 +301,7 @@ public final class InitCommand implements Callable<Integer> {
     // An example begins its broker's settings with the address, and names one queue.
     List<String> own =
         config.keySet().stream().filter(key -> key.startsWith(broker + ".")).toList();
-    own.forEach(key -> config.replace(key, EXAMPLE, queueName));
+    own.forEach(key -> config.replace(key, exampleQueue(), queueName));
     if (address != null) {
       String key = addressKey(address, own.get(0));
       if (broker != Broker.sqs && !key.equals(own.get(0))) {

@@ -298,7 +298,8 @@ class DocumentationTest {
   /** The advice of docs/delivery.md and docs/tuning.md. */
   @Test
   void everyCompleteConnectorFollowsOurAdvice() throws IOException {
-    Pattern connector = Pattern.compile("(?s)\"connector.class\": \"com.babelqueue.*?\\n\\s*}");
+    Pattern connector =
+        Pattern.compile("(?s)\"connector.class\": \"(com.babelqueue|\\w+\").*?\\n\\s*}");
     List<String> connectors = new ArrayList<>();
     for (String path : List.of("README.md", "docs", "config-examples")) {
       for (Path file : texts(Path.of(System.getProperty("babelqueue.root"), path))) {
@@ -314,9 +315,14 @@ class DocumentationTest {
 
   private static void assertSafe(String connector) {
     assertThat(connector)
-        .contains("\"key.converter\"", "\"value.converter\"", "\"header.converter\"")
+        .contains("\"value.converter\"", "\"header.converter\"")
         .doesNotContainPattern("override.batch.size\": \"(?!65536)");
-    if (connector.contains("connect.sink.") && !connector.contains("ReinjectSink")) {
+    boolean sink = connector.contains("SinkConnector");
+    // Only a source whose records have no key can leave that to the worker's converter.
+    if (sink || connector.contains("\"kafka.key\"") || connector.contains("\"transforms\"")) {
+      assertThat(connector).contains("\"key.converter\"");
+    }
+    if (sink && !connector.contains("ReinjectSink")) {
       // Otherwise it delivers the aborted records of an exactly-once source.
       assertThat(connector).contains("read_committed");
       if (connector.contains("\"errors.tolerance\": \"all\"")) {

@@ -18,6 +18,9 @@ import java.util.stream.Collectors;
 final class Act implements AutoCloseable {
   private static final String YOURS = "(yours)";
 
+  /** The queue that the examples of sinks write. */
+  private static final String EXAMPLE_QUEUE = "shipping";
+
   private final SceneModule module;
   private final ConnectorFile example;
   // A person's own file, where it takes the example's place.
@@ -131,14 +134,20 @@ final class Act implements AutoCloseable {
   }
 
   /**
-   * Returns the example of the sink with the broker's address in it.
+   * Returns the example of the sink with the broker's address and the scene's queue in it.
    *
    * @param topic what it reads
    */
   ConnectorFile sink(String topic) {
     ConnectorFile sink = ConnectorFile.read(module.sinkExample());
+    String queueSetting =
+        sink.config().keySet().stream()
+            .filter(key -> EXAMPLE_QUEUE.equals(sink.config().get(key)))
+            .findFirst()
+            .orElseThrow();
     return sink.addressed(SceneMain.settings(ready), sink)
         .connector()
+        .with(queueSetting, ready.text("queue"))
         .with("topics", topic)
         // The example is for a cluster; this Kafka is alone.
         .with("errors.deadletterqueue.topic.replication.factor", "1");

@@ -27,6 +27,7 @@ final class ReadmeBridge implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Pattern CONNECTOR = Pattern.compile("(?s)```json\\n(\\{\\s*\"name\".*?)```");
   private static final String QUEUE = "orders";
+  private static final String DESTINATION = "shipping";
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private final String readme;
@@ -41,7 +42,7 @@ final class ReadmeBridge implements AutoCloseable {
             Path.of(System.getProperty("babelqueue.root"), "docs/reference/contract.md"));
     envelope = contract.split("```(json)?", -1)[1].strip();
     from.createQueue(QUEUE);
-    to.createQueue(QUEUE);
+    to.createQueue(DESTINATION);
   }
 
   /**
@@ -176,7 +177,7 @@ final class ReadmeBridge implements AutoCloseable {
   }
 
   List<NativeMessage> take(int count, Duration limit) throws Exception {
-    return to.take(QUEUE, count, limit);
+    return to.take(DESTINATION, count, limit);
   }
 
   @Override
@@ -216,6 +217,8 @@ final class ReadmeBridge implements AutoCloseable {
   }
 
   Map<String, String> sinkOf(String name) throws IOException {
-    return settings(connector(1).replace("orders", name), to.connection(to.address()));
+    return settings(
+        connector(1).replace("orders", name).replace(DESTINATION, name),
+        to.connection(to.address()));
   }
 }

@@ -35,6 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class PluginContract {
   private static final String QUEUE = "orders";
+
+  /** The queue that the sink examples write. */
+  private static final String DESTINATION = "shipping";
+
   private static final String DEAD_LETTERS = ".dlq";
   private static final String ORDINARY = "no envelope";
 
@@ -127,7 +131,8 @@ abstract class PluginContract {
       assertThat(run(example.name(), example.settings(), QUEUE, 2))
           .containsExactlyInAnyOrder(ORDINARY, Envelopes.of(5));
     }
-    envelopesOnly.replaceAll((key, value) -> value.replace(QUEUE, "envelopes"));
+    envelopesOnly.replaceAll(
+        (key, value) -> value.replace(QUEUE, "envelopes").replace(DESTINATION, "envelopes"));
     assertThat(run("envelopes", envelopesOnly, "envelopes", 1)).containsExactly(Envelopes.of(5));
   }
 
@@ -190,7 +195,8 @@ abstract class PluginContract {
       throws Exception {
     // All that differs from the file is where this machine's broker is.
     settings.putAll(broker().connection(broker().address()));
-    broker().createQueue(queue);
+    String destination = settings.containsValue(DESTINATION) ? DESTINATION : queue;
+    broker().createQueue(destination);
     prepareKafka(
         queue, settings.getOrDefault("errors.deadletterqueue.topic.name", queue + DEAD_LETTERS));
     send(queue, ORDINARY);
@@ -199,7 +205,7 @@ abstract class PluginContract {
     assertThat(errors(settings)).isEmpty();
     fixture.rest().put(connector, settings);
 
-    List<String> arrived = take(queue, count);
+    List<String> arrived = take(destination, count);
     fixture.rest().delete(connector);
     return arrived;
   }
