@@ -362,7 +362,9 @@ class CommandLineIT {
 
     try (LogWarnings log = LogWarnings.collect()) {
       worker.rest().put("narrow", source);
-      redis.send("narrow", List.of("x".repeat(120_000), "small"));
+      // A record of a few bytes would join the large one's batch, which Kafka's producer never
+      // splits.
+      redis.send("narrow", List.of("x".repeat(120_000), "y".repeat(200)));
       Await.until("the dead letter has its parts", LIMIT, () -> all("narrow.dlq").size() == 3);
       Await.until("the queue is empty", LIMIT, () -> redis.unsettled("narrow") == 0);
       worker.rest().delete("narrow");
