@@ -70,3 +70,150 @@ tests:
               summary: mails wrote dead letters
               description: Their headers say why. docs/dead-letters.md tells how to bring them back.
       - {eval_time: 40m, alertname: BabelQueueDeadLetters}
+  # One case for each value of the metric Stall, named after it. The fault begins at 0 s. StatusIT holds
+  # real tasks and status against these.
+  - name: none
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_stall{direction="sink",connector="c",task="0",cause="none"}', values: '1x120'}
+      - {series: 'babelqueue_intake{direction="sink",connector="c",task="0",state="starting"}', values: '1x120'}
+    promql_expr_test:
+      - expr: &firing 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 2m
+        exp_samples: []
+  - name: blocked
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_stall{direction="sink",connector="c",task="0",cause="blocked"}', values: '_x2 1x120'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 1m
+        exp_samples: [{labels: '{alertname="BabelQueueStalled"}', value: 1}]
+  - name: dropping
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_stall{direction="source",connector="c",task="0",cause="dropping"}', values: '_x2 1x120'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: [{labels: '{alertname="BabelQueueStalled"}', value: 1}]
+  - name: delivers nothing
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_stall{direction="source",connector="c",task="0",cause="delivers nothing"}', values: '_x2 1x120'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: [{labels: '{alertname="BabelQueueStalled"}', value: 1}]
+  - name: held
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_stall{direction="source",connector="c",task="0",cause="held"}', values: '_x2 1x120'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: [{labels: '{alertname="BabelQueueStalled"}', value: 1}]
+  - name: not receiving
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_stall{direction="source",connector="c",task="0",cause="not receiving"}', values: '_x6 1x120'}
+      - {series: 'babelqueue_queue_depth{direction="source",connector="c",task="0",queue="q"}', values: '1x120'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: [{labels: '{alertname="BabelQueueStalled"}', value: 1}]
+  - name: no connection
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_stall{direction="sink",connector="c",task="0",cause="no connection"}', values: '_x2 1x120'}
+      - {series: 'babelqueue_intake{direction="sink",connector="c",task="0",state="broker away"}', values: '1x120'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: [{labels: '{alertname="BabelQueueBrokerAway"}', value: 1}]
+  - name: awaits kafka
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_stall{direction="source",connector="c",task="0",cause="awaits kafka"}', values: '_x2 1x120'}
+      - {series: 'babelqueue_silent_topic{direction="source",connector="c",task="0",topic="t"}', values: '_x7 1x120'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: [{labels: '{alertname="BabelQueueTopicSilent"}', value: 1}]
+  - name: unreadable queue
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_stall{direction="source",connector="c",task="0",cause="unreadable queue"}', values: '_x2 1x120'}
+      - {series: 'babelqueue_unreadable_queues{direction="source",connector="c",task="0"}', values: '1x120'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: [{labels: '{alertname="BabelQueueQueueUnreadable"}', value: 1}]
+  - name: failed
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_stall{direction="sink",connector="c",task="0",cause="failed"}', values: '_x2 1x120'}
+      - {series: 'kafka_connect_tasks{connector="c",state="failed"}', values: '1x120'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: [{labels: '{alertname="BabelQueueTaskFailed"}', value: 1}]
+  - name: a paused connector
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_stall{direction="sink",connector="c",task="0",cause="blocked"}', values: '_x2 1x120'}
+      - {series: 'babelqueue_intake{direction="sink",connector="c",task="0",state="broker away"}', values: '1x120'}
+      - {series: 'kafka_connect_tasks{connector="c",state="paused"}', values: '1x120'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: []
+  - name: a rate-limited sink
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_stall{direction="sink",connector="c",task="0",cause="none"}', values: '1x120'}
+      - {series: 'babelqueue_oldest_in_flight_seconds{direction="sink",connector="c",task="0"}', values: '900x120'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: []
+  - name: a held message while others flow
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_stall{direction="source",connector="c",task="0",cause="held"}', values: '_x2 1x120'}
+      - {series: 'babelqueue_acknowledged_total{direction="source",connector="c",task="0"}', values: '0+5x120'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: []
+  - name: a task that stands by
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_stall{direction="source",connector="c",task="0",cause="not receiving"}', values: '_x2 1x120'}
+      - {series: 'babelqueue_queue_depth{direction="source",connector="c",task="0",queue="q"}', values: '1x120'}
+      - {series: 'babelqueue_stall{direction="source",connector="c",task="1",cause="none"}', values: '1x120'}
+      - {series: 'babelqueue_queue_depth{direction="source",connector="c",task="1",queue="q"}', values: '1x120'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: []
+  - name: a deferred message
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_stall{direction="source",connector="c",task="0",cause="none"}', values: '1x120'}
+      - {series: 'babelqueue_queue_depth{direction="source",connector="c",task="0",queue="q"}', values: '1x120'}
+      - {series: 'babelqueue_seconds_since_last_receive{direction="source",connector="c",task="0"}', values: '0+15x120'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: []
+  - name: a source that flows too slowly
+    interval: 15s
+    input_series:
+      - {series: 'babelqueue_stall{direction="source",connector="c",task="0",cause="none"}', values: '1x120'}
+      - {series: 'babelqueue_queue_depth{direction="source",connector="c",task="0",queue="q"}', values: '1x120'}
+      - {series: 'babelqueue_seconds_since_last_receive{direction="source",connector="c",task="0"}', values: '1x120'}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="BabelQueueSourceBehind"}', value: 1}]

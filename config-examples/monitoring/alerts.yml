@@ -4,14 +4,18 @@ groups:
     rules:
       # Nobody has to do anything on the connector's side: it goes on by itself when the broker is back.
       - alert: BabelQueueBrokerAway
-        expr: max by (direction, connector) (babelqueue_intake{state="broker away"}) == 1
+        expr: |
+          max by (direction, connector) (babelqueue_intake{state="broker away"}) == 1
+            unless on (connector) kafka_connect_tasks{state="paused"} > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.connector }} cannot reach its broker"
           description: "Nothing is lost: messages wait where they are. The worker's log has the reason, and so has LastFailure over JMX."
       - alert: BabelQueueTopicSilent
-        expr: max by (connector, topic) (babelqueue_silent_topic) == 1
+        expr: |
+          max by (connector, topic) (babelqueue_silent_topic) == 1
+            unless on (connector) kafka_connect_tasks{state="paused"} > 0
         labels: {severity: critical}
         annotations:
           summary: "Topic {{ $labels.topic }} takes nothing from {{ $labels.connector }}"
@@ -23,10 +27,27 @@ groups:
         annotations:
           summary: "A task of {{ $labels.connector }} has failed and does not go on by itself"
           description: "GET /connectors/{{ $labels.connector }}/status names the setting to change; then restart the task."
-      # While the broker or the topic is away the alerts above have said so.
+      # Each stall without an alert of its own. As for status, a held message is none while others flow,
+      # and neither is a task that stands by while another reads its queue.
+      - alert: BabelQueueStalled
+        expr: |
+          max by (direction, connector, cause) (
+            babelqueue_stall{cause!~"none|failed|no connection|awaits kafka|unreadable queue|held|not receiving"}
+            or babelqueue_stall{cause="held"} unless on (connector) rate(babelqueue_acknowledged_total[2m]) > 0
+            or babelqueue_stall{cause="not receiving"} unless on (connector, task) (
+              babelqueue_queue_depth and on (connector, queue) (
+                babelqueue_queue_depth and on (connector, task) babelqueue_stall{cause="none"})))
+            unless on (connector) kafka_connect_tasks{state="paused"} > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.connector }} is stalled: {{ $labels.cause }}"
+          description: "status and the worker's log have the details."
+      # While the broker or the topic is away the alerts above have said so. Under a rate limit a healthy sink's records get old.
       - alert: BabelQueueMessagesStuck
         expr: |
-          max by (direction, connector) (babelqueue_oldest_in_flight_seconds) > 600
+          max by (direction, connector) (babelqueue_oldest_in_flight_seconds
+              unless on (connector, task) babelqueue_stall{direction="sink",cause="none"}) > 600
             unless on (connector) max by (connector) (babelqueue_intake{state=~"broker away|failed"}) == 1
             unless on (connector) kafka_connect_tasks{state="paused"} > 0
             unless on (connector) max by (connector) (babelqueue_silent_topic) == 1
@@ -47,9 +68,11 @@ groups:
           summary: "{{ $labels.connector }} wrote dead letters"
           description: "Their headers say why. docs/dead-letters.md tells how to bring them back."
       # last_over_time keeps one missed scrape or lookup from starting the ten minutes again.
+      # What an idle, healthy task leaves is no backlog: Service Bus counts deferred messages.
       - alert: BabelQueueSourceBehind
         expr: |
-          max by (connector, queue) (last_over_time(babelqueue_queue_depth[2m]))
+          max by (connector, queue) (last_over_time(babelqueue_queue_depth[2m])
+              unless on (connector, task) (babelqueue_stall{cause="none"} and on (connector, task) babelqueue_seconds_since_last_receive > 300))
             >= max by (connector, queue) (last_over_time(babelqueue_queue_depth[2m] offset 5m)) > 0
             unless on (connector) kafka_connect_tasks{state="paused"} > 0
         for: 10m
@@ -58,7 +81,9 @@ groups:
           summary: "The backlog of {{ $labels.queue }} does not shrink"
           description: "Run status for {{ $labels.connector }}. If it flows, see docs/operations.md for how to scale it."
       - alert: BabelQueueQueueUnreadable
-        expr: max by (connector) (babelqueue_unreadable_queues) > 0
+        expr: |
+          max by (connector) (babelqueue_unreadable_queues) > 0
+            unless on (connector) kafka_connect_tasks{state="paused"} > 0
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -17,6 +17,13 @@ rules:
     type: GAUGE
     value: 1
     labels: {direction: "$1", connector: "$2", task: "$3", state: "$4"}
+  - pattern: "babelqueue.connect<type=(source|sink)-task, connector=(.+), task=(\\d+)><>stall: (.+)"
+    attrNameSnakeCase: true
+    name: babelqueue_stall
+    help: Why a task's messages do not move, or none
+    type: GAUGE
+    value: 1
+    labels: {direction: "$1", connector: "$2", task: "$3", cause: "$4"}
   - pattern: "babelqueue.connect<type=(source|sink)-task, connector=(.+), task=(\\d+)><>silent_topic: (.+)"
     attrNameSnakeCase: true
     name: babelqueue_silent_topic
@@ -24,7 +31,7 @@ rules:
     type: GAUGE
     value: 1
     labels: {direction: "$1", connector: "$2", task: "$3", topic: "$4"}
-  - pattern: "babelqueue.connect<type=(source|sink)-task, connector=(.+), task=(\\d+)><>(connected|in_flight_messages|in_flight_bytes|max_in_flight_messages|max_in_flight_bytes|messages_in_doubt|seconds_since_last_receive|oldest_in_flight_seconds|waiting_messages|highest_delivery_count|unreadable_queues|latest_message_age_seconds):"
+  - pattern: "babelqueue.connect<type=(source|sink)-task, connector=(.+), task=(\\d+)><>(connected|in_flight_messages|in_flight_bytes|max_in_flight_messages|max_in_flight_bytes|messages_in_doubt|seconds_since_last_receive|oldest_in_flight_seconds|waiting_messages|buffered_records|highest_delivery_count|unreadable_queues|latest_message_age_seconds):"
     attrNameSnakeCase: true
     name: babelqueue_$4
     type: GAUGE

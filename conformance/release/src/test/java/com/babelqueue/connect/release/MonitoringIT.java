@@ -101,6 +101,7 @@ class MonitoringIT {
               return !prometheus.query("(" + query + ") >= 0").isEmpty();
             });
       }
+      assertThat(prometheus.query("babelqueue_buffered_records")).isNotEmpty();
       assertThat(prometheus.query("count_over_time(ALERTS{alertstate=\"firing\"}[1h])")).isEmpty();
 
       proxy.refuse();
@@ -108,6 +109,7 @@ class MonitoringIT {
       awaitAlerts(prometheus, bridge, "BabelQueueBrokerAway orders-from-sqs");
       assertThat(prometheus.query("babelqueue_connected == 0")).hasSize(1);
 
+      assertThat(prometheus.query("babelqueue_stall{cause=\"no connection\"}")).hasSize(1);
       proxy.accept();
       awaitAlerts(prometheus, bridge);
       if (Boolean.getBoolean("babelqueue.docs.write")) {
