@@ -11,12 +11,14 @@ import com.babelqueue.connect.harness.HarnessException;
 import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.harness.PluginJar;
+import com.babelqueue.connect.harness.TaskCounters;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TopicReader;
 import com.babelqueue.connect.harness.WorkerSettings;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +36,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -258,6 +261,134 @@ class StatusIT {
     struck.forEach(Bridge::assertNothingIsLost);
 
     assertNamesAKafkaThatIsDown();
+  }
+
+  @Test
+  void metricAlertAndStatusAgree() throws Exception {
+    Map<String, String> expected = new TreeMap<>();
+    for (String type : List.of("-source", "-sink")) {
+      expected.put(new Bridge("new" + type).start().name, "none, no alert, idle");
+      expected.put(new Bridge("paused" + type).start().name, "none, no alert, paused");
+      worker.rest().awaitRunning("paused" + type, 1, LIMIT);
+      worker.rest().pause("paused" + type);
+      Bridge down = new Bridge("down" + type).with("validate.connection", "false");
+      down.proxy.refuse();
+      expected.put(down.start().name, "no connection, BrokerAway, stalled");
+      Bridge poisoned = new Bridge("poisoned" + type).start();
+      for (int i = 0; i < 10; i++) {
+        poisoned.send("poison");
+      }
+      expected.put(poisoned.name, "delivers nothing, Stalled, stalled");
+    }
+    new Bridge("large-source")
+        .with("max.record.bytes", "3000")
+        .start()
+        .send(ENVELOPE + " ".repeat(3_000));
+    expected.put("large-source", "held, Stalled, stalled");
+    new Bridge("lost-source").with("kafka.topic", "${queue}-missing").start().send(ENVELOPE);
+    expected.put("lost-source", "awaits kafka, TopicSilent, stalled");
+    redis.run(Command.SET, "no-list", "text");
+    new Bridge("partial-source")
+        .with("redis.queues", "partial-source,no-list")
+        .with("validate.connection", "false")
+        .start();
+    expected.put("partial-source", "unreadable queue, QueueUnreadable, stalled");
+    Bridge failing = new Bridge("failing-source").with("poison.policy", "fail").start();
+    worker.rest().mayFail(failing.name);
+    failing.send("poison");
+    expected.put("failing-source", "failed, TaskFailed, stalled");
+    expected.put(startRateLimitedSink().name, "none, no alert, flowing");
+    // Last, so that the rate limit has held partitions back for as long as a stall takes.
+    Bridge full = new Bridge("queue-full-again-sink").start();
+    expected.put(full.name, "blocked, Stalled, stalled");
+    try {
+      fillRedis(full);
+      awaitAgreement(expected);
+      assertThat(full.metric("BufferedRecords")).isEqualTo(1L);
+    } finally {
+      smallRedis.run(Command.CONFIG, "SET", "maxmemory", "0");
+      kafka.createTopic("lost-source-missing", 1, Map.of());
+    }
+  }
+
+  private Bridge startRateLimitedSink() throws Exception {
+    kafka.createTopic("six", 6, Map.of());
+    kafka.createTopic("six.dlq", 1, Map.of());
+    try (KafkaProducer<byte[], byte[]> producer = Installation.producer(kafka, "none")) {
+      for (int i = 0; i < 6 * 150; i++) {
+        var unused =
+            producer.send(new ProducerRecord<>("six", i % 6, null, ENVELOPE.getBytes(UTF_8)));
+      }
+    }
+    return new Bridge("limited-sink")
+        .with("topics", "six")
+        .with("max.messages.per.second", "2")
+        .start();
+  }
+
+  /** The alert is the one that promtool proves for the metric's value, in {@code MonitoringIT}. */
+  private void awaitAgreement(Map<String, String> expected) throws IOException {
+    Path cases =
+        Path.of(
+            System.getProperty("babelqueue.root"), "config-examples/monitoring/alerts.test.yml");
+    Map<Object, String> alerts = new HashMap<>();
+    for (JsonNode one : new YAMLMapper().readTree(cases.toFile()).path("tests")) {
+      String labels = one.at("/promql_expr_test/0/exp_samples/0/labels").asText("no alert");
+      alerts.put(one.path("name").asText(), labels.replaceFirst(".*BabelQueue(\\w+).*", "$1"));
+    }
+    Await.until(
+        "metric, alert and status agree",
+        LIMIT,
+        () -> {
+          Map<String, String> seen = new TreeMap<>();
+          for (Bridge bridge : bridges) {
+            Object stall = bridge.metric("Stall");
+            seen.put(bridge.name, stall + ", " + alerts.get(stall) + ", ");
+          }
+          if (seen.keySet().stream()
+              .allMatch(name -> expected.get(name).startsWith(seen.get(name)))) {
+            for (JsonNode one : cli.run("status --json").json().path("connectors")) {
+              seen.merge(one.path("name").asText(), one.path("flow").asText(), String::concat);
+            }
+          }
+          if (!seen.equals(expected)) {
+            throw new IOException("seen: " + seen);
+          }
+          return true;
+        });
+  }
+
+  @Test
+  void countsDeadLettersBehindRoutersOrSaysThatItCannot() throws Exception {
+    String routers = "org.apache.kafka.connect.transforms.";
+    new Bridge("dated-source").with("transforms.r.type", routers + "TimestampRouter");
+    for (String name : List.of("renamed-source", "unknowable-source")) {
+      new Bridge(name)
+          .with("transforms.r.type", routers + "RegexRouter")
+          .with("transforms.r.regex", "(.+)")
+          .with("transforms.r.replacement", "$1-v2");
+    }
+    bridges.get(2).with("kafka.topic", "${queue}");
+    for (Bridge bridge : bridges) {
+      bridge
+          .with("transforms", "r")
+          .with("topic.creation.default.partitions", "1")
+          .with("topic.creation.default.replication.factor", "1")
+          .start()
+          .send("poison");
+    }
+
+    Await.until(
+        "status counts them",
+        LIMIT,
+        () -> {
+          String table = cli.run("status").out();
+          if (!table.matches(
+              "(?s).*dated-source[^\\n]* 1 +idle.*renamed-source[^\\n]* 1 +idle.*unknowable-source[^\\n]* unknown +idle.*")) {
+            throw new IOException(table);
+          }
+          return true;
+        });
   }
 
   /** The last state, since it strikes all connectors. */
@@ -577,6 +708,15 @@ class StatusIT {
         settings.put("kafka.bootstrap.servers", kafka.bootstrapServers());
       }
       bridges.add(this);
+    }
+
+    Bridge with(String key, String value) {
+      settings.put(key, value);
+      return this;
+    }
+
+    Object metric(String attribute) {
+      return (isSource() ? TaskCounters.of(name) : TaskCounters.ofSink(name)).get(attribute);
     }
 
     Bridge start() {

@@ -42,6 +42,9 @@ final class BridgeStatus {
   /** The sinks with records in a partition that no task reads. */
   private final Set<String> unread = new HashSet<>();
 
+  /** The sources whose topics the worker does not track. */
+  private final Set<String> untracked = new HashSet<>();
+
   private final Map<String, Set<String>> deadLetterTopics = new HashMap<>();
   private final Map<String, DeadLetterBacklog> backlogs = new TreeMap<>();
   private final Set<String> errors = new LinkedHashSet<>();
@@ -190,7 +193,11 @@ final class BridgeStatus {
           backlogs.put(topic, DeadLetterBacklog.of(kafka, topic));
         }
       }
-      deadLetterTopics.put(connector.name(), topics);
+      boolean found =
+          backlogs().stream().anyMatch(one -> topics.contains(one.topic()) && one.count() > 0);
+      if (found || connector.knowsDeadLetterTopics(!untracked.contains(connector.name()))) {
+        deadLetterTopics.put(connector.name(), topics);
+      }
     } catch (BrokerException e) {
       if (e.isRetriable()) {
         throw e;
@@ -254,19 +261,20 @@ final class BridgeStatus {
   }
 
   /** Empty where the worker does not track them. */
-  private static Set<String> usedTopics(Worker worker, ConnectorState connector)
+  private Set<String> usedTopics(Worker worker, ConnectorState connector)
       throws InterruptedException {
     if (!connector.hasDynamicTopics()) {
       return Set.of();
     }
     try {
-      JsonNode body = worker.find(Worker.connector(connector.name()) + "/topics").body();
+      JsonNode body = worker.get(Worker.connector(connector.name()) + "/topics");
       return body.path(connector.name())
           .path("topics")
           .valueStream()
           .map(JsonNode::asText)
           .collect(Collectors.toSet());
     } catch (CommandFailure e) {
+      untracked.add(connector.name());
       return Set.of();
     }
   }
@@ -280,7 +288,11 @@ final class BridgeStatus {
     return lags.get(connector.name());
   }
 
-  /** Null where Kafka was not asked. */
+  boolean hasKafkaResponded() {
+    return !movements.isEmpty();
+  }
+
+  /** Null where Kafka was not asked, or their topics are unknown. */
   @Nullable List<DeadLetterBacklog> deadLetters(ConnectorState connector) {
     Set<String> topics = deadLetterTopics.get(connector.name());
     return topics == null

@@ -261,8 +261,7 @@ record ConnectorState(String name, JsonNode status, Map<String, String> config) 
 
   /** Whether only the worker knows all the topics that a source writes. */
   boolean hasDynamicTopics() {
-    return isSource()
-        && (!namedTopics().containsValue(TOPIC) || deadLetterTopic(setting(TOPIC)).contains("${"));
+    return isSource() && (!namedTopics().containsValue(TOPIC) || hasDynamicDeadLetters());
   }
 
   /**
@@ -281,12 +280,27 @@ record ConnectorState(String name, JsonNode status, Map<String, String> config) 
     return topics;
   }
 
+  /**
+   * Whether {@link #deadLetterTopics} misses none.
+   *
+   * @param tracked whether the worker has named the topics that it used
+   */
+  boolean knowsDeadLetterTopics(boolean tracked) {
+    return !isSource()
+        || !isOurs()
+        || (new SourceTopics(config).followsAllRouters() && (tracked || !hasDynamicDeadLetters()));
+  }
+
+  private boolean hasDynamicDeadLetters() {
+    return deadLetterTemplates(Set.of()).stream().anyMatch(name -> name.contains("${"));
+  }
+
   private List<String> deadLetterTemplates(Set<String> existing) {
     if (!isOurs() || isReinjector()) {
       return List.of();
     }
     if (isSource()) {
-      return List.of(deadLetterTopic(setting(TOPIC).isEmpty() ? "${topic}" : setting(TOPIC)));
+      return List.copyOf(new SourceTopics(config).deadLetterTemplates());
     }
     return writesToKafka()
         ? topicsRead(existing).stream()

@@ -124,6 +124,7 @@ public final class StatusCommand implements Callable<Integer> {
             ">LAG",
             ">DEAD LETTERS",
             "FLOW");
+    String uncounted = status.hasKafkaResponded() ? "unknown" : "-";
     for (ConnectorState connector : status.connectors()) {
       Long lag = status.lag(connector);
       List<DeadLetterBacklog> backlogs = status.deadLetters(connector);
@@ -145,7 +146,7 @@ public final class StatusCommand implements Callable<Integer> {
           connector.state(),
           running + "/" + connector.tasks().size(),
           lag == null ? "-" : Terminal.number(lag),
-          backlogs == null ? "-" : Terminal.number(dead),
+          backlogs == null ? uncounted : Terminal.number(dead),
           flow.kind().label());
       // A failure has its cause below, and what concerns all connectors is said once.
       if (!flow.detail().isEmpty()

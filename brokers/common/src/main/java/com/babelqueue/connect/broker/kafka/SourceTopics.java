@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -76,6 +77,43 @@ public final class SourceTopics {
     return withoutTarget(named(queues));
   }
 
+  /**
+   * The names that its dead-letter topics can have, with variables such as {@code ${timestamp}}.
+   * They are complete only if {@link #followsAllRouters}.
+   */
+  public Set<String> deadLetterTemplates() {
+    String topic = get(TARGET).isEmpty() ? TOPIC : get(TARGET);
+    Set<String> templates = new TreeSet<>(deadLetters(List.of()));
+    templates.add(template(DEAD_LETTERS, topic));
+    for (Step step : new TransformChain(settings).steps()) {
+      if (step.makesDeadLetters()) {
+        templates.add(template(step.prefix() + "route.topic", topic));
+      }
+      String format = step.get("topic.format", "${topic}-${timestamp}");
+      if (step.name().equals("TimestampRouter") && format.contains(TOPIC)) {
+        templates.addAll(templates.stream().map(name -> format.replace(TOPIC, name)).toList());
+      }
+      topic = step.mayRoute() ? TOPIC : topic;
+    }
+    return templates;
+  }
+
+  /** Whether it is known what each router makes of a dead letter's topic. */
+  public boolean followsAllRouters() {
+    return named(List.of()).containsValue(TARGET)
+        || new TransformChain(settings)
+            .steps().stream()
+                .filter(Step::mayRoute)
+                .allMatch(step -> step.name().matches("TimestampRouter|RouteByUrn"));
+  }
+
+  private String template(String setting, String topic) {
+    return settings
+        .getOrDefault(setting, TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC)
+        .strip()
+        .replace(TOPIC, topic);
+  }
+
   private static Set<String> withoutTarget(Map<String, String> topics) {
     topics.values().removeIf(TARGET::equals);
     return topics.keySet();
@@ -122,8 +160,7 @@ public final class SourceTopics {
   }
 
   private void add(Map<String, String> letters, String setting, String topic, String queue) {
-    String template = settings.getOrDefault(setting, TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC);
-    String name = template.strip().replace(TOPIC, topic).replace(QUEUE, queue);
+    String name = template(setting, topic).replace(QUEUE, queue);
     if (!topic.isEmpty() && TopicTemplate.isLegal(name)) {
       letters.putIfAbsent(name, setting);
     }

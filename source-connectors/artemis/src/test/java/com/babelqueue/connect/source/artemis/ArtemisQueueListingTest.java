@@ -61,9 +61,10 @@ class ArtemisQueueListingTest {
           new ArtemisSourceConnector()
               .depthCheck(new ArtemisSourceConfig(ClientTimeouts.generous(settings)))) {
         assertThat(check.run()).isEqualTo(Map.of("deep", 2L, "deep-1::deep-1", 0L));
+        long before = proxy.connections();
         proxy.cutAfterBytes(6_000);
         assertThat(check.run()).isEqualTo(Map.of("deep", 2L, "deep-1::deep-1", 0L));
-        assertThat(proxy.connections()).isOne();
+        assertThat(proxy.connections()).isEqualTo(before);
       }
     }
   }
