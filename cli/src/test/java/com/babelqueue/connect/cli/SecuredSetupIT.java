@@ -150,6 +150,9 @@ class SecuredSetupIT {
     page.run(
         "kafka-acls.sh $ADMIN --remove --force --allow-principal User:redrive"
             + " --operation Describe --group connect-orders-redrive");
+    page.run(
+        "kafka-acls.sh $ADMIN --remove --force --allow-principal User:redrive"
+            + " --operation Describe --group connect- --resource-pattern-type prefixed");
     try (LogCapture log = LogCapture.of("Grant Describe on that group to the user")) {
       page.run("babelqueue-connect restart orders-redrive");
       assertThat(read("orders", 8)).hasSize(8).endsWith(POISON, POISON, POISON);
