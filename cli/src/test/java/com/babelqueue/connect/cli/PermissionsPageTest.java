@@ -59,6 +59,7 @@ class PermissionsPageTest {
     "RedisSource kafka.topic=a transforms=p transforms.p.type=ParseJson transforms.p.behavior=route transforms.p.route.topic=bad, Write --topic bad",
     "ReinjectSink topics=a.retry.1, Write --operation DescribeConfigs --topic a",
     "ReinjectSink topics=a.retry.1, Write --topic a.return-to. --resource-pattern-type prefixed",
+    "ReinjectSink topics=a.sink.dlq mode=redrive, Write --operation DescribeConfigs --topic a",
     "ReinjectSink topics=a.dlq mode=redrive redrive.sink=shop, Describe --group connect-shop"
   })
   void leavesNothingToAddByHand(String settings, String grant) throws IOException {

@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.kafka.SourceTopics;
 import com.babelqueue.connect.broker.kafka.TopicRules;
 import com.babelqueue.connect.sink.reinject.redrive.Recipients;
+import com.babelqueue.connect.sink.reinject.redrive.RedriveTarget;
 import com.babelqueue.connect.sink.reinject.redrive.TopicLedger;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -153,6 +154,9 @@ final class Acls {
     }
     allow(user, TOPIC, topic, "Describe");
     if (connector.isRedrive()) {
+      if (target.isEmpty() && work.endsWith(RedriveTarget.OF_SINK)) {
+        returnTo(work.substring(0, work.length() - RedriveTarget.OF_SINK.length()));
+      }
       allow(user, TOPIC, TopicLedger.topicOf(topic), "Create", "Read", "Write");
       allow(user, GROUP, connector.group(), "Describe");
       String sink = connector.setting("redrive.sink");

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public record RedriveTarget(
     String topic, Set<String> workTopics, boolean bypass, boolean createdAt) {
   /** How the example sinks name their dead-letter topic, after the topic that they read. */
-  private static final String OF_SINK = ".sink";
+  public static final String OF_SINK = ".sink";
 
   /** What belongs to the delivery that failed. */
   private static final Set<String> OF_DELIVERY =
