@@ -59,7 +59,8 @@ final class DeliveryCheck {
    * Checks an operator's change of offsets.
    *
    * @param offsets null for a partition that is reset
-   * @throws ConnectException if records would be read again and then dropped as duplicates
+   * @throws org.apache.kafka.connect.errors.ConnectException if records would be read again and
+   *     then dropped as duplicates
    */
   static void replay(SinkConfig config, Map<TopicPartition, @Nullable Long> offsets) {
     if (config.delivery() != Delivery.AT_LEAST_ONCE
