@@ -38,7 +38,10 @@ public final class Benchmarks {
           "-XX:Tier4LoadFeedback=1000",
           "-XX:-UseDynamicNumberOfCompilerThreads");
 
-  private static final String ROOT = "babelqueue.root";
+  /** Asks for the whole page, in place of names; as a part, for one broker's rows of it. */
+  public static final String PAGE = "page";
+
+  static final String ROOT = "babelqueue.root";
   private static final int REASON_LINES = 6;
 
   private Benchmarks() {}
@@ -46,26 +49,37 @@ public final class Benchmarks {
   /**
    * Measures what is named, or everything.
    *
-   * @param args the folder to write to; then names, with commas between them; then options, which
-   *     are JMH's for the transforms
+   * @param args the folder to write to; then names, with commas between them, or {@link #PAGE};
+   *     then options, which are JMH's for the transforms
    */
   public static void main(String[] args) throws Exception {
     List<String> words = List.of(args);
     List<String> names = words.size() < 2 ? ALL : List.of(words.get(1).split(",", -1));
-    List<String> options = words.subList(Math.min(2, words.size()), words.size());
+    List<String> options = new ArrayList<>(words.subList(Math.min(2, words.size()), words.size()));
+    Path folder = Path.of(words.get(0));
+    if (names.equals(List.of(PAGE))) {
+      names = ALL.subList(1, ALL.size());
+      options.add(0, "parts=" + PAGE);
+      new ResultsFolder(folder).clear();
+    }
     for (String name : names) {
       if (!ALL.contains(name)) {
         throw new IllegalArgumentException("no such benchmark: " + name + "; there are " + ALL);
       }
     }
-    Path folder = Path.of(words.get(0));
+    Failures failures = new Failures();
     for (String name : names) {
-      if (name.equals("transforms")) {
-        TransformBenchmarks.run(folder, options);
-      } else {
-        measure(name, folder, options);
-      }
+      failures.attempt(
+          name,
+          () -> {
+            if (name.equals("transforms")) {
+              TransformBenchmarks.run(folder, options);
+            } else {
+              measure(name, folder, options);
+            }
+          });
     }
+    failures.check();
   }
 
   /**

@@ -72,19 +72,28 @@ final class MarkdownTables {
     return questions.findValues("machine").stream()
         .map(
             machine ->
-                "%d cores with Java %s, %s"
+                "%d cores%s with Java %s, %s%s"
                     .formatted(
                         machine.path("cores").asInt(),
+                        ifKnown(" of ", machine.path("processor")),
                         machine.path("java").asText().split("[+-]", 2)[0],
-                        machine.path("os").asText()))
+                        machine.path("os").asText(),
+                        ifKnown(", at commit ", machine.path("commit"))))
         .distinct()
         .collect(Collectors.joining(" and on "));
+  }
+
+  private static String ifKnown(String before, JsonNode text) {
+    return text.asText().isEmpty() ? "" : before + text.asText();
   }
 
   private static void table(StringBuilder page, Question question, List<JsonNode> rows) {
     boolean all = question.columns().isEmpty();
     List<Column> columns = new ArrayList<>(all ? everyFigure(rows) : question.columns());
-    columns.add(0, new Column(all ? "Subject" : "Connector", "subject"));
+    columns.add(
+        0,
+        new Column(
+            all ? "Subject" : question == Question.SIZING ? "Broker" : "Connector", "subject"));
     line(page, columns, Column::heading);
     line(page, columns, column -> figure(rows.get(0), column).isNumber() ? "---:" : "---");
     rows.forEach(row -> line(page, columns, column -> cell(row, column)));
@@ -146,6 +155,8 @@ final class MarkdownTables {
   private static String number(double value) {
     double rounded = BigDecimal.valueOf(value).round(DIGITS).doubleValue();
     return String.format(
-        Locale.ROOT, rounded < 1 ? "%.2f" : rounded < 10 ? "%.1f" : "%,.0f", rounded);
+        Locale.ROOT,
+        rounded == 0 ? "%.0f" : rounded < 1 ? "%.2f" : rounded < 10 ? "%.1f" : "%,.0f",
+        rounded);
   }
 }

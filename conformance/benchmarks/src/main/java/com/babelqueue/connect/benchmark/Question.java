@@ -9,11 +9,10 @@ public enum Question {
       "One task with the example's settings",
       """
       The worker is warm and has the flags of Kafka's start script. Messages are ordinary JSON of 330 bytes, on one queue and one partition.
-      Rate and CPU are for draining a backlog, in runs of at least ten seconds. CPU is the whole worker's: 10 µs a message is one core at
+      Rate and CPU are for draining a backlog. CPU is the whole worker's: 10 µs a message is one core at
       100,000 a second. Latency is from a producer's send to a consumer's receipt, through the broker and Kafka, at 1,000 messages a second
       (SQS: 100). Heap is what the whole worker holds under the backlog after a full collection;
-      [reserve more](../../../docs/tuning.md#memory). SQS and Service Bus are reached over TLS, as the real services are. Rate and CPU are
-      medians of five runs.
+      [reserve more](../../../docs/tuning.md#memory). SQS and Service Bus are reached over TLS, as the real services are.
       """,
       column("Messages a second", "value"),
       column("CPU a message, µs", Question.CPU),
@@ -28,6 +27,19 @@ public enum Question {
       column("Messages a second", "value"),
       column("MB a second", Question.MEGABYTES),
       column("CPU a message, µs", Question.CPU),
+      column("Heap, MiB", Question.HEAP)),
+  SIZING(
+      "Many quiet connectors",
+      """
+      The whole worker with so many connectors of one task, half of them sources and half sinks. They are idle, or each is offered five messages
+      a second. Where *Moved* is less than that, the machine was saturated, and the worker would need more CPU. CPU leaves out the JIT compiler.
+      Connections include those to Kafka. Each row is one measurement.
+      """,
+      column("Connectors", "condition"),
+      column("Moved, a second each", Question.MOVED),
+      column("CPU, % of a core", "value"),
+      column("Threads", Question.THREADS),
+      column("Connections", Question.CONNECTIONS),
       column("Heap, MiB", Question.HEAP)),
   FIRST_MINUTE(
       "A new worker",
@@ -76,7 +88,7 @@ public enum Question {
       "Exactly-once at a steady rate",
       """
       A source with [exactly-once](../../../docs/exactly-once.md#cost-and-operation). Latency is until a `read_committed` consumer has the
-      record. CPU is against an at-least-once source at the same rate. Both workers are warm.
+      record. CPU is against an at-least-once source at the same rate. Its worker is younger, which overstates the cost.
       """,
       column("Messages", "condition"),
       column("p50, ms", Question.P50),
@@ -96,6 +108,7 @@ public enum Question {
   TRANSFORMS("Transforms against a scan of the body's JSON tokens"),
   ROUTES("A thousand routes against ten"),
   OTHER_BUILD,
+  OTHER_SIZES,
   FIRST_MINUTE_CPU,
   TRICKLE,
   OTHER_EXACTLY_ONCE;
@@ -106,6 +119,9 @@ public enum Question {
   public static final String HEAP = "live heap, MiB";
   public static final String HEAP_RATIO = "live heap ratio";
   public static final String MEGABYTES = "MB/s";
+  public static final String MOVED = "messages/s of each";
+  public static final String THREADS = "threads";
+  public static final String CONNECTIONS = "connections";
   public static final String P50 = "p50, ms";
   public static final String P99 = "p99, ms";
   public static final String SPREAD = "spread, %";

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -52,7 +51,7 @@ public final class ResultsFolder {
       ObjectNode all = read();
       ObjectNode written = JSON.createObjectNode();
       written.put("command", COMMAND + "'" + String.join(" ", words) + "'");
-      written.set("machine", JSON.valueToTree(machine()));
+      written.set("machine", JSON.valueToTree(Machine.describe()));
       ArrayNode rows = written.putArray("results");
       results.forEach(result -> rows.add(node(result)));
       ObjectNode runs = all.withObjectProperty(question.id());
@@ -64,6 +63,11 @@ public final class ResultsFolder {
     } catch (IOException e) {
       throw new UncheckedIOException("results cannot be written to " + folder, e);
     }
+  }
+
+  /** Forgets all rows, so that the next page has none of an earlier run. */
+  void clear() throws IOException {
+    Files.deleteIfExists(folder.resolve("benchmarks.json"));
   }
 
   private ObjectNode read() throws IOException {
@@ -101,12 +105,5 @@ public final class ResultsFolder {
   /** Three decimals are more than a noisy machine can tell apart. */
   private static double rounded(double value) {
     return Math.round(value * 1_000) / 1_000.0;
-  }
-
-  private static Map<String, Object> machine() {
-    return Map.of(
-        "cores", Runtime.getRuntime().availableProcessors(),
-        "java", Runtime.version().toString(),
-        "os", System.getProperty("os.name") + " " + System.getProperty("os.arch"));
   }
 }

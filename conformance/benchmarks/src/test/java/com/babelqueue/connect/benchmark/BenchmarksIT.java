@@ -1,6 +1,7 @@
 package com.babelqueue.connect.benchmark;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.contract.SystemTest;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -20,6 +21,19 @@ import org.junit.jupiter.api.io.TempDir;
 @SystemTest
 class BenchmarksIT {
   @TempDir Path folder;
+
+  @Test
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  void measuresManyConnectorsAlthoughAnEarlierPartFails() {
+    List<String> options = List.of("parts=avro,sizing", "connectors=2,4", "minute=1");
+
+    assertThatThrownBy(() -> Benchmarks.measure("redis", folder, options))
+        .hasMessageContaining("parts=avro directions=sink");
+
+    assertThat(folder.resolve("benchmarks.md"))
+        .content()
+        .contains("| Redis | 2, idle | 0 |", "| Redis | 4, with traffic |");
+  }
 
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)

@@ -60,6 +60,28 @@ class ResultsFolderTest {
     assertThat(folder.resolve("benchmarks.json")).content().contains("7.77");
   }
 
+  @Test
+  void aClearedPageHasNoRowsOfEarlierRuns() throws IOException {
+    ResultsFolder results = new ResultsFolder(folder);
+    results.write(Question.SINKS, "sqs", List.of(), List.of(result(7.77, null)));
+    results.clear();
+    results.write(Question.SOURCES, "sqs", List.of(), List.of(result(1.11, null)));
+
+    assertThat(page()).contains("1.11").doesNotContain("7.77");
+  }
+
+  @Test
+  void thePageNamesCommitAndProcessor() throws IOException {
+    Files.writeString(
+        folder.resolve("benchmarks.json"),
+        """
+        {"old": {"machine": {"commit": "0123abcd", "processor": "Z80", "cores": 2, "java": "17", "os": "Linux"}}}
+        """);
+    new ResultsFolder(folder).write(Question.SINKS, "sqs", List.of(), List.of(result(1, null)));
+
+    assertThat(page()).contains("2 cores of Z80 with Java 17, Linux, at commit 0123abcd");
+  }
+
   private String page() throws IOException {
     return Files.readString(folder.resolve("benchmarks.md"));
   }

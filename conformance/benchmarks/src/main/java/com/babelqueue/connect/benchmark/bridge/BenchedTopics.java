@@ -84,24 +84,28 @@ final class BenchedTopics implements AutoCloseable {
   /** Puts records into their topics. */
   void fill(Stream<ProducerRecord<byte[], byte[]>> records)
       throws InterruptedException, ExecutionException, TimeoutException {
-    // An idempotent one whose first batch comes before a new partition is led never gets through.
-    try (KafkaProducer<byte[], byte[]> producer =
-        new KafkaProducer<>(
-            Map.of(
-                "bootstrap.servers",
-                kafka.bootstrapServers(),
-                "linger.ms",
-                "20",
-                "enable.idempotence",
-                "false"),
-            new ByteArraySerializer(),
-            new ByteArraySerializer())) {
+    try (KafkaProducer<byte[], byte[]> producer = producer()) {
       List<Future<RecordMetadata>> sends = records.map(producer::send).toList();
       producer.flush();
       for (Future<RecordMetadata> send : sends) {
         send.get(ADMIN_SECONDS, TimeUnit.SECONDS);
       }
     }
+  }
+
+  /** The caller closes it. */
+  KafkaProducer<byte[], byte[]> producer() {
+    // An idempotent one whose first batch comes before a new partition is led never gets through.
+    return new KafkaProducer<>(
+        Map.of(
+            "bootstrap.servers",
+            kafka.bootstrapServers(),
+            "linger.ms",
+            "20",
+            "enable.idempotence",
+            "false"),
+        new ByteArraySerializer(),
+        new ByteArraySerializer());
   }
 
   boolean hasMembers(String group)

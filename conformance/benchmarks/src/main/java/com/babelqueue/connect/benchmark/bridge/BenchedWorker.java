@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A worker in a JVM of its own that runs one connector at a time. One thread. */
+/** A worker in a JVM of its own. One thread, though several may post. */
 final class BenchedWorker implements AutoCloseable {
   private static final Pattern OF_THE_EXAMPLE =
       Pattern.compile("message\\.format|(\\w+\\.override|errors|topic\\.creation)\\..*");
@@ -51,6 +51,7 @@ final class BenchedWorker implements AutoCloseable {
   /** The same with the plugin jars of any checkout. */
   static WorkerSettings settings(KafkaServer kafka, String broker, Path checkout) {
     return WorkerSettings.of(kafka)
+        .withLongSession()
         // The harness flushes more often than a worker does by itself.
         .withProperty("offset.flush.interval.ms", "60000")
         .withPlugin(
@@ -120,9 +121,22 @@ final class BenchedWorker implements AutoCloseable {
     Watch.until("connector " + name + " is gone", () -> rest.connectors().isEmpty());
   }
 
+  /** Removes what a failed run has left. */
+  void removeAll() {
+    process.rest().connectors().forEach(process.rest()::delete);
+  }
+
   /** Throws when the connector has failed. */
   void checkHealth(String name) {
-    ConnectorStatus status = process.rest().status(name);
+    check(process.rest().status(name));
+  }
+
+  /** The same for all. */
+  void checkHealth() {
+    process.rest().statuses().values().forEach(BenchedWorker::check);
+  }
+
+  private static void check(ConnectorStatus status) {
     Optional<String> failure = status.failure();
     if (failure.isPresent()) {
       throw new IllegalStateException("the connector failed: " + failure.get());

@@ -24,6 +24,8 @@ final class BenchmarkOptions {
     DEFAULTS.put("warmup", "20");
     DEFAULTS.put("messages", "0");
     DEFAULTS.put("partitions", "1");
+    DEFAULTS.put("bytes", "20000,200000");
+    DEFAULTS.put("connectors", "30,300");
     DEFAULTS.put("kib", "900");
     DEFAULTS.put("heap", "2g");
     DEFAULTS.put("folder", "");
@@ -69,6 +71,32 @@ final class BenchmarkOptions {
     }
   }
 
+  /**
+   * With {@code parts=page}, what the page has of this broker. The first table is measured late,
+   * when the worker is warmest.
+   */
+  BenchmarkOptions of(String broker) {
+    if (!text("parts").equals(Benchmarks.PAGE)) {
+      return this;
+    }
+    BenchmarkOptions page =
+        new BenchmarkOptions(
+            switch (broker) {
+              // Their SDKs take the longest to compile.
+              case "sqs", "servicebus" ->
+                  List.of("parts=sizes,plan,sizing", "seconds=2", "warmup=40");
+              case "rabbitmq" -> List.of("parts=sizes,plan,sizing", "seconds=2", "warmup=12");
+              // What depends on Kafka alone is measured on the broker that costs least.
+              case "redis" ->
+                  List.of("parts=sizes,kafka,plan,once-rates", "seconds=2", "warmup=12");
+              default -> List.of("parts=sizes,plan", "seconds=2", "warmup=15");
+            });
+    String parts = page.text("parts");
+    page.given.putAll(given);
+    page.given.put("parts", parts);
+    return page;
+  }
+
   private String text(String name) {
     return given.getOrDefault(name, DEFAULTS.get(name));
   }
@@ -83,7 +111,7 @@ final class BenchmarkOptions {
 
   /**
    * Which parts to measure. A worker's first minute comes before all others, and its steady state
-   * after them.
+   * after them. Sizing is last, since it leaves its connectors running.
    */
   List<String> parts() {
     List<String> parts = new ArrayList<>(List.of(text("parts").split(",", -1)));
@@ -91,7 +119,20 @@ final class BenchmarkOptions {
       parts.add(0, "first-minute");
       parts.add("steady-state");
     }
+    if (parts.remove("sizing")) {
+      parts.add("sizing");
+    }
     return parts;
+  }
+
+  /** The sizes of bodies to compare. */
+  List<Integer> bytes() {
+    return numbers("bytes");
+  }
+
+  /** How many connectors share a worker; the fewest first. */
+  List<Integer> connectors() {
+    return numbers("connectors").stream().sorted().toList();
   }
 
   /** How long a worker counts as new, in seconds. */

@@ -2,6 +2,7 @@ package com.babelqueue.connect.benchmark.bridge;
 
 import com.babelqueue.connect.bareloop.BareLoops;
 import com.babelqueue.connect.benchmark.Bound;
+import com.babelqueue.connect.benchmark.Failures;
 import com.babelqueue.connect.benchmark.Question;
 import com.babelqueue.connect.benchmark.Result;
 import com.babelqueue.connect.benchmark.ResultsFolder;
@@ -39,6 +40,8 @@ public final class BridgeBenchmark {
 
   private final String broker;
   private final Stage stage;
+  private final ResultsFolder folder;
+  private final Failures failures = new Failures();
   private final BenchmarkOptions options;
   private final Map<Question, List<Result>> results = new EnumMap<>(Question.class);
 
@@ -48,7 +51,9 @@ public final class BridgeBenchmark {
   private final ConditionsBenchmark conditions;
   private final LatencyBenchmark latency;
 
-  private BridgeBenchmark(String broker, Stage stage, BenchmarkOptions options) {
+  private BridgeBenchmark(
+      String broker, Stage stage, BenchmarkOptions options, ResultsFolder folder) {
+    this.folder = folder;
     this.broker = broker;
     this.stage = stage;
     this.options = options;
@@ -83,23 +88,38 @@ public final class BridgeBenchmark {
     System.exit(status);
   }
 
-  private static void measure(Path folder, BenchmarkOptions options) throws Exception {
+  private static void measure(Path folder, BenchmarkOptions asked) throws Exception {
     BareLoops loops = ServiceLoader.load(BareLoops.class).findFirst().orElseThrow();
-    try (TestBroker broker = loops.broker();
-        Stage stage = Stage.open(broker, options)) {
-      BridgeBenchmark benchmark = new BridgeBenchmark(broker.name(), stage, options);
-      for (String part : options.parts()) {
-        benchmark.run(part);
-        String run = options.run(broker.name());
-        List<String> words = options.words(broker.name());
-        benchmark.results.forEach(
-            (question, rows) -> new ResultsFolder(folder).write(question, run, words, rows));
+    try (TestBroker broker = loops.broker()) {
+      BenchmarkOptions options = asked.of(broker.name());
+      try (Stage stage = Stage.open(broker, options)) {
+        new BridgeBenchmark(broker.name(), stage, options, new ResultsFolder(folder)).run();
       }
     }
   }
 
-  private void run(String part) throws Exception {
+  private void run() throws Exception {
+    for (String part : options.parts()) {
+      long begin = System.nanoTime();
+      attempt("parts=" + part, () -> run(part));
+      System.out.printf(
+          Locale.ROOT,
+          "%s parts=%s took %.0f s%n",
+          broker,
+          part,
+          (System.nanoTime() - begin) / 1e9);
+    }
+    failures.check();
+  }
+
+  private void attempt(String what, Failures.Step step) throws InterruptedException {
     stage.distance(0);
+    if (!failures.attempt(what, step)) {
+      failures.attempt("removing its connectors", stage.worker()::removeAll);
+    }
+  }
+
+  private void run(String part) throws Exception {
     switch (part) {
       case "source" ->
           againstLoop(Question.SOURCES, part, stage.connectorSource(0), stage::bareSource);
@@ -124,11 +144,12 @@ public final class BridgeBenchmark {
       case "once-latency" -> latency.againstTransactions();
       case "once-rates" -> latency.againstAtLeastOnce();
       case "first-minute" -> conditions.firstMinute();
+      case "sizing" -> stage.sizing().run(options.run(broker), row -> add(Question.SIZING, row));
       case "tasks" -> example.tasks();
       case "fan-out" -> stage.fanOut().run(options.run(broker), row -> add(Question.FAN_OUT, row));
       default -> {
         for (String direction : options.directions()) {
-          run(part, direction);
+          attempt("parts=" + part + " directions=" + direction, () -> run(part, direction));
         }
       }
     }
@@ -152,6 +173,7 @@ public final class BridgeBenchmark {
       case "backlog" -> conditions.backlog(direction);
       case "raw" -> example.rawFormat(direction);
       case "other" -> example.otherBuild(direction);
+      case "other-sizes" -> example.otherSizes(direction);
       case "latency" -> latency.againstBareLoop(direction);
       case "trickle" -> latency.againstOtherBuild(direction);
       default -> throw new IllegalArgumentException("no such part: " + part);
@@ -312,6 +334,7 @@ public final class BridgeBenchmark {
 
   private void add(Question question, Result result) {
     results.computeIfAbsent(question, any -> new ArrayList<>()).add(result);
+    folder.write(question, options.run(broker), options.words(broker), results.get(question));
     System.out.printf(
         Locale.ROOT,
         "%s, %s: %.4g against %.4g %s, ratio %.2f %s%n",

@@ -55,6 +55,7 @@ interface Crossing {
     long begin = System.nanoTime();
     long[] looked = {begin};
     long[] seen = {0};
+    long[] progressed = {begin};
     Watch.until(
         wanted + " of " + count() + " arrived",
         () -> {
@@ -62,7 +63,14 @@ interface Crossing {
             looked[0] = System.nanoTime();
             health.check();
           }
-          seen[0] = arrived();
+          long arrived = arrived();
+          if (arrived > seen[0]) {
+            progressed[0] = System.nanoTime();
+          } else if (System.nanoTime() - progressed[0] > Watch.STALL.toNanos()) {
+            throw new IllegalStateException(
+                "The run stalled at " + arrived + " of " + count() + " messages");
+          }
+          seen[0] = arrived;
           return seen[0] >= wanted;
         },
         () -> seen[0] == 0 ? 0 : (System.nanoTime() - begin) / seen[0] * (wanted - seen[0]));

@@ -98,6 +98,11 @@ record Load(
     return ITEM.formatted(index * 7_919 % 1_000_000, index % 9 + 1);
   }
 
+  /** As a table shows it. */
+  String size() {
+    return bytes < 1_000 ? bytes + " bytes" : bytes / 1_000 + " KB";
+  }
+
   Load onPartitions(int count) {
     return new Load(body, number, bytes, count, settings);
   }

@@ -19,29 +19,21 @@ record PlanBenchmark(
     BenchmarkOptions options,
     BiConsumer<Question, Result> results) {
 
-  /** A run that is shorter does not count. */
-  private static final int SHORTEST_SECONDS = 10;
-
-  /** Runs vary, so they aim at more. */
-  private static final double AIMED_SECONDS = 13;
+  /** Of fewer messages, p99 would be the slowest few. */
+  private static final int FEWEST_TIMED = 1_000;
 
   private static final int TIMED_RATE = 1_000;
 
   /** Each message is three HTTP calls then, and an emulator on two cores falls behind at 1,000. */
   private static final int TIMED_RATE_ON_SQS = 100;
 
-  private static final List<Integer> SIZES = List.of(10_000, 200_000);
-
   void plan(String direction) throws Exception {
     int usual = worker.warm(direction);
-    Pace pace = new Pace(AIMED_SECONDS, options.messages());
+    Pace pace = new Pace(2.0 * options.seconds(), options.messages());
     pace.expect((double) usual / options.seconds());
     List<Move> runs = new ArrayList<>();
-    for (int i = 0; runs.size() < options.rounds(); i++) {
-      Move move = pace.step(worker.usual(direction), "plan-" + direction + i);
-      if (move.seconds() >= SHORTEST_SECONDS || move.messages() >= pace.most()) {
-        runs.add(move);
-      }
+    for (int i = 0; i < options.rounds(); i++) {
+      runs.add(pace.step(worker.usual(direction), "plan-" + direction + i));
     }
     Map<String, Double> more = figures(runs, worker.heap(direction, Load.ORDERS, usual));
     Timing timing = latency(direction);
@@ -53,7 +45,10 @@ record PlanBenchmark(
   private Timing latency(String direction) throws Exception {
     String run = "plan-latency-" + direction;
     int rate = name.startsWith("sqs") ? TIMED_RATE_ON_SQS : TIMED_RATE;
-    int count = options.messages() == 0 ? rate * SHORTEST_SECONDS : options.messages();
+    int count =
+        options.messages() == 0
+            ? Math.max(FEWEST_TIMED, 2 * rate * options.seconds())
+            : options.messages();
     Timing timing;
     try (TimedPath path =
         stage
@@ -71,7 +66,7 @@ record PlanBenchmark(
 
   void sizes(String direction) throws Exception {
     worker.warm(direction);
-    for (int bytes : SIZES) {
+    for (int bytes : options.bytes()) {
       Load load = Load.orders(bytes);
       Side side = worker.with(direction, load, Map.of());
       String run = "size-" + direction + bytes;
@@ -96,8 +91,8 @@ record PlanBenchmark(
 
   private Result row(String direction, Load load, List<Move> runs, Map<String, Double> more) {
     double rate = Alternation.median(runs, Move::rate);
-    String size = load.bytes() < 1_000 ? load.bytes() + " bytes" : load.bytes() / 1_000 + " KB";
+
     return new Result(
-        name + " " + direction, size, "itself", "messages/s", rate, rate, 1, null, more);
+        name + " " + direction, load.size(), "itself", "messages/s", rate, rate, 1, null, more);
   }
 }

@@ -100,6 +100,7 @@ final class Stage implements AutoCloseable {
   /** Puts the broker so far away that a round trip takes this long; beside it for zero. */
   void distance(int roundTripMillis) {
     proxy.delayAnswers(Duration.ofMillis(roundTripMillis));
+    encryption.distance(Duration.ofMillis(roundTripMillis));
     address = roundTripMillis == 0 ? broker.address() : proxy.address();
   }
 
@@ -201,7 +202,9 @@ final class Stage implements AutoCloseable {
   /** The same with the plugin jars of another checkout. */
   BenchedWorker newWorker(Path checkout, UnaryOperator<WorkerSettings> change) {
     return new BenchedWorker(
-        change.apply(BenchedWorker.settings(kafka, broker.name(), checkout)), options, List.of());
+        change.apply(BenchedWorker.settings(kafka, broker.name(), checkout)),
+        options,
+        encryption.jvmOptions());
   }
 
   DistantKafka distantKafka() {
@@ -236,6 +239,11 @@ final class Stage implements AutoCloseable {
   /** What the producer's settings do where a source writes many partitions at once. */
   FanOutBenchmark fanOut() {
     return new FanOutBenchmark(broker, topics, queues, worker, options);
+  }
+
+  /** What many connectors with little traffic cost. */
+  SizingBenchmark sizing() {
+    return new SizingBenchmark(broker, topics, worker, asInProduction(), options);
   }
 
   /** What exactly once costs, beside the broker. */

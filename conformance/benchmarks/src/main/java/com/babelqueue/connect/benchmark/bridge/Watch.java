@@ -10,6 +10,9 @@ final class Watch {
   /** The longest that a million messages may take. */
   static final Duration LIMIT = Duration.ofMinutes(20);
 
+  /** So long without progress ends a run, so that the next can begin. */
+  static final Duration STALL = Duration.ofMinutes(3);
+
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private static final long LONGEST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

@@ -7,7 +7,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -50,9 +52,16 @@ final class WorkerFigures {
    * they come to an end, which a worker of a few minutes has not reached.
    */
   static double percentOfCore(long pid, int seconds) throws InterruptedException {
-    Duration before = cpu(pid).minus(compiling(pid));
+    Duration before = cpuWithoutCompilers(pid);
+    long begin = System.nanoTime();
     TimeUnit.SECONDS.sleep(seconds);
-    return cpu(pid).minus(compiling(pid)).minus(before).toMillis() / (10.0 * seconds);
+    return 100.0 * cpuWithoutCompilers(pid).minus(before).toNanos() / (System.nanoTime() - begin);
+  }
+
+  private static Duration cpuWithoutCompilers(long pid) {
+    // First, since it takes a while among thousands of threads.
+    Duration compiling = compiling(pid);
+    return cpu(pid).minus(compiling);
   }
 
   private static Duration compiling(long pid) {
@@ -81,6 +90,33 @@ final class WorkerFigures {
       return threads.toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /** How many established TCP connections a process has; zero where the system does not tell. */
+  static long connections(long pid) throws IOException {
+    Path process = Path.of("/proc", Long.toString(pid));
+    Set<String> established = new HashSet<>();
+    for (Path table : List.of(process.resolve("net/tcp"), process.resolve("net/tcp6"))) {
+      for (String row : Files.exists(table) ? Files.readAllLines(table) : List.<String>of()) {
+        // The state and the inode; the table has the sockets of all processes.
+        String[] fields = row.strip().split(" +", -1);
+        if (fields[3].equals("01")) {
+          established.add("socket:[" + fields[9] + "]");
+        }
+      }
+    }
+    try (Stream<Path> files =
+        established.isEmpty() ? Stream.empty() : Files.list(process.resolve("fd"))) {
+      return files.map(WorkerFigures::target).filter(established::contains).count();
+    }
+  }
+
+  private static String target(Path descriptor) {
+    try {
+      return Files.readSymbolicLink(descriptor).toString();
+    } catch (IOException closed) {
+      return "";
     }
   }
 

@@ -30,6 +30,15 @@ class BenchmarkOptionsTest {
   }
 
   @Test
+  void thePageChoosesEachBrokersPartsAndKeepsWhatWasGiven() {
+    BenchmarkOptions page = new BenchmarkOptions(List.of("parts=page", "seconds=9"));
+
+    assertThat(page.of("sqs").parts()).containsExactly("sizes", "plan", "sizing");
+    assertThat(page.of("pulsar").parts()).containsExactly("sizes", "plan");
+    assertThat(page.of("sqs").seconds()).isEqualTo(9);
+  }
+
+  @Test
   void refusesOptionsThatDoNotExist() {
     assertThatThrownBy(() -> new BenchmarkOptions(List.of("sauce=1")))
         .isInstanceOf(IllegalArgumentException.class)
