@@ -146,6 +146,11 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
   }
 
   @Override
+  public boolean readAhead(long bytes) {
+    return true;
+  }
+
+  @Override
   public long takeRequeued() {
     return budget.takeRequeued();
   }

@@ -79,6 +79,11 @@ public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushRece
   }
 
   @Override
+  public boolean readAhead(long bytes) {
+    return credit.readAhead(bytes);
+  }
+
+  @Override
   public void pauseQueues(Set<String> queues) {
     credit.pause(queues);
   }

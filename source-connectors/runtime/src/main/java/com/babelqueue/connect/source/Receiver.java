@@ -64,6 +64,18 @@ public interface Receiver extends AutoCloseable {
   List<Delivery> receive(int maxMessages, long maxBytes, Duration wait)
       throws BrokerException, InterruptedException;
 
+  /**
+   * Says how many bytes in flight keep Kafka busy, so that no more are prefetched. Called before
+   * each {@link #receive}; makes no call.
+   *
+   * @param bytes {@link Long#MAX_VALUE} for all that the limits allow
+   * @return whether the engine is to receive no more than that either. False by default, which is
+   *     right where the rest would fill the prefetch buffer instead of staying with the broker
+   */
+  default boolean readAhead(long bytes) {
+    return false;
+  }
+
   /** Makes the current or the next {@link #receive} return soon. Any thread may call it. */
   void wakeup();
 

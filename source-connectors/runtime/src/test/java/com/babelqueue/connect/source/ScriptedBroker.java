@@ -46,6 +46,7 @@ public final class ScriptedBroker implements Receiver {
   public int suspends;
   public int closes;
   public boolean isolated;
+  public boolean followsReadAhead;
 
   /** As a channel does that the broker has lost. */
   public boolean swallowsAcknowledgements;
@@ -64,6 +65,11 @@ public final class ScriptedBroker implements Receiver {
 
   public ScriptedBroker(LongSupplier ticker) {
     this.queue = new ScriptedQueue(ticker);
+  }
+
+  @Override
+  public boolean readAhead(long bytes) {
+    return followsReadAhead;
   }
 
   public ScriptedBroker withLock(Duration duration) {

@@ -85,6 +85,11 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   }
 
   @Override
+  public boolean readAhead(long bytes) {
+    return allowed.readAhead(bytes);
+  }
+
+  @Override
   public void suspend() throws BrokerException {
     try {
       session().suspend();
@@ -130,7 +135,7 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   @Override
   public int settlementBatch() {
     int most = config.isExactlyOnce() ? ANSWERED_BATCH : SETTLEMENT_BATCH;
-    return Math.min(most, Math.max(1, allowed.safeCapacity() / 4));
+    return Math.min(most, Math.max(1, allowed.usedCapacity() / 4));
   }
 
   @Override

@@ -13,8 +13,6 @@ import java.util.function.Supplier;
  * (SOURCE-3). Owned by the engine's thread.
  */
 final class Backpressure {
-  /** Several round trips to a broker that is far away. */
-  private static final long AHEAD_NANOS = Duration.ofMillis(200).toNanos();
 
   /** So long without a message, although there was capacity, has the receiver checked. */
   static final Duration SILENCE = Duration.ofMinutes(5);
@@ -28,7 +26,7 @@ final class Backpressure {
   private final Deduplication deduplication;
   private final ProducerWatch watch;
   private final SilentQueues silent;
-  private final int batch;
+  private final ReadAhead readAhead;
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
 
@@ -40,14 +38,6 @@ final class Backpressure {
 
   /** Ticker value since which there was capacity, and nothing in flight. */
   private long silentSince;
-
-  /** Ticker value at which Connect had taken {@link #counted} records. */
-  private long countedAt;
-
-  private long counted;
-
-  /** How many it took in the {@link #AHEAD_NANOS} before. */
-  private long lately;
 
   Backpressure(
       Receiver receiver,
@@ -68,9 +58,13 @@ final class Backpressure {
     this.inFlight = inFlight;
     this.deduplication = deduplication;
     this.watch = watch;
-    this.batch = SourceConfig.MAX_BATCH_RECORDS.of(config);
+    this.readAhead =
+        new ReadAhead(
+            SourceConfig.MAX_BATCH_RECORDS.of(config),
+            SourceConfig.MAX_IN_FLIGHT_BYTES.of(config),
+            config.isExactlyOnce(),
+            ticker.getAsLong());
     this.silent = new SilentQueues(config, metrics, ticker.getAsLong());
-    this.countedAt = ticker.getAsLong();
     this.metrics = metrics;
     this.ticker = ticker;
   }
@@ -136,7 +130,7 @@ final class Backpressure {
   }
 
   private int messages() {
-    int ahead = readAhead() - handoff.size();
+    int ahead = ahead();
     int free = connection.isIsolating() ? (inFlight.isIdle() ? 1 : 0) : inFlight.freeMessages();
     Intake intake = intake(free, ahead);
     metrics.intake(intake);
@@ -147,21 +141,18 @@ final class Backpressure {
     return wantsMessages() && inFlight.freeBytes() > 0 ? Math.max(0, Math.min(free, ahead)) : 0;
   }
 
-  /**
-   * How many records may wait for Connect or be asked for: as many as it takes in a moment. One
-   * batch would be all that a round trip brings; all free slots would be what a pause keeps from
-   * others.
-   */
-  private int readAhead() {
-    long passed = ticker.getAsLong() - countedAt;
-    long taken = handoff.taken();
-    if (passed >= AHEAD_NANOS) {
-      lately = (taken - counted) * AHEAD_NANOS / passed;
-      counted = taken;
-      countedAt += passed;
-    }
-    // After a lull it doubles with each round trip, and does not wait for the moment to end.
-    return (int) Math.max(batch, Math.max(lately, taken - counted));
+  /** How many more messages the read-ahead allows. */
+  private int ahead() {
+    long now = ticker.getAsLong();
+    readAhead.observe(
+        inFlight.arrivedBytes(),
+        handoff.unreported() * inFlight.meanBytes(),
+        inFlight.oldestNanos(),
+        now);
+    int records = readAhead.records(handoff.taken(), now) - handoff.size();
+    return receiver.readAhead(readAhead.bytes())
+        ? (int) Math.min(records, inFlight.fitting(readAhead.bytes()))
+        : records;
   }
 
   /**

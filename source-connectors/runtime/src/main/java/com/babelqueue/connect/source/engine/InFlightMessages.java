@@ -22,6 +22,8 @@ final class InFlightMessages {
   private long bytes;
 
   private int received;
+  private long arrivedBytes;
+  private long meanBytes = 1;
 
   /** Whether the limits are a tenth higher, since paused queues may have taken all of them. */
   boolean extended;
@@ -49,6 +51,8 @@ final class InFlightMessages {
     InFlightMessage message = new InFlightMessage(delivery, received++, now);
     open.add(message);
     bytes += delivery.size();
+    arrivedBytes += delivery.size();
+    meanBytes = Math.max(1, bytes / count());
     publish();
     return message;
   }
@@ -109,6 +113,26 @@ final class InFlightMessages {
   /** Zero or less when the bound is reached. */
   long freeBytes() {
     return maxBytes - bytes + (extended ? Math.min(bytes, maxBytes / 10) : 0);
+  }
+
+  /** Of all messages since the start. */
+  long arrivedBytes() {
+    return arrivedBytes;
+  }
+
+  /** The mean size of those that were in flight when the last one came; at least 1. */
+  long meanBytes() {
+    return meanBytes;
+  }
+
+  /** How many more of the mean size it takes to have so many bytes in flight. */
+  long fitting(long total) {
+    return total > bytes ? (total - bytes - 1) / meanBytes + 1 : 0;
+  }
+
+  /** For how long the oldest has been in flight; 0 without any. */
+  long oldestNanos() {
+    return open.isEmpty() ? 0 : now - open.iterator().next().receivedAt();
   }
 
   /** Whether the limits leave room for as much again as is in flight. */

@@ -101,6 +101,21 @@ public final class CreditAllocator<Q> {
     return !paused.isEmpty();
   }
 
+  /**
+   * Sizes the windows for so many bytes, where that is below the capacity.
+   *
+   * @return whether messages that the engine takes come on top of the windows
+   */
+  public boolean readAhead(long bytes) {
+    windows.readAhead = bytes;
+    return windows.terms.refill() != Refill.ON_SETTLEMENT;
+  }
+
+  /** As much of {@link #safeCapacity} as the read-ahead uses. */
+  public int usedCapacity() {
+    return windows.budget.fitting(windows.readAhead, safeCapacity());
+  }
+
   /** Allows one message at a time, or ends that (SOURCE-15). */
   public void isolate(boolean oneAtATime) {
     windows.isolated = oneAtATime;

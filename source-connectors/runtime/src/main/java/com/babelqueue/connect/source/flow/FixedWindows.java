@@ -59,7 +59,7 @@ final class FixedWindows<Q> extends WindowSharing<Q> {
     int gainByDrain = reachable(window, wanted, free) - window.size;
     window.toDrain = false;
     if (window.size > 4L * largest(window)) {
-      // Its messages have become larger.
+      // Its messages have become larger, or the read-ahead smaller.
       grants.add(window.grant(0));
     } else if (withoutDrain > window.size + window.size / 2) {
       grants.add(window.grant(withoutDrain));

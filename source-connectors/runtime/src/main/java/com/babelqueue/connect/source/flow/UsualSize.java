@@ -12,7 +12,7 @@ final class UsualSize {
   private static final double NEWEST = 1.0 / 16;
 
   /** The mean is no bound, so part of the bytes stays free for what is larger. */
-  private static final double USED_PART = 0.75;
+  static final double USED_PART = 0.75;
 
   private double meanBytes;
 

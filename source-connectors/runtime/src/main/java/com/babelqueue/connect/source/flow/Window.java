@@ -8,8 +8,16 @@ final class Window<Q> {
   /** Fewer messages in a period are no backlog, however small the window. */
   private static final int LEAST_BUSY = 4;
 
+  /**
+   * So many messages make the mean that the read-ahead goes by: one large one changes no window.
+   */
+  private static final int STEADY_MESSAGES = 512;
+
   final Q queue;
   final UsualSize usual = new UsualSize();
+
+  private double steadyBytes;
+  private int seen;
 
   /** As last granted. */
   int size;
@@ -39,6 +47,18 @@ final class Window<Q> {
 
   Window(Q queue) {
     this.queue = queue;
+  }
+
+  /** Learns the size of a message. */
+  void seen(int bytes) {
+    usual.seen(bytes);
+    seen = Math.min(seen + 1, STEADY_MESSAGES);
+    steadyBytes += (bytes - steadyBytes) / seen;
+  }
+
+  /** How many of its messages make a read-ahead of so many bytes, up to {@code most}. */
+  int ahead(long bytes, int most) {
+    return (int) Math.min(most, bytes * UsualSize.USED_PART / Math.max(1, steadyBytes));
   }
 
   /** Whether round trips are what limits its rate. */

@@ -108,7 +108,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
     activeQueues += window.arrivals++ == 0 ? 1 : 0;
     mostArrivals = Math.max(mostArrivals, window.arrivals);
     window.used++;
-    window.usual.seen(bytes);
+    window.seen(bytes);
   }
 
   final void checkBusy(Window<Q> window) {
@@ -217,7 +217,8 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
   final int largest(Window<Q> window) {
     CreditTerms terms = windows.terms;
     int part = Math.min(windows.total(), windows.capacity() / terms.parts());
-    int most = Math.min(terms.largestWindow(), part);
+    long ahead = windows.readAhead / Math.max(terms.parts(), busy.size());
+    int most = window.ahead(ahead, Math.min(terms.largestWindow(), part));
     long bytes = windows.budget.maxInFlightBytes() / Math.max(1, busy.size());
     return Math.max(1, window.usual.bytes() == 0 ? most : window.usual.fitting(bytes, most));
   }

@@ -25,6 +25,9 @@ final class Windows<Q> {
 
   boolean isolated;
 
+  /** See {@link CreditAllocator#readAhead}. */
+  volatile long readAhead = Long.MAX_VALUE;
+
   private final int maxMessages;
   private final Map<Q, Window<Q>> byQueue = new LinkedHashMap<>();
 
