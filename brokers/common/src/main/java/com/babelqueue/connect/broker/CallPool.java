@@ -7,6 +7,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -31,6 +33,25 @@ public final class CallPool {
     AtomicInteger number = new AtomicInteger();
     return new Growing(
         threads, task -> LogContext.thread(task, name + "-" + number.getAndIncrement()));
+  }
+
+  /**
+   * A pool for all connectors of a plugin, for work that never blocks. Nobody closes it: its
+   * threads end when they are idle. They have no connector's log context.
+   */
+  public static ScheduledExecutorService shared(int threads, String name) {
+    ScheduledThreadPoolExecutor pool =
+        new ScheduledThreadPoolExecutor(
+            threads,
+            work -> {
+              Thread thread = new Thread(work, "shared-" + name);
+              thread.setDaemon(true);
+              return thread;
+            });
+    pool.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+    pool.allowCoreThreadTimeOut(true);
+    pool.setRemoveOnCancelPolicy(true);
+    return pool;
   }
 
   /**

@@ -23,9 +23,9 @@ final class Leftovers {
               + "|Sender|Receiver|TokenManager|Jedis|Pool|Task|Connector|Engine)(Impl|N)?"
               + "|org\\.apache\\.kafka\\.clients\\..*\\.Kafka(AdminClient|Consumer|Producer)");
 
-  /** Reactor's pools serve all connectors of a plugin, and have a limit. */
+  /** These pools serve all connectors of a plugin, and have a limit. */
   private static final Pattern SHARED_POOL =
-      Pattern.compile("(boundedElastic|parallel|receiverPump)-.*");
+      Pattern.compile("(boundedElastic|parallel|receiverPump|shared)-.*");
 
   private final Map<String, Integer> before = count();
 

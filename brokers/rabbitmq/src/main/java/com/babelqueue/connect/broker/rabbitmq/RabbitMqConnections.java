@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.CallPool;
 import com.babelqueue.connect.broker.LogContext;
 import com.babelqueue.connect.broker.ProtocolCheck;
 import com.babelqueue.connect.broker.WireProtocol;
@@ -15,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -29,6 +31,10 @@ public final class RabbitMqConnections {
 
   /** Bounds the farewell to a broker that was only looked at, in ms. */
   private static final int LOOK_CLOSE_TIMEOUT_MS = 1_000;
+
+  /** Calls the consumers. The client would start a thread for each core and connection. */
+  private static final ExecutorService CONSUMERS =
+      CallPool.shared(Runtime.getRuntime().availableProcessors(), "rabbitmq-consumers");
 
   private final RabbitMqSettings settings;
   private final String name;
@@ -94,7 +100,7 @@ public final class RabbitMqConnections {
     List<Address> nodes = new ArrayList<>(settings.addresses(factory));
     try {
       Collections.rotate(nodes, -passedOver);
-      Connection connection = factory.newConnection(nodes, name);
+      Connection connection = factory.newConnection(CONSUMERS, nodes, name);
       proven = true;
       return connection;
     } catch (IOException | TimeoutException | RuntimeException e) {

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.CallPool;
 import com.babelqueue.connect.broker.sqs.internal.DirectClient;
 import com.babelqueue.connect.broker.sqs.internal.KeepAliveClient;
 import com.babelqueue.connect.broker.sqs.internal.ObservedEndpoint;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -53,6 +55,9 @@ public final class SqsClients implements AutoCloseable {
       Pattern.compile("\"maxReceiveCount\"\\s*:\\s*\"?(\\d{1,9})");
 
   private static final int DEFAULT_MAX_RECEIVES = 10;
+
+  /** For the SDK's timeouts. Each of its clients would start up to five threads. */
+  private static final ScheduledExecutorService TIMER = CallPool.shared(2, "sqs-sdk-timeouts");
 
   private final SqsSettings settings;
   private final SqsFailures failures;
@@ -298,7 +303,6 @@ public final class SqsClients implements AutoCloseable {
   /** Closes the clients and their connections; never throws. Idempotent. */
   @Override
   public void close() {
-    direct.close();
     sqs.close();
     http.close();
     if (provider instanceof SdkAutoCloseable closeable) {
@@ -388,6 +392,7 @@ public final class SqsClients implements AutoCloseable {
   private static ClientOverrideConfiguration.Builder calls(SqsSettings settings) {
     return ClientOverrideConfiguration.builder()
         .retryStrategy(RetryMode.STANDARD)
+        .scheduledExecutorService(TIMER)
         .apiCallTimeout(settings.requestTimeout());
   }
 

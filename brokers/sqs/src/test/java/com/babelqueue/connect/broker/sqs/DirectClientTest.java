@@ -10,6 +10,7 @@ import com.babelqueue.connect.broker.sqs.internal.BatchResult;
 import com.babelqueue.connect.broker.sqs.internal.DirectClient;
 import com.babelqueue.connect.broker.sqs.internal.KeepAliveClient;
 import com.babelqueue.connect.broker.sqs.internal.ObservedEndpoint;
+import com.babelqueue.connect.broker.sqs.internal.ResponseGate;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TempDirectory;
 import com.babelqueue.connect.harness.TlsListener;
@@ -22,12 +23,15 @@ import java.security.MessageDigest;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
@@ -39,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkBytes;
@@ -230,15 +235,8 @@ class DirectClientTest {
         StaticCredentialsProvider.create(AwsBasicCredentials.create("AKID", SECRET));
     Clock wrong = Clock.offset(Clock.systemUTC(), Duration.ofDays(3));
     try (KeepAliveClient http = new KeepAliveClient(1, LIMIT, LIMIT, LIMIT);
-        SqsClient sdk =
-            SqsClient.builder()
-                .httpClient(http)
-                .region(Region.EU_WEST_1)
-                .credentialsProvider(key)
-                .endpointOverride(URI.create(aws.address()))
-                .overrideConfiguration(o -> o.addExecutionInterceptor(endpoint))
-                .build();
-        DirectClient direct = new DirectClient(http, endpoint, key, wrong)) {
+        SqsClient sdk = observed(http, key, endpoint)) {
+      DirectClient direct = new DirectClient(http, endpoint, key, wrong);
       sdk.listQueues();
       aws.next(1, 403, "{\"__type\":\"InvalidSignatureException\"}", Map.of());
 
@@ -256,6 +254,61 @@ class DirectClientTest {
                 Math.round(Duration.between(Instant.now(), signed.toInstant()).toHours() / 24.0))
         .as("days ahead")
         .containsExactly(3L, 0L);
+  }
+
+  @Test
+  void signsAReceiveAgainWhenItsBodyTimeOrKeyChanges() throws Exception {
+    ObservedEndpoint endpoint = new ObservedEndpoint();
+    AtomicReference<String> token = new AtomicReference<>("token");
+    AwsCredentialsProvider key = () -> AwsSessionCredentials.create("AKID", SECRET, token.get());
+    AtomicReference<Instant> now = new AtomicReference<>(Instant.parse("2026-01-01T00:00:00Z"));
+    InstantSource time = now::get;
+    ResponseGate open = length -> CompletableFuture.completedFuture(null);
+    try (KeepAliveClient http = new KeepAliveClient(1, LIMIT, LIMIT, LIMIT);
+        SqsClient sdk = observed(http, key, endpoint)) {
+      DirectClient direct = new DirectClient(http, endpoint, key, time.withZone(ZoneOffset.UTC));
+      sdk.listQueues();
+
+      direct.receive(RECEIVE, LIMIT, open);
+      direct.receive(RECEIVE, LIMIT, open);
+      now.set(now.get().plusSeconds(1));
+      direct.receive(RECEIVE, LIMIT, open);
+      token.set("rotated");
+      direct.receive(RECEIVE, LIMIT, open);
+      direct.receive(RECEIVE.toBuilder().maxNumberOfMessages(1).build(), LIMIT, open);
+    }
+
+    assertThat(aws.requests().subList(3, 7))
+        .extracting(request -> request.getFirst("Authorization"))
+        .doesNotHaveDuplicates();
+    for (int i = 2; i < 7; i++) {
+      assertSigned(aws.requests().get(i), aws.bodies().get(i));
+    }
+  }
+
+  private SqsClient observed(
+      KeepAliveClient http, AwsCredentialsProvider key, ObservedEndpoint endpoint) {
+    return SqsClient.builder()
+        .httpClient(http)
+        .region(Region.EU_WEST_1)
+        .credentialsProvider(key)
+        .endpointOverride(URI.create(aws.address()))
+        .overrideConfiguration(o -> o.addExecutionInterceptor(endpoint))
+        .build();
+  }
+
+  @Test
+  void clientsShareTimersThatOutliveEachOfThem() throws Exception {
+    open(aws.address()).close();
+    try (SqsClients second = open(aws.address())) {
+      delete(second);
+      delete(clients);
+
+      assertThat(Thread.getAllStackTraces().keySet())
+          .extracting(Thread::getName)
+          .contains("shared-sqs-sdk-timeouts")
+          .containsOnlyOnce("shared-sqs-call-timeouts");
+    }
   }
 
   @Test

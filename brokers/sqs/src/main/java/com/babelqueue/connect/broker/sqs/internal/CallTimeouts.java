@@ -1,11 +1,10 @@
 package com.babelqueue.connect.broker.sqs.internal;
 
-import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.CallPool;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import software.amazon.awssdk.http.Abortable;
@@ -14,24 +13,14 @@ import software.amazon.awssdk.http.Abortable;
  * Aborts HTTP requests at their deadline. One thread checks all of them ten times a second while
  * there are any; a timer for each would wake it for every call. Thread-safe.
  */
-final class CallTimeouts implements AutoCloseable {
+final class CallTimeouts {
   private static final long CHECK_MILLIS = 100;
-  private static final long IDLE_SECONDS = 30;
 
   /** The deadline of each request in flight, as {@link System#nanoTime}. */
   private final Map<Abortable, Long> deadlines = new ConcurrentHashMap<>();
 
   private final AtomicBoolean scheduled = new AtomicBoolean();
-  private final ScheduledThreadPoolExecutor timer =
-      new ScheduledThreadPoolExecutor(
-          1,
-          work -> LogContext.thread(work, "sqs-call-timeouts"),
-          new ThreadPoolExecutor.DiscardPolicy());
-
-  CallTimeouts() {
-    timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
-    timer.allowCoreThreadTimeOut(true);
-  }
+  private final ScheduledExecutorService timer = CallPool.shared(1, "sqs-call-timeouts");
 
   void add(Abortable request, long deadline) {
     deadlines.put(request, deadline);
@@ -60,10 +49,5 @@ final class CallTimeouts implements AutoCloseable {
             request.abort();
           }
         });
-  }
-
-  @Override
-  public void close() {
-    timer.shutdownNow();
   }
 }

@@ -26,7 +26,7 @@ import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
  * all the rest of a connector; this one writes the JSON itself. Each method blocks, and throws what
  * the SDK's client would. Thread-safe.
  */
-public final class DirectClient implements AutoCloseable {
+public final class DirectClient {
   private static final JsonFactory JSON = new JsonFactory();
 
   private final SignedCalls calls;
@@ -46,7 +46,7 @@ public final class DirectClient implements AutoCloseable {
   /** Receives messages. */
   public List<Message> receive(ReceiveMessageRequest request, Duration limit, ResponseGate gate) {
     byte[] body = body(request.queueUrl(), request, DirectClient::write);
-    return calls.call("ReceiveMessage", body, limit, gate, ResponseJson::messages);
+    return calls.call(SignedCalls.RECEIVE, body, limit, gate, ResponseJson::messages);
   }
 
   /** Sends up to ten messages. */
@@ -179,11 +179,6 @@ public final class DirectClient implements AutoCloseable {
       json.writeString(value);
     }
     json.writeEndArray();
-  }
-
-  @Override
-  public void close() {
-    calls.close();
   }
 
   /** Writes the members of a JSON object. */

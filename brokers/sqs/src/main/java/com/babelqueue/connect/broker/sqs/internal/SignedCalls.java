@@ -4,9 +4,12 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +17,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -43,7 +47,12 @@ import software.amazon.awssdk.retries.api.TokenAcquisitionFailedException;
  * Signs, sends and retries requests of SQS's JSON protocol with the SDK's signer, HTTP client and
  * retry strategy, and fails with the exceptions that the SDK's client would throw. Thread-safe.
  */
-final class SignedCalls implements AutoCloseable {
+final class SignedCalls {
+  static final String RECEIVE = "ReceiveMessage";
+
+  /** For all connectors of the plugin. */
+  private static final CallTimeouts TIMEOUTS = new CallTimeouts();
+
   private static final AcquireInitialTokenRequest RETRY_SCOPE =
       AcquireInitialTokenRequest.create("sqs");
 
@@ -53,7 +62,9 @@ final class SignedCalls implements AutoCloseable {
   private final Clock clock;
   private final AwsV4HttpSigner signer = AwsV4HttpSigner.create();
   private final RetryStrategy retries = AwsRetryStrategy.standardRetryStrategy();
-  private final CallTimeouts timeouts = new CallTimeouts();
+
+  /** Written by any thread that receives. */
+  private volatile @Nullable Signed lastReceive;
 
   /** How far this machine's clock is ahead of AWS's; written by any thread that AWS refuses. */
   private volatile Duration skew = Duration.ZERO;
@@ -123,23 +134,44 @@ final class SignedCalls implements AutoCloseable {
     return retry.token();
   }
 
+  /** A busy queue's receives are equal within a second, and so are their signatures. */
   private HttpExecuteRequest signed(String action, byte[] body) {
-    ObservedEndpoint.Endpoint at = endpoint.get();
+    Unsigned call =
+        new Unsigned(
+            action,
+            ByteBuffer.wrap(body),
+            endpoint.get(),
+            credentials.resolveCredentials(),
+            clock.instant().minus(skew).truncatedTo(ChronoUnit.SECONDS));
+    Signed last = lastReceive;
+    if (last != null && last.from().equals(call)) {
+      return last.request();
+    }
+    HttpExecuteRequest request = sign(call, body);
+    if (action.equals(RECEIVE)) {
+      lastReceive = new Signed(call, request);
+    }
+    return request;
+  }
+
+  private HttpExecuteRequest sign(Unsigned call, byte[] body) {
+    ObservedEndpoint.Endpoint at = call.endpoint();
     ContentStreamProvider content = () -> new ByteArrayInputStream(body);
     SdkHttpRequest request =
         at.post().toBuilder()
             .putHeader("Content-Length", Integer.toString(body.length))
-            .putHeader("X-Amz-Target", "AmazonSQS." + action)
+            .putHeader("X-Amz-Target", "AmazonSQS." + call.action())
             .build();
     SdkHttpRequest signed =
         signer
             .sign(
-                SignRequest.builder(credentials.resolveCredentials())
+                SignRequest.builder(call.credentials())
                     .request(request)
                     .payload(content)
                     .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "sqs")
                     .putProperty(AwsV4HttpSigner.REGION_NAME, at.region())
-                    .putProperty(AwsV4HttpSigner.SIGNING_CLOCK, Clock.offset(clock, skew.negated()))
+                    .putProperty(
+                        AwsV4HttpSigner.SIGNING_CLOCK, Clock.fixed(call.second(), ZoneOffset.UTC))
                     .build())
             .request();
     return HttpExecuteRequest.builder().request(signed).contentStreamProvider(content).build();
@@ -151,7 +183,7 @@ final class SignedCalls implements AutoCloseable {
     // The SDK tells a skewed clock from other refusals by how far the system's was corrected.
     Duration offset = Duration.between(clock.instant().minus(skew), Instant.now());
     boolean complete = false;
-    timeouts.add(request, deadline);
+    TIMEOUTS.add(request, deadline);
     try {
       HttpExecuteResponse response = request.call();
       SdkHttpResponse head = response.httpResponse();
@@ -178,7 +210,7 @@ final class SignedCalls implements AutoCloseable {
     } catch (ExecutionException | TimeoutException e) {
       throw new IOException("the response was not read in time", e);
     } finally {
-      timeouts.remove(request);
+      TIMEOUTS.remove(request);
       // The end of the body returns the connection to the pool; closing it sooner would read on.
       if (!complete) {
         request.abort();
@@ -201,10 +233,15 @@ final class SignedCalls implements AutoCloseable {
     return result;
   }
 
-  @Override
-  public void close() {
-    timeouts.close();
-  }
+  /** All that a signed request depends on. */
+  private record Unsigned(
+      String action,
+      ByteBuffer body,
+      ObservedEndpoint.Endpoint endpoint,
+      AwsCredentials credentials,
+      Instant second) {}
+
+  private record Signed(Unsigned from, HttpExecuteRequest request) {}
 
   /** Reads the body of a successful response. */
   @FunctionalInterface
