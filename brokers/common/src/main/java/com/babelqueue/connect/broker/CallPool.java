@@ -42,12 +42,7 @@ public final class CallPool {
   public static ScheduledExecutorService shared(int threads, String name) {
     ScheduledThreadPoolExecutor pool =
         new ScheduledThreadPoolExecutor(
-            threads,
-            work -> {
-              Thread thread = new Thread(work, "shared-" + name);
-              thread.setDaemon(true);
-              return thread;
-            });
+            threads, work -> LogContext.sharedThread(work, "shared-" + name));
     pool.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
     pool.allowCoreThreadTimeOut(true);
     pool.setRemoveOnCancelPolicy(true);

@@ -15,7 +15,12 @@ public final class LogContext {
    * thread has now.
    */
   public static Thread thread(Runnable work, String name) {
-    Thread thread = new Thread(carriedInto(work), name);
+    return sharedThread(carriedInto(work), name);
+  }
+
+  /** The same without a log context, for a thread that serves many connectors. */
+  static Thread sharedThread(Runnable work, String name) {
+    Thread thread = new Thread(work, name);
     thread.setDaemon(true);
     return thread;
   }
