@@ -114,7 +114,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
 
   /**
    * Prepares to ask for the depths repeatedly. Override it in place of {@link #depths}, which it
-   * calls by default, to keep a connection between the requests. Any thread.
+   * calls by default, to keep an HTTP client between the requests. A connection that counts against
+   * the broker's limit is not kept, since it could lock out a task. Any thread.
    */
   protected DepthCheck depthCheck(SourceConfig parsed) throws BrokerException {
     return () -> depths(parsed);

@@ -5,10 +5,11 @@ import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.artemis.ArtemisSettings;
 import com.babelqueue.connect.source.BridgeSourceConnector;
-import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.flow.CreditAllocator;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
@@ -73,11 +74,26 @@ public final class ArtemisSourceConnector extends BridgeSourceConnector {
   }
 
   @Override
-  protected DepthCheck depthCheck(SourceConfig parsed) throws BrokerException {
+  protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
     ArtemisSourceConfig config = (ArtemisSourceConfig) parsed;
+    Map<String, Long> depths = new HashMap<>();
     // The broker would also count what a selector leaves to others.
-    return config.attachment().toTopics() || config.attachment().selector() != null
-        ? Map::of
-        : new ArtemisDepthCheck(config);
+    if (config.attachment().toTopics() || config.attachment().selector() != null) {
+      return depths;
+    }
+    List<String> queues = config.queues();
+    List<String> names = queues.stream().map(queue -> queue.replaceFirst(".*?::", "")).toList();
+    List<JsonNode> found =
+        BrokerManagement.ask(config, management -> management.queuesNamed(names));
+    for (int i = 0; i < queues.size(); i++) {
+      JsonNode queue = found.get(i);
+      long all = queue.path("messageCount").asLong(-1);
+      if (all >= 0) {
+        long notReady =
+            queue.path("deliveringCount").asLong() + queue.path("scheduledCount").asLong();
+        depths.put(queues.get(i), Math.max(0, all - notReady));
+      }
+    }
+    return depths;
   }
 }

@@ -160,7 +160,7 @@ final class BrokerManagement implements AutoCloseable {
   }
 
   /** A question on a lost connection fails by itself. */
-  static final class Unheard extends ConnectionLoss {
+  private static final class Unheard extends ConnectionLoss {
     @Override
     protected void lost(@Nullable Throwable cause) {}
   }

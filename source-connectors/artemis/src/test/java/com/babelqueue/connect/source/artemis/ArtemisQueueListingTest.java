@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.TcpProxy;
-import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
@@ -57,15 +56,12 @@ class ArtemisQueueListingTest {
               broker, "deep,deep-1::deep-1,missing", "any", "name", "test");
       settings.putAll(broker.connection(proxy.address()));
 
-      try (DepthCheck check =
-          new ArtemisSourceConnector()
-              .depthCheck(new ArtemisSourceConfig(ClientTimeouts.generous(settings)))) {
-        assertThat(check.run()).isEqualTo(Map.of("deep", 2L, "deep-1::deep-1", 0L));
-        long before = proxy.connections();
-        proxy.cutAfterBytes(6_000);
-        assertThat(check.run()).isEqualTo(Map.of("deep", 2L, "deep-1::deep-1", 0L));
-        assertThat(proxy.connections()).isEqualTo(before);
-      }
+      // A description of all the queues would be larger.
+      proxy.cutAfterBytes(10_000);
+      assertThat(
+              new ArtemisSourceConnector()
+                  .depths(new ArtemisSourceConfig(ClientTimeouts.generous(settings))))
+          .isEqualTo(Map.of("deep", 2L, "deep-1::deep-1", 0L));
     }
   }
 }

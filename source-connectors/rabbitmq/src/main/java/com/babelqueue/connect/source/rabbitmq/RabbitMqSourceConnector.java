@@ -7,11 +7,15 @@ import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqConnections;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqSettings;
 import com.babelqueue.connect.source.BridgeSourceConnector;
-import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.ShutdownSignalException;
+import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 
@@ -84,9 +88,24 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
   }
 
   @Override
-  protected DepthCheck depthCheck(SourceConfig parsed) throws BrokerException {
+  protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
     RabbitMqSourceConfig config = (RabbitMqSourceConfig) parsed;
+    Map<String, Long> depths = new HashMap<>();
     // A stream also counts what has been read.
-    return config.readsLogs() ? Map::of : new RabbitMqDepthCheck(config);
+    if (!config.readsLogs()) {
+      new RabbitMqConnections(config.broker(), config.connectorName() + "-depth")
+          .look(
+              (connection, failures) -> {
+                try (Channel channel = connection.createChannel()) {
+                  for (String queue : config.queues()) {
+                    QueueCounts.of(channel, queue, System::nanoTime)
+                        .ifPresent(counts -> depths.put(queue, (long) counts.messages()));
+                  }
+                } catch (IOException | TimeoutException | ShutdownSignalException e) {
+                  throw failures.inUse("cannot count messages", e);
+                }
+              });
+    }
+    return depths;
   }
 }

@@ -10,7 +10,6 @@ import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.source.Delivery;
-import com.babelqueue.connect.source.DepthCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -219,13 +218,15 @@ class RabbitMqFlowTest extends ReceiverFixture {
     publishNumbers(5);
 
     broker.freezeQueue(queue, Duration.ofMillis(1_500));
-    try (DepthCheck check = new RabbitMqSourceConnector().depthCheck(config(Map.of()))) {
-      long firstKnown =
-          Await.value(
-              "the depth is known", LIMIT, () -> Optional.ofNullable(check.run().get(queue)));
+    long firstKnown =
+        Await.value(
+            "the depth is known",
+            LIMIT,
+            () ->
+                Optional.ofNullable(
+                    new RabbitMqSourceConnector().depths(config(Map.of())).get(queue)));
 
-      assertThat(firstKnown).isEqualTo(5);
-    }
+    assertThat(firstKnown).isEqualTo(5);
   }
 
   @Test

@@ -9,21 +9,23 @@ import com.babelqueue.connect.broker.redis.RedisSettings;
 import com.babelqueue.connect.broker.redis.ServerRules;
 import com.babelqueue.connect.broker.redis.internal.BoundedConnection;
 import com.babelqueue.connect.source.BridgeSourceConnector;
-import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Connection;
+import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
+import redis.clients.jedis.resps.StreamGroupInfo;
 
 /**
  * Brings the messages of Redis lists and streams into Kafka topics, at least once and in their
@@ -149,7 +151,29 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
   }
 
   @Override
-  protected DepthCheck depthCheck(SourceConfig parsed) throws BrokerException {
-    return new RedisDepthCheck((RedisSourceConfig) parsed);
+  protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
+    RedisSourceConfig config = (RedisSourceConfig) parsed;
+    Map<String, Long> depths = new HashMap<>();
+    RedisConnections connections = new RedisConnections(config.redis(), "babelqueue-depth");
+    for (List<String> ofNode : connections.byNode(config.queues())) {
+      try (BoundedConnection connection = connections.open(ofNode.get(0), Duration.ZERO)) {
+        Jedis redis = new Jedis(connection);
+        for (String queue : ofNode) {
+          if (!config.readsStreams()) {
+            depths.put(queue, redis.llen(queue));
+            continue;
+          }
+          for (StreamGroupInfo group : redis.xinfoGroups(queue)) {
+            if (group.getName().equals(config.streamGroup())
+                && group.getGroupInfo().get("lag") instanceof Long lag) {
+              depths.put(queue, lag);
+            }
+          }
+        }
+      } catch (JedisException e) {
+        throw connections.failures().inUse("counting messages", RedisSourceConfig.QUEUES.key(), e);
+      }
+    }
+    return depths;
   }
 }

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ClientTimeouts;
-import com.babelqueue.connect.harness.TcpProxy;
-import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import com.babelqueue.connect.testbroker.redis.RedisTestCluster;
 import java.util.Collection;
@@ -76,25 +74,5 @@ class RedisQueueListingTest {
     settings.put("name", "bridge");
     return RedisQueueListing.LISTING.list(
         new RedisSourceConfig(ClientTimeouts.generous(settings)), pattern);
-  }
-
-  @Test
-  void depthChecksShareOneConnection() throws Exception {
-    try (RedisTestBroker broker = RedisTestBroker.start();
-        TcpProxy proxy = TcpProxy.to(broker.address())) {
-      broker.createQueue("deep");
-      broker.send("deep", List.of("a", "b"));
-      Map<String, String> settings =
-          ConnectFixture.sourceSettings(broker, "deep", "any", "name", "test");
-      settings.putAll(broker.connection(proxy.address()));
-
-      try (DepthCheck check =
-          new RedisSourceConnector()
-              .depthCheck(new RedisSourceConfig(ClientTimeouts.generous(settings)))) {
-        assertThat(check.run()).isEqualTo(Map.of("deep", 2L));
-        assertThat(check.run()).isEqualTo(Map.of("deep", 2L));
-        assertThat(proxy.connections()).isOne();
-      }
-    }
   }
 }
