@@ -63,6 +63,7 @@ final class Backpressure {
             SourceConfig.MAX_BATCH_RECORDS.of(config),
             SourceConfig.MAX_IN_FLIGHT_BYTES.of(config),
             config.isExactlyOnce(),
+            watch::requestNanos,
             ticker.getAsLong());
     this.silent = new SilentQueues(config, metrics, ticker.getAsLong());
     this.metrics = metrics;

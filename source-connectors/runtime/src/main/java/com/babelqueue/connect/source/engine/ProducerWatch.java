@@ -120,6 +120,11 @@ final class ProducerWatch {
     }
   }
 
+  /** See {@link ProducerMetrics#requestNanos}. */
+  double requestNanos() {
+    return ProducerMetrics.requestNanos(task);
+  }
+
   /** Whether Connect has reported every record. */
   boolean isDrained() {
     return handoff.unreported() == 0;
@@ -175,7 +180,7 @@ final class ProducerWatch {
       return;
     }
     long before = splits;
-    splits = BatchSplits.ofTask(task);
+    splits = ProducerMetrics.batchSplits(task);
     sampledAt = now;
     refused = before >= 0 && splits > before;
     if (refused) {

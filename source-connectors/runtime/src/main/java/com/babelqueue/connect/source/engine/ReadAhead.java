@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.engine;
 
 import java.time.Duration;
+import java.util.function.DoubleSupplier;
 
 /**
  * Says how far a task reads ahead of Kafka, within its limits (SOURCE-3). Owned by the engine's
@@ -8,8 +9,8 @@ import java.time.Duration;
  *
  * <p>Bodies that only wait for Kafka gain nothing, and the garbage collector copies them again and
  * again. So a task begins with a part of {@code max.in.flight.bytes}, and looks where those bytes
- * spend their time. If it is mostly on the way from and to the broker, they double; if it is mostly
- * in waiting for Kafka, they shrink by a quarter.
+ * spend their time. If it is mostly in round trips, to the broker or to Kafka, they double; if it
+ * is mostly in a line before the producer's requests, they shrink by a quarter.
  */
 final class ReadAhead {
   /** Several round trips to a broker that is far away. */
@@ -30,6 +31,9 @@ final class ReadAhead {
   private final int batch;
   private final long leastBytes;
   private final long maxBytes;
+
+  /** A round trip of Connect's producer; NaN if unknown. */
+  private final DoubleSupplier requestNanos;
 
   /** Ticker value at which Connect had taken {@link #counted} records. */
   private long countedAt;
@@ -55,7 +59,8 @@ final class ReadAhead {
   private long observedAt;
 
   /** With exactly-once the bytes are not restricted, since a transaction gains by its size. */
-  ReadAhead(int batch, long maxBytes, boolean exactlyOnce, long now) {
+  ReadAhead(int batch, long maxBytes, boolean exactlyOnce, DoubleSupplier requestNanos, long now) {
+    this.requestNanos = requestNanos;
     this.batch = batch;
     this.maxBytes = maxBytes;
     this.leastBytes = exactlyOnce ? maxBytes : Math.max(LEAST_BYTES, maxBytes / PARTS);
@@ -103,7 +108,9 @@ final class ReadAhead {
     if (Math.min(round, oldestNanos) >= OVERDUE) {
       widen();
     } else if (round >= MOMENT && arrived - arrivedBefore >= bytes) {
-      double share = waited / round / bytes;
+      // A record waits for the request before its own, and then for its own.
+      double needed = 2 * requestNanos.getAsDouble() * (arrived - arrivedBefore);
+      double share = Double.isNaN(needed) ? 0 : (waited - needed) / round / bytes;
       if (share > 0.5 && oldestNanos < OVERDUE) {
         bytes = Math.max(leastBytes, bytes - bytes / 4);
       } else if (share < 0.25) {

@@ -15,7 +15,8 @@ class ReadAheadTest {
   /** What Kafka takes in a millisecond. */
   private static final long KAFKA_BYTES = 100_000;
 
-  private final ReadAhead ahead = new ReadAhead(500, LIMIT, false, 0);
+  private double requestNanos = MILLI;
+  private final ReadAhead ahead = new ReadAhead(500, LIMIT, false, () -> requestNanos, 0);
   private long now;
   private long arrived;
   private long waiting;
@@ -52,6 +53,22 @@ class ReadAheadTest {
     assertThat(ahead.bytes()).isEqualTo(8 * MIB);
   }
 
+  /** All bytes are with Kafka, for two round trips each. */
+  @ParameterizedTest
+  @CsvSource({"20, true", "100, true", "400, true", "20, false"})
+  void aDistantOrUnknownKafkaGetsAllThatItTakes(int roundTripMillis, boolean known) {
+    requestNanos = known ? (double) roundTripMillis * MILLI : Double.NaN;
+
+    for (int trips = 0; trips < 40; trips++) {
+      long inFlight = Math.min(LIMIT, ahead.bytes());
+      arrived += inFlight / 2;
+      now += roundTripMillis * MILLI;
+      ahead.observe(arrived, inFlight, roundTripMillis * MILLI, now);
+    }
+
+    assertThat(ahead.bytes()).isEqualTo(Long.MAX_VALUE);
+  }
+
   @Test
   void lightTrafficChangesNothing() {
     for (long second = 0; second < 600; second++) {
@@ -63,8 +80,8 @@ class ReadAheadTest {
 
   @Test
   void followsAHigherLimitAndLeavesTransactionsAlone() {
-    assertThat(new ReadAhead(500, 256 * MIB, false, 0).bytes()).isEqualTo(32 * MIB);
-    assertThat(new ReadAhead(500, LIMIT, true, 0).bytes()).isEqualTo(Long.MAX_VALUE);
+    assertThat(new ReadAhead(500, 256 * MIB, false, () -> 0, 0).bytes()).isEqualTo(32 * MIB);
+    assertThat(new ReadAhead(500, LIMIT, true, () -> 0, 0).bytes()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test

@@ -1,0 +1,48 @@
+package com.babelqueue.connect.source.engine;
+
+import java.lang.management.ManagementFactory;
+import javax.management.JMException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
+
+/**
+ * Reads the metrics of Connect's producer. Connect shows a task neither that producer nor the
+ * worker's settings for it, but its metrics are in the same JVM. Stateless.
+ */
+final class ProducerMetrics {
+  private static final String PRODUCER = "kafka.producer:type=producer-metrics,client-id=";
+
+  private ProducerMetrics() {}
+
+  /** How often Kafka has refused a batch as too large; 0 if unknown. */
+  static long batchSplits(String task) {
+    return (long) read(task, "batch-split-total");
+  }
+
+  /** How long Kafka has lately taken to respond; NaN if unknown. */
+  static double requestNanos(String task) {
+    return read(task, "request-latency-avg") * 1e6;
+  }
+
+  /**
+   * NaN where the producer has another {@code client.id} than Connect's, or no JMX.
+   *
+   * @param task the connector's name, a dash and the task's number
+   */
+  private static double read(String task, String metric) {
+    String client = "connector-producer-" + task;
+    MBeanServer server = ManagementFactory.getPlatformMBeanServer();
+    try {
+      // Kafka quotes an id only where it has unusual characters.
+      ObjectName name = new ObjectName(PRODUCER + ObjectName.quote(client));
+      if (!server.isRegistered(name)) {
+        name = new ObjectName(PRODUCER + client);
+      }
+      return server.getAttribute(name, metric) instanceof Number value
+          ? value.doubleValue()
+          : Double.NaN;
+    } catch (JMException e) {
+      return Double.NaN;
+    }
+  }
+}
