@@ -83,15 +83,16 @@ final class BenchmarkOptions {
         new BenchmarkOptions(
             switch (broker) {
               // Their SDKs take the longest to compile.
-              case "sqs", "servicebus" ->
-                  List.of("parts=sizes,plan,sizing", "seconds=2", "warmup=40");
-              case "rabbitmq" -> List.of("parts=sizes,plan,sizing", "seconds=2", "warmup=12");
+              case "sqs", "servicebus" -> List.of("parts=sizes,plan,sizing", "warmup=30");
+              case "rabbitmq" -> List.of("parts=sizes,plan,sizing", "warmup=12");
               // What depends on Kafka alone is measured on the broker that costs least.
-              case "redis" ->
-                  List.of("parts=sizes,kafka,plan,once-rates", "seconds=2", "warmup=12");
-              default -> List.of("parts=sizes,plan", "seconds=2", "warmup=15");
+              case "redis" -> List.of("parts=sizes,kafka,plan,once-rates", "warmup=12");
+              default -> List.of("parts=sizes,plan", "warmup=15");
             });
     String parts = page.text("parts");
+    page.given.put("seconds", "2");
+    page.given.put("rounds", "2");
+    page.given.put("minute", "40");
     page.given.putAll(given);
     page.given.put("parts", parts);
     return page;

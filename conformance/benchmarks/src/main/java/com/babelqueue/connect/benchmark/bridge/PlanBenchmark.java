@@ -27,6 +27,9 @@ record PlanBenchmark(
   /** Each message is three HTTP calls then, and an emulator on two cores falls behind at 1,000. */
   private static final int TIMED_RATE_ON_SQS = 100;
 
+  /** Sizes the first runs with large bodies, so that they outlast a look at the heap. */
+  private static final double FIRST_BYTES_A_SECOND = 60e6;
+
   void plan(String direction) throws Exception {
     int usual = worker.warm(direction);
     Pace pace = new Pace(2.0 * options.seconds(), options.messages());
@@ -71,12 +74,14 @@ record PlanBenchmark(
       Side side = worker.with(direction, load, Map.of());
       String run = "size-" + direction + bytes;
       Pace pace = new Pace(options.seconds(), options.messages(), bytes);
-      pace.find(side, run + "-warm", 0);
+      pace.expect(FIRST_BYTES_A_SECOND / bytes);
+      // This run is also the warm-up for the size.
+      double heap = worker.heap(direction, load, pace.messages());
       List<Move> runs = new ArrayList<>();
       for (int i = 0; i < options.rounds(); i++) {
         runs.add(pace.step(side, run + "-" + i));
       }
-      Map<String, Double> more = figures(runs, worker.heap(direction, load, pace.messages()));
+      Map<String, Double> more = figures(runs, heap);
       more.put(Question.MEGABYTES, Alternation.median(runs, Move::rate) * bytes / 1e6);
       results.accept(Question.SIZES, row(direction, load, runs, more));
     }
