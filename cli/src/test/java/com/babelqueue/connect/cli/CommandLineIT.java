@@ -359,6 +359,10 @@ class CommandLineIT {
         savedSource("narrow", Map.of("kafka.topic", "${queue}", "errors.tolerance", "all"));
     String warning = "Topic narrow takes 50000 bytes";
     assertThat(cli.run("check narrow.json").exits(0).out()).contains(warning);
+    savedSource(
+        "batched", Map.of("kafka.topic", "narrow", "producer.override.batch.size", "65536"));
+    assertThat(cli.run("check batched.json").exits(0).out())
+        .contains("Set producer.override.batch.size=45000");
 
     try (LogWarnings log = LogWarnings.collect()) {
       worker.rest().put("narrow", source);

@@ -22,6 +22,7 @@ public final class TopicRules {
   private static final String TOPICS = "topics";
   private static final String TIERS = "retry.tiers";
   private static final String MAX_RECORD_BYTES = "max.record.bytes";
+  private static final String BATCH_SIZE = "producer.override.batch.size";
   private static final int DEFAULT_MAX_RECORD_BYTES = 1_048_576;
 
   /** Who refuses a connector for a finding. */
@@ -158,6 +159,7 @@ public final class TopicRules {
         if (source != null) {
           compacted(source, one, facts).ifPresent(found::add);
           tooSmall(source, one, facts).ifPresent(found::add);
+          belowBatch(one, facts).ifPresent(found::add);
         }
       }
     }
@@ -214,8 +216,7 @@ public final class TopicRules {
   }
 
   private Optional<Finding> tooSmall(SourceTopics source, Written one, TopicFacts facts) {
-    String own = settings.getOrDefault(MAX_RECORD_BYTES, "").strip();
-    int largest = own.matches("\\d{1,9}") ? Integer.parseInt(own) : DEFAULT_MAX_RECORD_BYTES;
+    int largest = number(MAX_RECORD_BYTES, DEFAULT_MAX_RECORD_BYTES);
     int created = source.createdMaxBytes(one.topic());
     int limit = facts.exists() ? facts.maxBytes() : created;
     boolean ofLetters = !one.setting().equals(SourceTopics.TARGET);
@@ -234,6 +235,24 @@ public final class TopicRules {
                 .formatted(subject(one, facts), limit, largest, outcome),
             "Set %s=%d, or raise the topic's max.message.bytes."
                 .formatted(MAX_RECORD_BYTES, limit)));
+  }
+
+  private Optional<Finding> belowBatch(Written one, TopicFacts facts) {
+    return facts.hasKnownLimit() && facts.maxBytes() < number(BATCH_SIZE, 0)
+        ? Optional.of(
+            warning(
+                BATCH_SIZE,
+                "Topic "
+                    + one.topic()
+                    + " refuses a full batch, which stalls a worker before Kafka 4.2",
+                "Set %s=%d, or raise the topic's max.message.bytes."
+                    .formatted(BATCH_SIZE, facts.maxBytes() / 10 * 9)))
+        : Optional.empty();
+  }
+
+  private int number(String key, int otherwise) {
+    String text = settings.getOrDefault(key, "").strip();
+    return text.matches("\\d{1,9}") ? Integer.parseInt(text) : otherwise;
   }
 
   private static String subject(Written one, TopicFacts facts) {

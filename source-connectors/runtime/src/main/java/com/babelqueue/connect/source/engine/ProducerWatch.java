@@ -32,10 +32,11 @@ final class ProducerWatch {
   /** As in the examples: it fits a topic limited to 128 KB, and 512 fit the producer's buffer. */
   private static final int ADVISED_BATCH = 65_536;
 
-  private static final String BATCH_REMEDY =
-      "Set "
+  /** Even a producer of Kafka 4.4 never splits a record of a few bytes from a large one. */
+  static final String BATCH_REMEDY =
+      "Set max.record.bytes and "
           + BATCH_SIZE
-          + ", or the worker's producer.batch.size, to the topic's max.message.bytes or less,"
+          + " (or the worker's producer.batch.size) to the topic's max.message.bytes or less,"
           + " and with compression a tenth less";
 
   private static final EscapingLogger LOG = EscapingLogger.of(ProducerWatch.class);
@@ -73,9 +74,6 @@ final class ProducerWatch {
   /** Ticker value of that sample. */
   private long sampledAt;
 
-  /** Whether the log has blamed the batch size for this stall. */
-  private boolean refused;
-
   ProducerWatch(
       String task,
       Map<String, String> settings,
@@ -112,9 +110,9 @@ final class ProducerWatch {
     since = ticker.getAsLong();
     splits = -1;
     metrics.awaitedTopic = "";
-    if (silent || refused) {
+    if (silent || metrics.batchesRefused) {
       silent = false;
-      refused = false;
+      metrics.batchesRefused = false;
       metrics.silentTopic("");
       LOG.info("Task {}: Connect acknowledges records again", task);
     }
@@ -158,7 +156,7 @@ final class ProducerWatch {
     silent = true;
     String topic = handoff.oldestTopic();
     metrics.silentTopic(topic);
-    if (refused) {
+    if (metrics.batchesRefused) {
       return;
     }
     LOG.warn(
@@ -176,14 +174,16 @@ final class ProducerWatch {
   /** A producer that keeps splitting batches and gets none through is in the loop of KAFKA-8350. */
   private void checkSplits(long now) {
     long interval = STALL.toNanos() / 2;
-    if (refused || now - since < interval || (splits >= 0 && now - sampledAt < interval)) {
+    if (metrics.batchesRefused
+        || now - since < interval
+        || (splits >= 0 && now - sampledAt < interval)) {
       return;
     }
     long before = splits;
     splits = ProducerMetrics.batchSplits(task);
     sampledAt = now;
-    refused = before >= 0 && splits > before;
-    if (refused) {
+    metrics.batchesRefused = before >= 0 && splits > before;
+    if (metrics.batchesRefused) {
       LOG.warn(
           "Task {} is stalled: Kafka refuses its batches for topic {} as too large, and Connect's"
               + " producer resends them for ever (KAFKA-8350). {}. The messages stay on their queue",

@@ -99,6 +99,9 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   /** The topic that Kafka has kept waiting for long; empty without one. Engine's thread writes. */
   volatile String awaitedTopic = "";
 
+  /** Whether the producer keeps splitting batches in vain. Written by the engine's thread. */
+  volatile boolean batchesRefused;
+
   /** Null once Kafka has acknowledged a record. Written by the engine's thread. */
   private volatile @Nullable Drops drops;
 

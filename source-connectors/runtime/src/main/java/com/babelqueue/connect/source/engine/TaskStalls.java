@@ -91,7 +91,9 @@ public final class TaskStalls {
           Code.AWAITS_KAFKA,
           "is waiting for Kafka to acknowledge a record of topic "
               + PrintableText.of(topic)
-              + "; check that the topic exists, and that the worker can reach and write it");
+              + (task.batchesRefused
+                  ? ", which refuses its batches as too large. " + ProducerWatch.BATCH_REMEDY
+                  : "; check that the topic exists, and that the worker can reach and write it"));
     }
     Map<String, String> unreadable = task.unreadable();
     if (!unreadable.isEmpty()) {

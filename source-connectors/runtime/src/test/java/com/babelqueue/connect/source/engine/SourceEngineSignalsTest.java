@@ -159,6 +159,8 @@ class SourceEngineSignalsTest {
           .singleElement()
           .asString()
           .contains("WARN", "too large", "producer.batch.size", "max.message.bytes");
+      assertThat(TaskStalls.report(0, walk.metrics).toString())
+          .contains("too large", "max.record.bytes");
       walk.acknowledge(records);
       walk.settleDue();
       assertThat(log.lines()).hasSize(2);
