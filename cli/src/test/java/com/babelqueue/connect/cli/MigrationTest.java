@@ -3,6 +3,7 @@ package com.babelqueue.connect.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.cli.console.Secrets;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -90,6 +91,7 @@ class MigrationTest {
     @camel.awssqssink.CamelAwssqssinkSinkConnector camel.kamelet.aws-sqs-sink.queueNameOrArn=q camel.sink.path.queueNameOrArn=unread camel.sink.endpoint.delaySeconds=5 | sqs.queue=q message.delay.ms=
     @camel.awssqssink.CamelAwssqssinkSinkConnector camel.kamelet.aws-sqs-sink.queueNameOrArn=q camel.sink.url=aws2-sqs:unread camel.kamelet.aws-sqs-source.region=unread | sqs.queue=q sqs.region=
     @camel.aws2sqs.CamelAws2sqsSinkConnector camel.sink.path.queueNameOrArn=q camel.kamelet.aws-sqs-sink.region=unread | sqs.queue=q sqs.region=
+    @fork rabbitmq.queue.topic.mapping=a:x,b:y @jsonValues | transforms.formerRecord.route.topic=x.dlq
     @ibm | kafka.key=header:keyValue kafka.timestamp=message transforms=
     @cloud=RabbitMQSource @rabbit | kafka.key=id key.converter=@text kafka.api.secret=
     @camel.aws2sqs.CamelAws2sqsSinkConnector camel.sink.url=aws2-sqs://q?delaySeconds=5&secretKey=RAW(a+b&c) camel.sink.endpoint.region=unread camel.component.aws2-sqs.configuration.region=EU_WEST_1 \
@@ -149,6 +151,7 @@ class MigrationTest {
           """
     @confluentSink | rabbitmq.queue=trial | rabbitmq.queue=trial rabbitmq.exchange= rabbitmq.routing.key=
     @confluentSink consumer.override.group.id=g | rabbitmq.host=trial | rabbitmq.addresses=trial:5672
+    @confluentSink rabbitmq.topic.queue.map={"a":"qa","b":"qb"} | rabbitmq.topic.queue.map={"a":"ta","b":"tb"} | rabbitmq.queue=${topic}
     @nordstromSink | sqs.queue.url=trial | sqs.queue=trial
     @camel.rabbitmq.CamelRabbitmqSinkConnector camel.sink.url=rabbitmq://h/?routingKey=q&bridgeEndpoint=true | rabbitmq.exchange=trial | rabbitmq.exchange=trial rabbitmq.routing.key=q rabbitmq.queue=
     """)
@@ -170,6 +173,43 @@ class MigrationTest {
         convert(theirs, trial + " --set kafka.topic=trial"),
         "rabbitmq.queues=trial kafka.topic=trial dead.letter.topic= transforms=");
     assertThat(convert(theirs, trial).failure(1)).contains("--set kafka.topic=");
+  }
+
+  @Test
+  void droppingTheOldTransformsKeepsThoseOfTheConversion() throws IOException {
+    assertThat(
+            config(convert("@fork rabbitmq.queue.topic.mapping=a:x,b:y", "--set transforms="))
+                .get("transforms"))
+        .contains("formerRoute1");
+  }
+
+  @Test
+  void kubectlsCopyOfTheOldConfigurationIsEmptied() throws IOException {
+    String key = "kubectl.kubernetes.io/last-applied-configuration";
+    String old =
+        RESOURCE.replace(
+            "  name: out\n",
+            "  annotations:\n    " + key + ": |\n      {\"password\":\"hunter2\"}\n  name: out\n");
+
+    assertThat(
+            InProcess.piped("init", "--from", Files.writeString(folder.resolve("old.yaml"), old))
+                .exits(0)
+                .out())
+        .contains(key + ": \"\"\n  name: out")
+        .doesNotContain("hunter2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "value.converter.basic.auth.user.info, key:hunter2",
+    "azure.servicebus.sas.key, hunter2",
+    "camel.source.url, aws2-sqs://q?secretKey=hunter2"
+  })
+  void otherProjectsSecretsAreMasked(String key, String value) {
+    Secrets secrets = new Secrets();
+    secrets.addSettings(Map.of(key, value));
+
+    assertThat(secrets.mask(value)).doesNotContain("hunter2");
   }
 
   @Test

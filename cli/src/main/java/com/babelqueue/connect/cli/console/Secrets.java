@@ -20,7 +20,7 @@ public final class Secrets {
   private static final Pattern NAME =
       Pattern.compile(
           "(?i)password|passwd|passphrase|secret|token|credential|authorization|cookie|jaas"
-              + "|connection.string|(api|access|private|keystore).?key|auth.params");
+              + "|connection.string|(api|access|private|keystore).?key|auth.params|user.info|sas.key$");
 
   /** Such names say where a secret is, or how it is used. */
   private static final Pattern ABOUT_SECRET =
@@ -30,7 +30,7 @@ public final class Secrets {
 
   private static final Pattern ASSIGNED =
       Pattern.compile(
-          "(?i)(?:password|secret|token|SharedAccessKey|SharedAccessSignature|sig)"
+          "(?i)(?:password|secret|secretKey|token|AccessKey|SharedAccessSignature|sig)"
               + "=(\"[^\"]+\"|[^\\s;&,\"']+)");
 
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]*:[^}]*}");

@@ -99,6 +99,16 @@ final class StrimziResource {
       rest.remove("tasks.max");
     }
     replaceConfig(rest);
+    // It is a copy of the old configuration with its secrets, and kubectl writes it anew.
+    Node applied =
+        find(
+            resource,
+            "metadata",
+            "annotations",
+            "kubectl.kubernetes.io/last-applied-configuration");
+    if (applied != null) {
+      replace(applied, "", quoted(""));
+    }
     StringBuilder edited = new StringBuilder(text);
     edits.sort(Comparator.comparingInt(Edit::start).reversed());
     edits.forEach(edit -> edited.replace(edit.start(), edit.end(), edit.text()));

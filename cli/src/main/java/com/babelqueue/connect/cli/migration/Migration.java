@@ -46,7 +46,8 @@ public record Migration(
   /** Our settings that say where a sink sends. */
   private static final String DESTINATION =
       "sqs\\.(queue|endpoint|region)|servicebus\\.(entity|namespace|connection\\.string)"
-          + "|rabbitmq\\.(queue|exchange|routing\\.key|addresses|uri|virtual\\.host)";
+          + "|rabbitmq\\.(queue|exchange|routing\\.key|addresses|uri|virtual\\.host)"
+          + "|transforms\\.formerRoute\\d+\\.(regex|replacement)";
 
   /** An export from a console or a managed service may have asterisks in their place. */
   private static final String SECRETS =

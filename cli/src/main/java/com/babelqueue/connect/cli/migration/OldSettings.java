@@ -141,9 +141,10 @@ final class OldSettings {
   void applyFlagsTo(Map<String, String> ours) {
     flags.forEach(
         (key, value) -> {
-          if (value.isEmpty()) {
+          // The old list of transforms is gone already, and ours has those of the conversion.
+          if (value.isEmpty() && !key.equals("transforms")) {
             ours.remove(key);
-          } else if (!taken.contains(key)) {
+          } else if (!value.isEmpty() && !taken.contains(key)) {
             ours.put(key, value);
           }
         });

@@ -145,6 +145,15 @@ final class SourceRecords {
         "key.schema.name",
         key.schemaName(),
         "behavior",
-        body.equals(Shape.TEXT) ? "route" : "");
+        body.equals(Shape.TEXT) ? "route" : "",
+        "route.topic",
+        body.equals(Shape.TEXT) ? deadLetterTopic() : "");
+  }
+
+  /** The source's own; empty for the default. A transform does not know the queue. */
+  private String deadLetterTopic() {
+    String flag = conversion.old.flagValue("dead.letter.topic");
+    String topic = flag.isEmpty() ? conversion.get("dead.letter.topic") : flag;
+    return topic.contains("${queue}") ? "" : topic;
   }
 }

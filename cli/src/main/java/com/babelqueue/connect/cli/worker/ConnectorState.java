@@ -288,7 +288,8 @@ record ConnectorState(String name, JsonNode status, Map<String, String> config) 
   boolean knowsDeadLetterTopics(boolean tracked) {
     return !isSource()
         || !isOurs()
-        || (new SourceTopics(config).followsAllRouters() && (tracked || !hasDynamicDeadLetters()));
+        || (new SourceTopics(config).followsAllRouters(TopicProblems.queuesOf(this))
+            && (tracked || !hasDynamicDeadLetters()));
   }
 
   private boolean hasDynamicDeadLetters() {
@@ -300,7 +301,8 @@ record ConnectorState(String name, JsonNode status, Map<String, String> config) 
       return List.of();
     }
     if (isSource()) {
-      return List.copyOf(new SourceTopics(config).deadLetterTemplates());
+      return List.copyOf(
+          new SourceTopics(config).deadLetterTemplates(TopicProblems.queuesOf(this)));
     }
     return writesToKafka()
         ? topicsRead(existing).stream()

@@ -81,9 +81,9 @@ public final class SourceTopics {
    * The names that its dead-letter topics can have, with variables such as {@code ${timestamp}}.
    * They are complete only if {@link #followsAllRouters}.
    */
-  public Set<String> deadLetterTemplates() {
+  public Set<String> deadLetterTemplates(Collection<String> queues) {
     String topic = get(TARGET).isEmpty() ? TOPIC : get(TARGET);
-    Set<String> templates = new TreeSet<>(deadLetters(List.of()));
+    Set<String> templates = new TreeSet<>(deadLetters(queues));
     templates.add(template(DEAD_LETTERS, topic));
     for (Step step : new TransformChain(settings).steps()) {
       if (step.makesDeadLetters()) {
@@ -99,8 +99,10 @@ public final class SourceTopics {
   }
 
   /** Whether it is known what each router makes of a dead letter's topic. */
-  public boolean followsAllRouters() {
+  public boolean followsAllRouters(Collection<String> queues) {
     return named(List.of()).containsValue(TARGET)
+        || (!queues.isEmpty()
+            && queues.stream().allMatch(queue -> ofQueue(queue, false).containsValue(TARGET)))
         || new TransformChain(settings)
             .steps().stream()
                 .filter(Step::mayRoute)

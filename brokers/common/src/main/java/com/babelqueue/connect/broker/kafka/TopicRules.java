@@ -111,10 +111,12 @@ public final class TopicRules {
     if (!list(sink, KafkaSettings.BOOTSTRAP_SERVERS).isEmpty()
         && ConverterCheck.firstDecoding(sink).isEmpty()) {
       String work = RetryTopic.workTopicOf(topic);
-      String letters =
+      String template =
           sink.getOrDefault(SourceTopics.DEAD_LETTERS, TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC)
-              .strip()
-              .replace("${topic}", work);
+              .strip();
+      String usual = template.replace("${topic}", work);
+      // A sink never writes a dead letter to the topic that it came from.
+      String letters = usual.equals(topic) ? template.replace("${topic}", topic) : usual;
       written.add(new Written(letters, SourceTopics.DEAD_LETTERS, Severity.REFUSAL));
       for (int tier = 1; tier <= list(sink, TIERS).size(); tier++) {
         written.add(new Written(new RetryTopic(work, tier).name(), TIERS, Severity.PROBLEM));

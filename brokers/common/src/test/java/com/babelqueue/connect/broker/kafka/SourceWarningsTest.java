@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -112,5 +113,34 @@ class SourceWarningsTest {
     }
     settings.put("transforms", pairs.contains("a.type") ? "a,b" : "");
     return settings;
+  }
+
+  @Test
+  void aSinkOfDeadLettersNeedsATopicOfItsOwn() {
+    assertThat(
+            TopicRules.ofSink(Map.of("kafka.bootstrap.servers", "k:1"), List.of("orders.dlq"))
+                .topics())
+        .containsExactly("orders.dlq.dlq");
+  }
+
+  @Test
+  void aRouterIsFollowedForNamedQueues() {
+    SourceTopics topics =
+        new SourceTopics(
+            Map.of(
+                "kafka.topic",
+                "${queue}",
+                "transforms",
+                "r",
+                "transforms.r.type",
+                "org.apache.kafka.connect.transforms.RegexRouter",
+                "transforms.r.regex",
+                "(.+)",
+                "transforms.r.replacement",
+                "in.$1"));
+
+    assertThat(topics.followsAllRouters(List.of("a"))).isTrue();
+    assertThat(topics.deadLetterTemplates(List.of("a"))).contains("in.a.dlq");
+    assertThat(topics.followsAllRouters(List.of("a", "b*"))).isFalse();
   }
 }
