@@ -169,6 +169,10 @@ final class PulsarSession implements PushReceiver.Session {
       credit.granted(topic, grant.window(), now);
       return;
     }
+    if (config.pattern() == null && credit.isPaused(PulsarTopic.of(topic.strip()).queue())) {
+      // It only seems idle, and leaving would give its unacknowledged messages to other tasks.
+      return;
+    }
     subscription(topic)
         .ifPresent(
             idle -> {

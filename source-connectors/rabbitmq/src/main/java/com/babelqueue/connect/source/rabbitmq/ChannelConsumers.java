@@ -89,6 +89,8 @@ final class ChannelConsumers {
 
   private long awaitFrom = System.nanoTime();
 
+  private long starvedCheckedAt = awaitFrom;
+
   ChannelConsumers(
       QueueChannels channels,
       long epoch,
@@ -126,6 +128,7 @@ final class ChannelConsumers {
    * @param mayStart whether queues without a consumer get one
    */
   void adjust(boolean mayStart) throws BrokerException, InterruptedException {
+    reportStarved();
     List<Grant<String>> together = new ArrayList<>();
     for (Grant<String> grant : credit.due(orphans, System.nanoTime())) {
       Running old = running.get(grant.queue());
@@ -162,6 +165,20 @@ final class ChannelConsumers {
     buffer.signal().check();
     vainWaits = usedUp ? 0 : Math.min(vainWaits + 1, MOST_DOUBLINGS);
     awaitFrom = System.nanoTime() + (usedUp ? 0 : CreditAllocator.TURN.toNanos() << vainWaits);
+  }
+
+  /** A window grows with its use, and one that held messages fill is not used again. */
+  private void reportStarved() {
+    long now = System.nanoTime();
+    if (running.size() < 2 || now - starvedCheckedAt < CREDIT_SPENT.toNanos()) {
+      return;
+    }
+    starvedCheckedAt = now;
+    for (Running one : running.values()) {
+      if (one.unsettled >= one.window && now - one.creditAt >= CREDIT_SPENT.toNanos()) {
+        credit.starved(one.queue());
+      }
+    }
   }
 
   private int delivered(Running consumer) {

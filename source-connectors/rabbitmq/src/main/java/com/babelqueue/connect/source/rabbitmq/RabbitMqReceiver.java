@@ -85,6 +85,11 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   }
 
   @Override
+  public void pauseQueues(Set<String> queues) {
+    allowed.pause(queues);
+  }
+
+  @Override
   public boolean readAhead(long bytes) {
     return allowed.readAhead(bytes);
   }

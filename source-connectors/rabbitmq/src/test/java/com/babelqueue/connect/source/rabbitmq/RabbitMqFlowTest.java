@@ -494,4 +494,14 @@ class RabbitMqFlowTest extends ReceiverFixture {
     }
     return all;
   }
+
+  @Test
+  void heldMessagesThatFillAWindowDoNotStopTheirQueue() throws Exception {
+    declare("quorum");
+    channel.queueDeclare(queue + "-idle", true, false, false, null);
+    publishNumbers(100);
+    open(Map.of("rabbitmq.queues", queue + "," + queue + "-idle"));
+
+    assertThat(bodies(receive(100))).isEqualTo(numbers(1, 100));
+  }
 }

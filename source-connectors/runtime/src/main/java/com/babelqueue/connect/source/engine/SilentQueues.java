@@ -23,6 +23,10 @@ final class SilentQueues {
   private final Map<String, String> deliveryNames = new HashMap<>();
 
   private final Map<String, Silence> silences = new HashMap<>();
+
+  /** Each queue's lowest depth since it last delivered: so many messages may be deferred. */
+  private final Map<String, Long> lowest = new HashMap<>();
+
   private final SourceMetrics metrics;
 
   /** Ticker value. */
@@ -52,6 +56,9 @@ final class SilentQueues {
     if (!silences.isEmpty()) {
       deliveries.forEach(delivery -> silences.remove(delivery.queue()));
     }
+    if (!lowest.isEmpty()) {
+      deliveries.forEach(delivery -> lowest.remove(delivery.queue()));
+    }
     return deliveries;
   }
 
@@ -73,7 +80,7 @@ final class SilentQueues {
         .forEach(
             (queue, depth) -> {
               String name = deliveryNames.getOrDefault(queue, queue);
-              if (depth > 0) {
+              if (depth > (metrics.includesDeferred ? lowest.merge(name, depth, Math::min) : 0)) {
                 waiting.add(name);
               } else if (!waiting.contains(name)) {
                 silences.remove(name);

@@ -61,8 +61,10 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   /** How many depths make a total. Likewise. */
   private volatile int queues = 1;
 
+  /** Whether the depths include deferred messages. Likewise. */
+  volatile boolean includesDeferred;
+
   // Owned by that thread: the lowest depth since the task last received, and what it had received.
-  private boolean includesDeferred;
   private long lowestDepth = Long.MAX_VALUE;
   private long receivedAtLookup;
 

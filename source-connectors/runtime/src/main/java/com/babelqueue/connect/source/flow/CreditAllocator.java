@@ -203,6 +203,17 @@ public final class CreditAllocator<Q> {
   }
 
   /**
+   * Unsettled messages, such as held ones, have filled the queue's window for long, so it may grow.
+   */
+  public void starved(Q queue) {
+    if (!paused.contains(queue) && !takesTurns()) {
+      Window<Q> window = windows.of(queue);
+      window.saturate();
+      sharing.checkBusy(window);
+    }
+  }
+
+  /**
    * The changes that should be made now.
    *
    * @param held messages that use capacity and that no window covers, such as those that an ended

@@ -66,6 +66,10 @@ final class Window<Q> {
     return used >= Math.max(LEAST_BUSY, 2 * size);
   }
 
+  void saturate() {
+    used = Math.max(LEAST_BUSY, 2 * size);
+  }
+
   boolean drainedWithin(long nanos, long now) {
     return drainedAt != null && now - drainedAt < nanos;
   }

@@ -49,6 +49,18 @@ class SilentQueuesTest {
     assertThat(walk.broker.opens).isOne();
   }
 
+  @Test
+  void whereDeferredMessagesCountOnlyAGrowingQueueIsSilent() throws Exception {
+    walk.metrics.measuring(2, true);
+    walk.metrics.depths(Map.of("q", 100L, "other", 1L));
+    flowFor(6);
+    assertThat(walk.broker.opens).isOne();
+
+    walk.metrics.depths(Map.of("q", 100L, "other", 2L));
+    flowFor(6);
+    assertThat(walk.broker.opens).isEqualTo(2);
+  }
+
   private void flowFor(int minutes) throws Exception {
     for (int i = 0; i < minutes; i++) {
       walk.broker.sendMany(1);

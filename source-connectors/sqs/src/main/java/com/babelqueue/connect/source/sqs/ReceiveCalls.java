@@ -111,6 +111,11 @@ final class ReceiveCalls implements AutoCloseable {
             config.largestMessage());
   }
 
+  /** See {@link ResponseBudget#extend}. */
+  void extendBudget(boolean extended) {
+    budget.extend(extended);
+  }
+
   /**
    * Waits for the response. A queue that is throttled or skipped counts as empty. So does a quiet
    * one that was just emptied, which leaves it to one long poll.

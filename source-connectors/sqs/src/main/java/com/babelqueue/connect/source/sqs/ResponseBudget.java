@@ -27,8 +27,11 @@ final class ResponseBudget {
   /** A response of up to so many bytes holds no message, so its queue need not wait for it. */
   private static final long EMPTY = 64;
 
-  private final long maxBytes;
+  private final long usualBytes;
   private final long allowance;
+
+  /** Written by the engine's thread. */
+  private volatile long maxBytes;
 
   /** Of reservations, and of messages that are not settled; guarded by this. */
   private long held;
@@ -43,8 +46,19 @@ final class ResponseBudget {
    * @param allowance the {@link ByteBudget#limit} that all sources have beside their limit
    */
   ResponseBudget(long maxInFlightBytes, long allowance) {
-    this.maxBytes = Math.max(allowance, maxInFlightBytes);
+    this.usualBytes = Math.max(allowance, maxInFlightBytes);
+    this.maxBytes = usualBytes;
     this.allowance = allowance;
+  }
+
+  /** Allows a tenth more, as the engine does while paused queues may hold all the rest. */
+  void extend(boolean extended) {
+    long limit =
+        usualBytes + (extended ? Math.min(usualBytes / 10, Long.MAX_VALUE - usualBytes) : 0);
+    if (limit != maxBytes) {
+      maxBytes = limit;
+      free(0);
+    }
   }
 
   /** A call has brought these. */

@@ -74,6 +74,14 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
   }
 
   @Override
+  public void pauseQueues(Set<String> queues) {
+    super.pauseQueues(queues);
+    if (session != null) {
+      session.receives().extendBudget(!queues.isEmpty());
+    }
+  }
+
+  @Override
   protected void connect() throws BrokerException {
     SqsClients clients =
         SqsClients.open(config.settings(), SqsSourceConfig.QUEUES.key(), config.references());

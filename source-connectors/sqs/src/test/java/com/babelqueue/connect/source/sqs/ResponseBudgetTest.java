@@ -53,4 +53,17 @@ class ResponseBudgetTest {
     assertThat(first).isCompletedExceptionally();
     assertThat(call.wasAbandoned()).isFalse();
   }
+
+  @Test
+  void aPausedQueueLeavesRoomForTheResponsesOfOthers() {
+    ResponseBudget budget = new ResponseBudget(64 << 20, 4 << 20);
+    assertThat(budget.new Reservation(Duration.ofHours(1)).request(64 << 20, true)).isDone();
+    CompletableFuture<Void> turn =
+        budget.new Reservation(Duration.ofHours(1)).request(1 << 20, true);
+    assertThat(turn).isNotDone();
+
+    budget.extend(true);
+
+    assertThat(turn).isCompleted();
+  }
 }
