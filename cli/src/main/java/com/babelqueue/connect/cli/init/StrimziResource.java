@@ -99,7 +99,7 @@ final class StrimziResource {
       rest.remove("tasks.max");
     }
     replaceConfig(rest);
-    // It is a copy of the old configuration with its secrets, and kubectl writes it anew.
+    // It is a copy of the old configuration with its secrets, and kubectl writes it again.
     Node applied =
         find(
             resource,
