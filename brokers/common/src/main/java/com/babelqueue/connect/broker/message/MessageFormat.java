@@ -6,8 +6,6 @@ import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
 import com.babelqueue.connect.envelope.MemberPath;
 import com.babelqueue.connect.envelope.Refusal;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -48,11 +46,6 @@ public enum MessageFormat {
                   + " still applies, and transforms do not take such a body for an acceptable envelope.");
 
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}:]*)}");
-
-  /** How {@code schema_version} ends. */
-  private static final byte[] VERSION_END = "_version".getBytes(StandardCharsets.US_ASCII);
-
-  private static final byte[] ASCII_ESCAPE = {'\\', 'u', '0', '0'};
 
   /** The scanner that a connector's settings ask for. */
   public static EnvelopeScanner scanner(AbstractConfig config) {
@@ -108,23 +101,10 @@ public enum MessageFormat {
 
   /**
    * Spares ordinary JSON the scan, which would be most of what a large body costs. The scanner
-   * refuses other bodies at their first byte. The name may also be written with escapes.
+   * refuses other bodies at their first byte.
    */
   private static boolean isObjectWithoutVersion(byte[] body) {
-    if (body.length == 0 || body[0] != '{') {
-      return false;
-    }
-    for (int i = 0; i < body.length; i++) {
-      if ((body[i] == '_' && hasAt(body, i, VERSION_END))
-          || (body[i] == '\\' && hasAt(body, i, ASCII_ESCAPE))) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private static boolean hasAt(byte[] body, int at, byte[] part) {
-    return Arrays.equals(body, at, Math.min(at + part.length, body.length), part, 0, part.length);
+    return body.length > 0 && body[0] == '{' && !VersionSearch.mayOccurIn(body);
   }
 
   /** Whether a scanned body is held to the rules of envelopes. */

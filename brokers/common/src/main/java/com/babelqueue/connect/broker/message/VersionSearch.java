@@ -1,0 +1,61 @@
+package com.babelqueue.connect.broker.message;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Looks for the name {@code schema_version} in JSON without parsing it. This reads every byte of an
+ * ordinary message, so it takes eight at a time. Stateless.
+ */
+@NullMarked
+final class VersionSearch {
+  private static final byte[] NAME_END = "_version".getBytes(StandardCharsets.US_ASCII);
+
+  /** The name may also be written with escapes. */
+  private static final byte[] ASCII_ESCAPE = {'\\', 'u', '0', '0'};
+
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+  private static final long EACH_BYTE = 0x0101010101010101L;
+
+  private VersionSearch() {}
+
+  /** False only if the name is certainly absent. */
+  static boolean mayOccurIn(byte[] json) {
+    int at = 0;
+    for (; at < json.length - Long.BYTES; at += Long.BYTES) {
+      long bytes = (long) LONGS.get(json, at);
+      long following = (long) LONGS.get(json, at + 1);
+      // Two characters, since underscores and backslashes alone are common.
+      if ((hasPair(bytes, following, '_', 'v') || hasPair(bytes, following, '\\', 'u'))
+          && startsBetween(json, at, at + Long.BYTES)) {
+        return true;
+      }
+    }
+    return startsBetween(json, at, json.length);
+  }
+
+  private static boolean hasPair(long bytes, long following, char first, char second) {
+    long difference = (bytes ^ (EACH_BYTE * first)) | (following ^ (EACH_BYTE * second));
+    // Only a zero byte starts a borrow that sets a high bit which was clear.
+    return ((difference - EACH_BYTE) & ~difference & (EACH_BYTE << 7)) != 0;
+  }
+
+  private static boolean startsBetween(byte[] json, int from, int to) {
+    for (int at = from; at < to; at++) {
+      if ((json[at] == '_' && hasAt(json, at, NAME_END))
+          || (json[at] == '\\' && hasAt(json, at, ASCII_ESCAPE))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean hasAt(byte[] json, int at, byte[] part) {
+    return Arrays.equals(json, at, Math.min(at + part.length, json.length), part, 0, part.length);
+  }
+}
