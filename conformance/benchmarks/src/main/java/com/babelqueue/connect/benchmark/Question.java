@@ -8,7 +8,8 @@ public enum Question {
   PLAN(
       "One task with the example's settings",
       """
-      The worker is warm and has the flags of Kafka's start script. Messages are ordinary JSON of 330 bytes, on one queue and one partition.
+      The worker has the flags of Kafka's start script, and has run for a few minutes. On a small machine the JIT compiler is still at work
+      then, and its CPU is included. Messages are ordinary JSON of 330 bytes, on one queue and one partition.
       Rate and CPU are for draining a backlog. CPU is the whole worker's: 10 µs a message is one core at
       100,000 a second. Latency is from a producer's send to a consumer's receipt, through the broker and Kafka, at 1,000 messages a second
       (SQS: 100). Heap is what the whole worker holds under the backlog after a full collection;

@@ -82,15 +82,16 @@ final class BenchmarkOptions {
     BenchmarkOptions page =
         new BenchmarkOptions(
             switch (broker) {
-              // Their SDKs take the longest to compile.
-              case "sqs", "servicebus" -> List.of("parts=sizes,plan,sizing", "warmup=30");
-              case "rabbitmq" -> List.of("parts=sizes,plan,sizing", "warmup=12");
+              // Its SDK takes longest to compile, and each run begins with many TLS handshakes.
+              case "sqs" -> List.of("parts=sizes,plan,sizing", "warmup=50", "seconds=5");
+              case "servicebus" -> List.of("parts=sizes,plan,sizing", "warmup=35");
+              case "rabbitmq" -> List.of("parts=sizes,plan,sizing", "warmup=20");
               // What depends on Kafka alone is measured on the broker that costs least.
               case "redis" -> List.of("parts=sizes,kafka,plan,once-rates", "warmup=12");
-              default -> List.of("parts=sizes,plan", "warmup=15");
+              default -> List.of("parts=sizes,plan", "warmup=20");
             });
     String parts = page.text("parts");
-    page.given.put("seconds", "2");
+    page.given.putIfAbsent("seconds", "2");
     page.given.put("rounds", "2");
     page.given.put("minute", "40");
     page.given.putAll(given);

@@ -50,8 +50,12 @@ final class WarmWorker {
   Pace pace(String direction) throws Exception {
     Pace pace = paces.get(direction);
     if (pace == null) {
+      // Few long runs, since preparing one takes seconds and each begins with new connections.
+      double seconds = Math.max(options.seconds(), options.warmUp() / 3.0);
+      Pace warmUp = new Pace(seconds, options.messages());
+      Move last = warmUp.find(usual(direction), "warm-" + kind + "-" + direction, options.warmUp());
       pace = new Pace(options.seconds(), options.messages());
-      pace.find(usual(direction), "warm-" + kind + "-" + direction, options.warmUp());
+      pace.expect(last.rate());
       paces.put(direction, pace);
     }
     return pace;

@@ -36,6 +36,7 @@ class BenchmarkOptionsTest {
     assertThat(page.of("sqs").parts()).containsExactly("sizes", "plan", "sizing");
     assertThat(page.of("pulsar").parts()).containsExactly("sizes", "plan");
     assertThat(page.of("sqs").seconds()).isEqualTo(9);
+    assertThat(new BenchmarkOptions(List.of("parts=page")).of("sqs").seconds()).isEqualTo(5);
   }
 
   @Test
