@@ -89,12 +89,11 @@ public enum Question {
       "Exactly-once at a steady rate",
       """
       A source with [exactly-once](../../../docs/exactly-once.md#cost-and-operation). Latency is until a `read_committed` consumer has the
-      record. CPU is against an at-least-once source at the same rate. Its worker is younger, which overstates the cost.
+      record. The worker is new, so its CPU says little: measure that with [a long warm-up](../README.md#parts).
       """,
       column("Messages", "condition"),
       column("p50, ms", Question.P50),
-      column("p99, ms", Question.P99),
-      column("CPU", "ratio")),
+      column("p99, ms", Question.P99)),
   EXACTLY_ONCE("Exactly-once under a backlog"),
   FAN_OUT("The examples' producer overrides on many partitions or topics"),
   LATENCY("Latency against a bare loop"),
