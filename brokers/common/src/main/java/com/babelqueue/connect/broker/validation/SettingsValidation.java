@@ -97,6 +97,11 @@ public final class SettingsValidation {
               ConnectionKeys.validateTimeout(parsed))
           .ifPresent(
               failure -> {
+                // Newer workers withhold the error of a setting that a config provider has filled.
+                LOG.info(
+                    "The connection check of {} failed: {}",
+                    props.getOrDefault("name", "a connector"),
+                    failure.message());
                 // Skipping the check is no remedy for a running connector, about which status asks.
                 problems.add(
                     failure.setting(),

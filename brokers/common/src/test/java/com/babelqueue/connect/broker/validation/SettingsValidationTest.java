@@ -2,12 +2,17 @@ package com.babelqueue.connect.broker.validation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.idempotency.IdempotencySettings;
 import com.babelqueue.connect.broker.kafka.RetryTiers;
 import com.babelqueue.connect.config.Setting;
+import com.babelqueue.connect.harness.LogCapture;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,5 +71,46 @@ class SettingsValidationTest {
             "5");
 
     assertThat(SettingsValidation.warnings(props, DEFINITION, List.of())).isEmpty();
+  }
+
+  @Test
+  void aFailedConnectionCheckIsLoggedSinceAWorkerMayWithholdTheError() {
+    ConfigDef def = define();
+    new ConfigSection(def, "Check")
+        .add(ConnectionKeys.VALIDATE_CONNECTION, ConnectionKeys.VALIDATE_TIMEOUT);
+
+    try (LogCapture log = LogCapture.of("The connection check of orders")) {
+      SettingsValidation.validate(Map.of("name", "orders"), def, new RefusedLogin(def));
+
+      assertThat(log.lines()).singleElement().asString().contains("INFO", "the login is refused");
+    }
+  }
+
+  private record RefusedLogin(ConfigDef def) implements SettingsValidation.Rules<AbstractConfig> {
+    @Override
+    public List<String> passThroughPrefixes() {
+      return List.of();
+    }
+
+    @Override
+    public void checkRaw(Map<String, String> props, ConfigErrors problems) {}
+
+    @Override
+    public AbstractConfig parse(Map<String, String> props) {
+      return new AbstractConfig(def, props);
+    }
+
+    @Override
+    public void checkTogether(AbstractConfig parsed, ConfigErrors problems) {}
+
+    @Override
+    public void connect(AbstractConfig parsed) throws BrokerException {
+      throw BrokerException.misconfigured(address(), "the login is refused", null);
+    }
+
+    @Override
+    public String address() {
+      return "template";
+    }
   }
 }
