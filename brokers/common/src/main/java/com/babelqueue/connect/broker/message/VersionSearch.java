@@ -27,19 +27,20 @@ final class VersionSearch {
   /** False only if the name is certainly absent. */
   static boolean mayOccurIn(byte[] json) {
     int at = 0;
-    for (; at < json.length - Long.BYTES; at += Long.BYTES) {
-      long bytes = (long) LONGS.get(json, at);
-      long following = (long) LONGS.get(json, at + 1);
-      // Two characters, since underscores and backslashes alone are common.
-      if ((hasPair(bytes, following, '_', 'v') || hasPair(bytes, following, '\\', 'u'))
-          && startsBetween(json, at, at + Long.BYTES)) {
+    for (; at <= json.length - Long.BYTES - ASCII_ESCAPE.length; at += Long.BYTES) {
+      // Pairs, since underscores, backslashes and the escapes of other alphabets are common.
+      boolean escape = hasPair(json, at, '\\', 'u') && hasPair(json, at + 2, '0', '0');
+      if ((escape || hasPair(json, at, '_', 'v')) && startsBetween(json, at, at + Long.BYTES)) {
         return true;
       }
     }
     return startsBetween(json, at, json.length);
   }
 
-  private static boolean hasPair(long bytes, long following, char first, char second) {
+  /** Whether the pair starts in the eight bytes from {@code at} on. */
+  private static boolean hasPair(byte[] json, int at, char first, char second) {
+    long bytes = (long) LONGS.get(json, at);
+    long following = (long) LONGS.get(json, at + 1);
     long difference = (bytes ^ (EACH_BYTE * first)) | (following ^ (EACH_BYTE * second));
     // Only a zero byte starts a borrow that sets a high bit which was clear.
     return ((difference - EACH_BYTE) & ~difference & (EACH_BYTE << 7)) != 0;
