@@ -52,8 +52,8 @@ public abstract class SinkConfig extends BridgeConfig {
       inFlightBytesSetting(
           "The most bytes of messages that one task holds: an eighth sent and unconfirmed, a "
               + "quarter waiting to be sent, and half waiting for destinations that refuse messages. "
-              + "No part is smaller than 4 MiB, or than a smaller setting. A single larger message is"
-              + " sent alone.");
+              + "Each part is at least 4 MiB, or the whole setting if that is less. A single"
+              + " larger message is sent alone.");
 
   public static final Setting<Integer> MAX_RATE =
       Setting.integer("max.messages.per.second", 0, Range.atLeast(0))

@@ -25,7 +25,7 @@ public interface SinkMetricsMXBean extends TaskStateMXBean {
   /** Records that can never be sent and were dead-lettered. */
   long getFaults();
 
-  /** Tombstones that were skipped. */
+  /** Tombstones and empty values that were skipped. */
   long getSkippedNullValues();
 
   /** Retries and redrives that were skipped because they belong to another sink. */

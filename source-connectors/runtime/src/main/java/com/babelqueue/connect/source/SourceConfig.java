@@ -160,9 +160,10 @@ public abstract class SourceConfig extends BridgeConfig {
   public static final Setting<Integer> MAX_IN_FLIGHT_MESSAGES =
       inFlightMessagesSetting(
           "The most messages that one task has received and not yet acknowledged. A crash "
-              + "causes at most so many duplicates. With many queues, one more message may arrive"
-              + " from each that was empty. With exactly.once.support=required the default is "
-              + "10000.");
+              + "duplicates those. While a queue waits at a refused record, the task may exceed "
+              + "this and max.in.flight.bytes by a tenth. With many queues, one more message "
+              + "may arrive from each that was empty. With exactly.once.support=required the "
+              + "default is 10000.");
 
   public static final Setting<Long> MAX_IN_FLIGHT_BYTES =
       inFlightBytesSetting(
@@ -198,7 +199,9 @@ public abstract class SourceConfig extends BridgeConfig {
                   + "dead-letter-topic (also written dead-letter; body, properties and headers are "
                   + "kept, and further headers give the reason), reject (the broker's own dead-letter"
                   + " mechanism), fail (stop the task) or forward (write body and headers to the "
-                  + "topic). For ordinary messages set message.format instead.");
+                  + "topic). It also applies to a refused record with errors.tolerance=all; forward "
+                  + "then writes a dead letter. So does fail if a waiting message nears its "
+                  + "queue's delivery limit. For ordinary messages set message.format instead.");
 
   public static final Setting<String> DEAD_LETTER_TOPIC =
       deadLetterTopicSetting(
@@ -366,8 +369,9 @@ public abstract class SourceConfig extends BridgeConfig {
         kafka,
         "",
         "where the connector checks that a dynamically chosen topic exists and may be written, and"
-            + " whether a topic is compacted; it writes nothing there. Empty: there is no check, and a"
-            + " record that Kafka refuses stops the task. Use the credentials of the worker's producer");
+            + " whether a topic is compacted; it writes nothing there. If it is empty or a router"
+            + " renames topics, records are not checked, and a record that Kafka refuses is handled"
+            + " according to errors.tolerance. Use the credentials of the worker's producer");
   }
 
   private static void flow(ConfigDef def, Setting<Integer> inFlight) {

@@ -42,7 +42,7 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   /** Messages rejected, which the broker dead-letters or drops. */
   long getRejected();
 
-  /** Records that a transform filtered or whose failure was tolerated. */
+  /** Records that a transform filtered or whose failure was tolerated. Each retry counts. */
   long getDropped();
 
   /** Messages held unacknowledged because they are too large for one record. */

@@ -395,7 +395,8 @@ public final class RedisSettings {
           Setting.integer(prefix + "redis.socket.timeout.ms", 2_000, Range.between(100, 60_000))
               .low(
                   "Socket timeout",
-                  "How long in ms to wait for a response before the connection counts as lost.");
+                  "How long in ms to wait for a response before the connection counts as lost."
+                      + " A request gets one more second for each 250 KB, up to a minute.");
     }
 
     void addTo(ConfigDef def) {

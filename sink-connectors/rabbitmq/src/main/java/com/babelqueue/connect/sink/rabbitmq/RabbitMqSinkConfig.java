@@ -81,7 +81,8 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.oneOf("rabbitmq.delay", DelayMode.NONE)
           .medium(
               "Delays",
-              "How a record's delay is kept: none (such a record is rejected with delay), exchange "
+              "How a record's delay is kept: none (such a record is refused with the reason "
+                  + "delay), exchange "
                   + "(the x-delayed-message exchange of the plugin of that name), queue (a durable "
                   + "queue <queue>.delay.<ms> whose messages expire into the queue) or quorum (a quorum queue "
                   + "<queue>.quorum.delay.<ms>, which also keeps them while the queue is full or missing).");
@@ -99,7 +100,8 @@ public final class RabbitMqSinkConfig extends SinkConfig {
           .low(
               "Delay queues",
               "The most delay queues one task has at the same time. A record that needs a further one "
-                  + "is rejected with delay. A queue deletes itself two hours after its last use, except with quorum.");
+                  + "is refused with the reason delay. An unused queue deletes itself after its "
+                  + "delay plus about two hours, except with quorum.");
 
   /** What RabbitMQ takes unless it is told otherwise; from version 4 on it is 16 MiB. */
   private static final Setting<Integer> MAX_MESSAGE_BYTES =

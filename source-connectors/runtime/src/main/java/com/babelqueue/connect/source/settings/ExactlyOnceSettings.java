@@ -24,8 +24,8 @@ public final class ExactlyOnceSettings {
               "Identical messages",
               "With exactly.once.support=required on RabbitMQ queues, Redis lists and Artemis: does"
                   + " every message have an id of its own? If so, set may-lose: after a crash, a"
-                  + " redelivery that equals a message in Kafka is skipped, which can lose a queue's"
-                  + " first repeat. If not, set may-duplicate: it is written again, and nothing is lost.");
+                  + " redelivery that equals a message in Kafka is skipped, so of two equal messages"
+                  + " the second can be lost. If not, set may-duplicate: it is written again, and nothing is lost.");
 
   public static final String REQUIRED = "required";
 
