@@ -55,6 +55,7 @@ class PermissionsPageTest {
   @ParameterizedTest
   @CsvSource({
     "RedisSource redis.queues=a kafka.topic=${queue}, DescribeConfigs --topic a.dlq",
+    "RabbitMqSource kafka.topic=a poison.policy=fail errors.tolerance=all, Write --topic a.dlq",
     "SqsSource sqs.queues=arn:aws:sqs:eu-west-1:1:a kafka.topic=${queue}, Write --topic a.dlq",
     "RedisSource kafka.topic=a transforms=p transforms.p.type=ParseJson transforms.p.behavior=route transforms.p.route.topic=bad, Write --topic bad",
     "ReinjectSink topics=a.retry.1, Write --operation DescribeConfigs --topic a",

@@ -205,7 +205,7 @@ record ConnectorState(String name, JsonNode status, Map<String, String> config) 
   }
 
   boolean writesDeadLetters() {
-    return new SourceTopics(config).takePoison();
+    return new SourceTopics(config).mayTakeDeadLetters();
   }
 
   /** May still have variables. */

@@ -38,8 +38,16 @@ public final class SourceTopics {
   /**
    * Whether {@code poison.policy} has the source write dead letters; a transform may do so anyway.
    */
-  public boolean takePoison() {
+  private boolean takePoison() {
     return !get("poison.policy").matches("(?i)reject|fail");
+  }
+
+  /**
+   * Also true for {@code poison.policy=fail}, which writes a dead letter rather than lose a message
+   * at its delivery limit.
+   */
+  public boolean mayTakeDeadLetters() {
+    return !get("poison.policy").equalsIgnoreCase("reject");
   }
 
   /**

@@ -60,7 +60,7 @@ public final class SourceWarnings {
   private static Optional<String> unmasked(Map<String, String> settings) {
     List<Step> steps = new TransformChain(settings).steps();
     List<String> remedies = new ArrayList<>();
-    if (new SourceTopics(settings).takePoison()) {
+    if (new SourceTopics(settings).mayTakeDeadLetters()) {
       remedies.add("poison.policy=reject (with a dead-letter queue at the broker)");
     }
     steps.stream()

@@ -22,6 +22,7 @@ class SourceWarningsTest {
           a.type=com.example.CipherField$Value | poison.policy=reject
           a.type=ReplaceField$Value a.renames=x:y |
           a.type=MaskField$Value poison.policy=reject |
+          a.type=MaskField$Value poison.policy=fail | out of Kafka with poison.policy=reject
           a.type=ParseJson a.behavior=route b.type=MaskField$Value poison.policy=reject | with transforms.a.behavior=fail
           exactly.once.support=required | Set transaction.boundary=connector
           exactly.once.support=required transaction.boundary=connector |
