@@ -362,13 +362,15 @@ class StatusIT {
   void countsDeadLettersBehindRoutersOrSaysThatItCannot() throws Exception {
     String routers = "org.apache.kafka.connect.transforms.";
     new Bridge("dated-source").with("transforms.r.type", routers + "TimestampRouter");
-    for (String name : List.of("renamed-source", "unknowable-source")) {
+    for (String name : List.of("renamed-source", "templated-source", "unknowable-source")) {
       new Bridge(name)
           .with("transforms.r.type", routers + "RegexRouter")
           .with("transforms.r.regex", "(.+)")
           .with("transforms.r.replacement", "$1-v2");
     }
     bridges.get(2).with("kafka.topic", "${queue}");
+    // With a wildcard, the settings do not say which names reach the router.
+    bridges.get(3).with("kafka.topic", "${queue}").with("redis.queues", "unknowable-*");
     for (Bridge bridge : bridges) {
       bridge
           .with("transforms", "r")
@@ -384,7 +386,7 @@ class StatusIT {
         () -> {
           String table = cli.run("status").out();
           if (!table.matches(
-              "(?s).*dated-source[^\\n]* 1 +idle.*renamed-source[^\\n]* 1 +idle.*unknowable-source[^\\n]* unknown +idle.*")) {
+              "(?s).*dated-source[^\\n]* 1 +idle.*renamed-source[^\\n]* 1 +idle.*templated-source[^\\n]* 1 +idle.*unknowable-source[^\\n]* unknown +idle.*")) {
             throw new IOException(table);
           }
           return true;
