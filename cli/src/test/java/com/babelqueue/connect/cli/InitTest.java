@@ -154,6 +154,29 @@ class InitTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "rabbitmq --unique-ids yes, true",
+    "redis --unique-ids yes, true",
+    "artemis --unique-ids yes, true",
+    "rabbitmq --unique-ids no, false",
+    "rabbitmq --unique-ids yes --set transaction.boundary=poll, false",
+    "rabbitmq --set rabbitmq.stream.offset=first, false",
+    "redis --set redis.queue.type=stream, false",
+    "sqs, false",
+    "servicebus, false",
+    "pulsar, false"
+  })
+  void exactlyOnceSaysWhatReadersNeed(String words, boolean abortsInLulls) {
+    String said =
+        InProcess.piped((Object[]) ("init source " + words + " --exactly-once").split(" ", -1))
+            .exits(0)
+            .toString();
+
+    assertThat(said).contains("isolation.level=read_committed");
+    assertThat(said.contains("lull")).isEqualTo(abortsInLulls);
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       textBlock =

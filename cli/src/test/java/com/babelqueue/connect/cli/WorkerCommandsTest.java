@@ -409,6 +409,21 @@ class WorkerCommandsTest {
     assertThat(request).contains("cli.check.jmx");
   }
 
+  @Test
+  void checkSaysThatAnExactlyOnceSourceAbortsRecords() throws IOException {
+    validation = "{\"configs\":[]}";
+    String file =
+        """
+        connector.class=RedisSourceConnector
+        message.format=raw
+        exactly.once.support=required
+        transaction.boundary=connector
+        """;
+
+    assertThat(check("a.properties", file.getBytes(UTF_8)).exits(0).toString())
+        .contains("isolation.level=read_committed", "lull", "identical.messages=may-duplicate");
+  }
+
   private void refuse(String key, String error) {
     validation =
         "{\"configs\":[{\"value\":{\"name\":\"%s\",\"errors\":[\"%s\"]}}]}".formatted(key, error);

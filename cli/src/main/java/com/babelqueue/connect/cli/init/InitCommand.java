@@ -2,6 +2,7 @@ package com.babelqueue.connect.cli.init;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.babelqueue.connect.broker.kafka.SourceWarnings;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Secrets;
@@ -241,6 +242,7 @@ public final class InitCommand implements Callable<Integer> {
     Map<String, String> config =
         config(queue == null && topic == null ? exampleQueue() : queueName, topicName);
     warnOfLoop(config, queueName, topicName);
+    SourceWarnings.forReaders(config).ifPresent(context.terminal()::note);
     String subject = topicName.contains("${") ? shortName(queueName) : topicName;
     if (name == null && queue != null && topic != null && !queue.equals(topic)) {
       context

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.worker;
 
 import com.babelqueue.connect.broker.kafka.ProducerAdvice;
+import com.babelqueue.connect.broker.kafka.SourceWarnings;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -64,6 +65,11 @@ public final class CheckCommand implements Callable<Integer> {
       check.run(inspection);
     }
     check.print(servers.json());
+    check.entries().stream()
+        .filter(entry -> entry.connector().isOurs() && entry.connector().isSource())
+        .flatMap(entry -> SourceWarnings.forReaders(entry.settings()).stream())
+        .distinct()
+        .forEach(context.terminal()::note);
     if (check.isValid() && !servers.json()) {
       check.entries().stream()
           .filter(entry -> entry.connector().isOurs() && entry.connector().isSource())

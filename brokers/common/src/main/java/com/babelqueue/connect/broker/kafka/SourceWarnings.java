@@ -50,6 +50,25 @@ public final class SourceWarnings {
     return warnings;
   }
 
+  /** What the readers of an exactly-once source's topic need. Advice, since no setting is wrong. */
+  public static Optional<String> forReaders(Map<String, String> settings) {
+    if (!is(settings, "exactly.once.support", "required")) {
+      return Optional.empty();
+    }
+    boolean abortsInLulls =
+        is(settings, BOUNDARY, "connector")
+            && !is(settings, "identical.messages", "may-duplicate")
+            && !numbersMessages(settings);
+    return Optional.of(
+        "Every reader of the topic needs isolation.level=read_committed, which is not Kafka's default"
+            + " (on a sink: consumer.override.isolation.level). "
+            + (abortsInLulls
+                ? "This source aborts a record in every lull, so other readers get duplicates or null"
+                    + " values even without a failure. identical.messages=may-duplicate or"
+                    + " transaction.boundary=poll avoids that, with a weaker guarantee after a crash."
+                : "Other readers also get the records that a failure aborts."));
+  }
+
   /** A message that its broker numbers is recognized whatever the boundary is. */
   private static boolean numbersMessages(Map<String, String> settings) {
     return is(settings, "connector.class", "(.*\\.)?(Sqs|ServiceBus|Pulsar)Source(Connector)?")
