@@ -471,6 +471,49 @@ class StatusIT {
   }
 
   @Test
+  void abortedRecordsAndMarkersAreNoLag() throws Exception {
+    Bridge sink =
+        new Bridge("aborted-sink")
+            .with("consumer.override.isolation.level", "read_committed")
+            .start();
+    try (KafkaProducer<byte[], byte[]> producer =
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", kafka.bootstrapServers(), "transactional.id", "lull"),
+            new ByteArraySerializer(),
+            new ByteArraySerializer())) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(Installation.record(sink.name, ENVELOPE.getBytes(UTF_8))).get();
+      producer.abortTransaction();
+    }
+    awaitFlowAndLag("idle 0");
+
+    worker.rest().stop(sink.name);
+    worker.rest().awaitState(sink.name, "STOPPED", 0, LIMIT);
+    deny(sink.name, AclOperation.READ);
+    awaitFlowAndLag("paused 2");
+
+    allow(sink.name);
+    sink.send(ENVELOPE);
+    awaitFlowAndLag("paused 3");
+  }
+
+  private static void awaitFlowAndLag(String expected) {
+    Await.until(
+        "status says " + expected,
+        LIMIT,
+        () -> {
+          JsonNode status = cli.run("status --json").json();
+          JsonNode sink = status.at("/connectors/0");
+          if (!expected.equals(sink.path("flow").asText() + " " + sink.path("lag"))
+              || !status.path("errors").isEmpty()) {
+            throw new IOException("seen: " + status);
+          }
+          return true;
+        });
+  }
+
+  @Test
   void namesWhatKafkaKeepsFromASink() throws Exception {
     Bridge robbed = new Bridge("robbed-sink").start();
     Bridge twin = new Bridge("twin-sink").start();

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -28,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  * parallel, so that many connectors take no longer than one. For one thread.
  */
 public final class OffsetSnapshot {
+
+  /** The largest lag that is read, since status has to be quick. */
+  private static final long MAX_READ = 20_000;
+
   private final Map<TopicPartition, Long> starts = new HashMap<>();
   private final Map<TopicPartition, Long> ends = new HashMap<>();
 
@@ -39,6 +44,9 @@ public final class OffsetSnapshot {
   private final Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = new HashMap<>();
   private final Map<String, List<MemberDescription>> members = new HashMap<>();
   private final Map<String, BrokerException> deniedGroups = new TreeMap<>();
+
+  /** By group, the partitions in which only aborted records and markers are left. */
+  private final Map<String, Set<TopicPartition>> drained = new HashMap<>();
 
   private OffsetSnapshot() {}
 
@@ -113,6 +121,44 @@ public final class OffsetSnapshot {
     }
   }
 
+  /**
+   * Takes aborted records and transaction markers out of a group's lag, if nothing else is left. A
+   * sink never gets them, so it commits no offset behind them.
+   */
+  public void discountAborted(KafkaSession kafka, String group, Set<String> topics)
+      throws InterruptedException {
+    Long lag = lag(group, topics);
+    if (lag == null || lag > MAX_READ) {
+      return;
+    }
+    List<TopicPartition> behind = behind(group, topics);
+    for (TopicPartition partition : behind) {
+      if (mayHaveRecords(kafka, partition, end(partition) - lag(group, partition))) {
+        return;
+      }
+    }
+    drained.computeIfAbsent(group, any -> new HashSet<>()).addAll(behind);
+  }
+
+  private boolean mayHaveRecords(KafkaSession kafka, TopicPartition partition, long from)
+      throws InterruptedException {
+    AtomicBoolean found = new AtomicBoolean();
+    try {
+      kafka.read(
+          partition,
+          from,
+          end(partition),
+          records -> {
+            found.set(!records.isEmpty());
+            return records.isEmpty();
+          });
+      return found.get();
+    } catch (BrokerException e) {
+      // Read on a sink's topics is optional for status.
+      return true;
+    }
+  }
+
   public boolean isMissing(String topic) {
     return missing.contains(topic);
   }
@@ -176,6 +222,9 @@ public final class OffsetSnapshot {
   }
 
   private long lag(String group, TopicPartition partition) {
+    if (drained.getOrDefault(group, Set.of()).contains(partition)) {
+      return 0;
+    }
     long from = offset(group, partition).map(OffsetAndMetadata::offset).orElse(0L);
     return Math.max(0, end(partition) - Math.max(from, starts.getOrDefault(partition, 0L)));
   }

@@ -165,6 +165,7 @@ final class BridgeStatus {
       String name = connector.name();
       topicProblems.put(name, rules.missing(connector));
       if (connector.hasLag()) {
+        movement.discountAborted(kafka, connector, entry.getValue());
         Long lag = after.lag(connector.group(), entry.getValue());
         if (lag != null) {
           lags.put(name, lag);

@@ -3,6 +3,7 @@ package com.babelqueue.connect.cli.worker;
 import com.babelqueue.connect.broker.kafka.StallReport;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.console.Times;
+import com.babelqueue.connect.cli.kafka.KafkaSession;
 import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
 import java.time.Clock;
 import java.time.Duration;
@@ -22,6 +23,8 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
   /** How the client id of a sink task's consumer begins, unless it is overridden. */
   private static final String TASK_CLIENT = "connector-consumer-";
 
+  private static final String ISOLATION = "consumer.override.isolation.level";
+
   /**
    * @param topics those that the source writes, dead letters included
    */
@@ -30,6 +33,19 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
       return Flow.FLOWING;
     }
     return hidden(topics).orElse(source.isOurs() ? Flow.IDLE : foreign());
+  }
+
+  /**
+   * Only for a sink that has not moved. Without an override, its worker may set the isolation
+   * level.
+   */
+  void discountAborted(KafkaSession kafka, ConnectorState sink, Set<String> topics)
+      throws InterruptedException {
+    String group = sink.group();
+    if (after.read(group, topics) == before.read(group, topics)
+        && !sink.setting(ISOLATION).equalsIgnoreCase("read_uncommitted")) {
+      after.discountAborted(kafka, group, topics);
+    }
   }
 
   /**
@@ -74,7 +90,7 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
     if (sink.hasPlaceholderInTopics()) {
       return Flow.unknown("its topics come from a config provider, which only the worker reads.");
     }
-    if (sink.setting("consumer.override.isolation.level").equalsIgnoreCase("read_committed")) {
+    if (sink.setting(ISOLATION).equalsIgnoreCase("read_committed")) {
       Optional<TopicPartition> held = after.inTransactionSince(before, topics);
       if (held.isPresent()) {
         return Flow.unknown(
