@@ -165,6 +165,11 @@ public final class KafkaAdmin implements AutoCloseable {
     return timeout;
   }
 
+  /** See {@link KafkaSettings#isEventHubs}. */
+  public boolean isEventHubs() {
+    return settings.isEventHubs();
+  }
+
   /** Needs no ACL. Empty where a service has no id, or withholds it. */
   public String clusterId() throws BrokerException, InterruptedException {
     return await(

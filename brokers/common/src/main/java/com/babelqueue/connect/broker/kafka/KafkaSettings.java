@@ -66,6 +66,9 @@ public final class KafkaSettings {
    */
   private static final int MAX_REQUEST_BYTES = 32 * 1024 * 1024;
 
+  /** Event Hubs closes the connection above 1,046,528 bytes, the request's header included. */
+  private static final int EVENT_HUBS_REQUEST_BYTES = 1_046_000;
+
   private static final String COMPRESSION = "lz4";
 
   /** The domains of Azure's public, US government and Chinese clouds. */
@@ -224,7 +227,9 @@ public final class KafkaSettings {
   Map<String, Object> producerProperties(String clientId) {
     Map<String, Object> properties = adminProperties(clientId);
     properties.putIfAbsent(ProducerConfig.MAX_BLOCK_MS_CONFIG, MAX_BLOCK_MS);
-    properties.putIfAbsent(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, MAX_REQUEST_BYTES);
+    properties.putIfAbsent(
+        ProducerConfig.MAX_REQUEST_SIZE_CONFIG,
+        isEventHubs() ? EVENT_HUBS_REQUEST_BYTES : MAX_REQUEST_BYTES);
     // Event Hubs refuses lz4, and its Standard tier all compression.
     properties.putIfAbsent(
         ProducerConfig.COMPRESSION_TYPE_CONFIG, isEventHubs() ? "none" : COMPRESSION);

@@ -101,4 +101,12 @@ class KafkaSettingsTest {
 
     assertThat(settings.producerProperties("test")).containsEntry("compression.type", compression);
   }
+
+  @Test
+  void requestsStayBelowTheLimitOfEventHubs() {
+    assertThat(
+            KafkaSettings.of("shop.servicebus.windows.net:9093", Map.of())
+                .producerProperties("test"))
+        .containsEntry("max.request.size", 1_046_000);
+  }
 }

@@ -12,6 +12,7 @@ import com.babelqueue.connect.broker.kafka.TopicState;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.EventHubsProxy;
+import com.babelqueue.connect.harness.EventHubsRules;
 import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.sink.reinject.redrive.TopicLedger;
 import com.babelqueue.connect.sink.reinject.redrive.TopicRange;
@@ -44,7 +45,7 @@ class EventHubsTest {
 
   @BeforeAll
   static void start() throws Exception {
-    kafka = KafkaServer.start();
+    kafka = KafkaServer.start(EventHubsRules.BROKER);
     kafka.createTopic("orders", 1, Map.of());
     proxy = EventHubsProxy.to(kafka);
     hubs = settings(proxy.bootstrapServers());
@@ -99,6 +100,40 @@ class EventHubsTest {
   void aLedgerOfOneTopicKeepsTheIdThatReleasesStored() throws Exception {
     assertThat(TopicRange.of(reader, "orders").orElseThrow().id())
         .isEqualTo(Uuid.ZERO_UUID.toString());
+  }
+
+  @Test
+  void redrivesShareALedgerWhoseNameBeginsWithALetter() throws Exception {
+    kafka.createTopic("orders.dlq", 1, Map.of());
+    try (KafkaWriter writer = KafkaWriter.open(hubs, "test");
+        TopicLedger first = ledger("orders.dlq", writer);
+        TopicLedger concurrent = ledger("orders.dlq", writer)) {
+      assertThat(first.tryLock(0)).isTrue();
+      first.recordAndUnlock(0, List.of(0L));
+      Await.until("the other has the lock", LIMIT, () -> concurrent.tryLock(0));
+
+      assertThat(concurrent.contains(0, 0)).isTrue();
+      try (TopicLedger later = ledger("orders.dlq", writer)) {
+        assertThat(later.contains(0, 0)).isTrue();
+      }
+    }
+    assertThat(kafka.topics()).contains("bq.orders.dlq.ledger");
+  }
+
+  /** This ledger's usual name has two underscores, which the test's rules allow. */
+  @Test
+  void aLedgerWithTheUsualNameComesFirst() throws Exception {
+    kafka.createTopic("__old.dlq", 1, Map.of());
+    try (KafkaWriter writer = KafkaWriter.open(hubs, "test");
+        TopicLedger first = ledger("__old.dlq", writer)) {
+      assertThat(first.tryLock(0)).isTrue();
+      first.recordAndUnlock(0, List.of(0L));
+      kafka.createTopic("bq.__old.dlq.ledger", 1, Map.of());
+
+      try (TopicLedger later = ledger("__old.dlq", writer)) {
+        assertThat(later.contains(0, 0)).isTrue();
+      }
+    }
   }
 
   @Test

@@ -106,7 +106,7 @@ final class LedgerState {
     }
     if (entry.path("version").asInt() != VERSION) {
       throw BrokerException.misconfigured(
-          "topic " + TopicLedger.topicOf(range.topic()),
+          "the ledger of topic " + range.topic(),
           "offset %d has the unknown version %s; redrive with the release that wrote it"
               .formatted(offset, entry.path("version").asText()),
           null);

@@ -27,6 +27,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +49,10 @@ public final class TopicLedger implements Ledger, AutoCloseable {
   private final KafkaAdmin kafka;
   private final RecordWriter writer;
   private final TopicRange range;
-  private final TopicPartition log;
   private final LedgerState state;
+
+  /** Changes only before the topic is known to exist. */
+  private TopicPartition log;
 
   /** This redrive's last attempt to lock each partition. */
   private final Map<Integer, String> owners = new HashMap<>();
@@ -75,9 +79,21 @@ public final class TopicLedger implements Ledger, AutoCloseable {
    * orders.*} or {@code .*\.dlq}, matches it.
    */
   public static String topicOf(String deadLetterTopic) {
+    return "_" + shortened(deadLetterTopic) + SUFFIX;
+  }
+
+  /**
+   * The name where the cluster refuses {@link #topicOf}, as Event Hubs does any that begins with an
+   * underscore. Both have the same length.
+   */
+  static String fallbackTopicOf(String deadLetterTopic) {
+    return "bq." + shortened(deadLetterTopic) + ".ledger";
+  }
+
+  private static String shortened(String deadLetterTopic) {
     // Entries name their topic's id, so two long names can share a ledger.
     int length = Math.min(deadLetterTopic.length(), MAX_TOPIC_LENGTH - SUFFIX.length() - 1);
-    return "_" + deadLetterTopic.substring(0, length) + SUFFIX;
+    return deadLetterTopic.substring(0, length);
   }
 
   /** Whether the name is so long that another topic can have the same ledger. */
@@ -92,8 +108,9 @@ public final class TopicLedger implements Ledger, AutoCloseable {
     TopicLedger ledger = new TopicLedger(kafka, writer, range, clock);
     boolean loaded = false;
     try {
-      Optional<TopicRange> entries = TopicRange.of(kafka, ledger.log.topic());
+      Optional<TopicRange> entries = find(kafka, range.topic());
       if (entries.isPresent()) {
+        ledger.log = new TopicPartition(entries.get().topic(), 0);
         ledger.readUpTo(entries.get().end(0));
       }
       loaded = true;
@@ -102,6 +119,20 @@ public final class TopicLedger implements Ledger, AutoCloseable {
       if (!loaded) {
         ledger.close();
       }
+    }
+  }
+
+  private static Optional<TopicRange> find(KafkaAdmin kafka, String deadLetterTopic)
+      throws BrokerException, InterruptedException {
+    Optional<TopicRange> usual = TopicRange.of(kafka, topicOf(deadLetterTopic));
+    try {
+      return usual.isPresent() ? usual : TopicRange.of(kafka, fallbackTopicOf(deadLetterTopic));
+    } catch (BrokerException e) {
+      if (!isForbidden(e)) {
+        throw e;
+      }
+      // Where the usual name is legal, nobody grants access to the other one.
+      return Optional.empty();
     }
   }
 
@@ -122,11 +153,39 @@ public final class TopicLedger implements Ledger, AutoCloseable {
     if (exists) {
       return;
     }
+    try {
+      create(topicOf(range.topic()));
+    } catch (BrokerException refusal) {
+      if (!mayRefuseTheName(refusal.getCause())) {
+        throw refusal;
+      }
+      try {
+        create(fallbackTopicOf(range.topic()));
+      } catch (BrokerException e) {
+        // A policy's own text explains more than a missing ACL for the fallback.
+        throw isForbidden(refusal) && !e.isRetriable() ? refusal : e;
+      }
+    }
+    consumer();
+  }
+
+  /**
+   * A failure that can pass, or that depends on the user, would split the ledger in two. Event Hubs
+   * never takes the usual name, and does not document its error.
+   */
+  private boolean mayRefuseTheName(@Nullable Throwable failure) {
+    return kafka.isEventHubs()
+        || failure instanceof InvalidTopicException
+        || failure instanceof InvalidRequestException
+        || failure instanceof PolicyViolationException;
+  }
+
+  private void create(String topic) throws BrokerException, InterruptedException {
     kafka.create(
-        log.topic(),
+        topic,
         Optional.of(1),
         Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT));
-    consumer();
+    log = new TopicPartition(topic, 0);
   }
 
   /**

@@ -23,6 +23,8 @@ class LedgerGoldenTest {
   void namesAndEntriesAreUnchanged() {
     golden.assertUnchanged("topic of orders.dlq", TopicLedger.topicOf("orders.dlq"));
     golden.assertUnchanged("topic of 249 times x", TopicLedger.topicOf("x".repeat(249)));
+    golden.assertUnchanged(
+        "fallback topic of orders.dlq", TopicLedger.fallbackTopicOf("orders.dlq"));
     golden.assertUnchanged("offset metadata", TopicLedger.OFFSET_METADATA);
     assertUnchanged("lock", state.lock(0, "a", 7));
     assertUnchanged("unlock", state.redriven(0, List.of(), "a"));
