@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,10 @@ public final class NameTemplate {
   /** Literal text and, at odd places, variable names. */
   private final List<String> parts;
 
-  private NameTemplate(List<String> parts) {
+  private final String setting;
+
+  private NameTemplate(String setting, List<String> parts) {
+    this.setting = setting;
     this.parts = parts;
   }
 
@@ -48,7 +52,7 @@ public final class NameTemplate {
       from = close + 1;
     }
     parts.add(text.substring(from));
-    return new NameTemplate(List.copyOf(parts));
+    return new NameTemplate(setting, List.copyOf(parts));
   }
 
   private static boolean names(String known, String variable) {
@@ -56,6 +60,16 @@ public final class NameTemplate {
         ? variable.length() >= known.length()
             && variable.startsWith(known.substring(0, known.length() - ANY.length()))
         : known.equals(variable);
+  }
+
+  /** The key of the setting that it was read from. */
+  public String setting() {
+    return setting;
+  }
+
+  /** The names of its variables, in their order. */
+  public List<String> variables() {
+    return IntStream.range(0, parts.size() / 2).mapToObj(i -> parts.get(2 * i + 1)).toList();
   }
 
   /** Whether it has no variable, so that every message gets the same name. */

@@ -11,6 +11,7 @@ import com.babelqueue.connect.envelope.Envelope;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ public final class OutboundMessage {
   private final UnaryOperator<String> variables;
   private final @Nullable Function<NameTemplate, @Nullable String> ids;
   private final @Nullable Long idTimestamp;
+  private final Consumer<NameTemplate> onMissingGroup;
 
   private OutboundMessage(Builder builder) {
     this.destination = Objects.requireNonNull(builder.destination, "destination");
@@ -52,6 +54,7 @@ public final class OutboundMessage {
     this.variables = builder.variables;
     this.ids = builder.ids;
     this.idTimestamp = builder.idTimestamp;
+    this.onMissingGroup = builder.onMissingGroup;
   }
 
   /**
@@ -152,12 +155,29 @@ public final class OutboundMessage {
   }
 
   /**
-   * Another template for the same record, such as a session id or a routing key.
+   * Another template for the same record, such as a reply address.
    *
    * @return null when the record has no value for a variable
    */
   public @Nullable String render(NameTemplate template) {
     return template.render(variables);
+  }
+
+  /**
+   * The same for a group, session, partition key or routing key. The task warns of the first record
+   * without a value.
+   *
+   * @param template null if it is not set, which gives null
+   */
+  public @Nullable String renderGroup(@Nullable NameTemplate template) {
+    if (template == null) {
+      return null;
+    }
+    String group = render(template);
+    if (group == null) {
+      onMissingGroup.accept(template);
+    }
+    return group;
   }
 
   /** The same for an id, in which topic, partition and offset name one record only (SINK-7). */
@@ -210,6 +230,7 @@ public final class OutboundMessage {
     private UnaryOperator<String> variables = variable -> null;
     private @Nullable Function<NameTemplate, @Nullable String> ids;
     private @Nullable Long idTimestamp;
+    private Consumer<NameTemplate> onMissingGroup = template -> {};
 
     private Builder(String destination, byte[] body, Object location) {
       this.destination = destination;
@@ -285,6 +306,12 @@ public final class OutboundMessage {
     /** Sets the record's timestamp, where the id is its position; null for none. */
     public Builder idTimestamp(@Nullable Long timestamp) {
       this.idTimestamp = timestamp;
+      return this;
+    }
+
+    /** Sets what {@link OutboundMessage#renderGroup} calls when a template has no value. */
+    public Builder onMissingGroup(Consumer<NameTemplate> warn) {
+      this.onMissingGroup = warn;
       return this;
     }
 

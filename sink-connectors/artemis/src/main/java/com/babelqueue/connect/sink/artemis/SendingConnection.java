@@ -266,7 +266,7 @@ final class SendingConnection {
     OutboundMessage message = send.message();
 
     boolean typed = config.messageFormat() != MessageFormat.BABELQUEUE;
-    String group = config.group() == null ? null : message.render(config.group());
+    String group = message.renderGroup(config.group());
     try {
       Message projected =
           projection.message(

@@ -69,7 +69,7 @@ final class Routing {
   /** Empty for a record that has no value for a variable: whether that has a route is told. */
   private String routingKey(OutboundMessage message) throws UnfitMessageException {
     NameTemplate template = config.routingKey();
-    String rendered = template == null ? null : message.render(template);
+    String rendered = message.renderGroup(template);
     if (template == null || rendered == null) {
       return "";
     }

@@ -14,6 +14,7 @@ import com.babelqueue.connect.sink.SinkConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -49,6 +50,7 @@ final class HeadMapper {
   /**
    * Completes a message.
    *
+   * @param noGroup takes the template of a group or partition key that has no value
    * @return why the record cannot become one; null when it can
    */
   @Nullable RecordError addTo(
@@ -56,7 +58,8 @@ final class HeadMapper {
       SinkRecord record,
       byte[] body,
       boolean raw,
-      UnaryOperator<String> variables) {
+      UnaryOperator<String> variables,
+      Consumer<NameTemplate> noGroup) {
     boolean typed = typedFormat || raw;
     Function<NameTemplate, @Nullable String> render =
         template -> positions.render(template, record, variables);
@@ -71,7 +74,8 @@ final class HeadMapper {
           overrides.apply(
               raw ? RawBody.describe(own.properties(), record.value(), body) : own.properties(),
               body,
-              render);
+              render,
+              noGroup);
     } catch (IllegalArgumentException e) {
       return new RecordError(RecordError.PROPERTY, String.valueOf(e.getMessage()));
     }

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.header.Header;
@@ -48,6 +49,7 @@ public final class MessageMapper {
   private final JsonStyle style;
   private final EnvelopeScanner scanner;
   private final HeadMapper head;
+  private final MissingGroups missingGroups = new MissingGroups();
   private final NameTemplate destination;
   private final @Nullable NameTemplate route;
   private final @Nullable NameTemplate delayTemplate;
@@ -250,13 +252,15 @@ public final class MessageMapper {
           new RecordError(RecordError.DELAY, given + " is no number of milliseconds");
       return new MessageMappingResult.Errant(error, envelope, attempts);
     }
+    Consumer<NameTemplate> noGroup = template -> missingGroups.warn(template, origin, variables);
     OutboundMessage.Builder message =
         OutboundMessage.to(target, body, origin)
             .route(route == null ? null : route.render(variables))
             .key(RecordKey.bytes(record))
             .delay(delay == 0 ? null : Duration.ofMillis(delay))
-            .variables(variables);
-    RecordError unfit = head.addTo(message, record, body, raw, variables);
+            .variables(variables)
+            .onMissingGroup(noGroup);
+    RecordError unfit = head.addTo(message, record, body, raw, variables, noGroup);
     if (unfit != null) {
       return new MessageMappingResult.Errant(unfit, envelope, attempts);
     }

@@ -10,6 +10,7 @@ import com.babelqueue.connect.sink.settings.PropertyTemplates;
 import com.babelqueue.connect.sink.settings.TemplateVariables;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,10 @@ final class PropertyOverrides {
    * @throws IllegalArgumentException when a template gives a value that its property cannot have
    */
   MessageProperties apply(
-      MessageProperties own, byte[] body, Function<NameTemplate, @Nullable String> render) {
+      MessageProperties own,
+      byte[] body,
+      Function<NameTemplate, @Nullable String> render,
+      Consumer<NameTemplate> noGroup) {
     if (templates.isEmpty()) {
       return own;
     }
@@ -55,6 +59,9 @@ final class PropertyOverrides {
         (property, template) -> {
           String text = render.apply(template);
           if (text == null) {
+            if (property == MessageProperty.GROUP || property == MessageProperty.PARTITION_KEY) {
+              noGroup.accept(template);
+            }
             return;
           }
           Object value = text.isEmpty() ? null : PropertyTemplates.parse(property, text);

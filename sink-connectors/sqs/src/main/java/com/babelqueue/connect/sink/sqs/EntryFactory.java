@@ -180,7 +180,7 @@ final class EntryFactory {
 
   /** The group that the settings give a message, or else its own; null if it has none. */
   private @Nullable String group(OutboundMessage message) {
-    String group = config.groupId() == null ? null : message.render(config.groupId());
+    String group = message.renderGroup(config.groupId());
     if (group != null && !group.isEmpty()) {
       return FifoIds.legal(group);
     }
