@@ -238,9 +238,9 @@ class WorkerCommandsTest {
     String five = "producer.override.max.in.flight.requests.per.connection=5";
 
     assertThat(check("a.properties", (source + five).getBytes(UTF_8)).exits(0).out())
-        .contains("KAFKA-15591", "compression.type=zstd");
+        .contains("KAFKA-15591", "Remove it");
     assertThat(check("a.properties", source.getBytes(UTF_8)).exits(0).err())
-        .contains("compression.type=zstd")
+        .contains("\nproducer.override.batch.size=65536\nproducer.override.linger.ms=0\n")
         .doesNotContain(five);
     assertThat(check("a.properties", (source + once).getBytes(UTF_8)).exits(0).err())
         .contains(five, "transaction.version=2");

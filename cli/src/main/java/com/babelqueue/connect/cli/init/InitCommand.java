@@ -30,6 +30,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Spec;
       "",
       "Examples:",
       "  babelqueue-connect init source sqs --queue orders --region us-east-1",
+      "  babelqueue-connect init source rabbitmq --bootstrap-server kafka:9092",
       "  babelqueue-connect init sink rabbitmq --topic orders --queue shipping",
       "  babelqueue-connect init source redis --queue jobs --format strimzi",
       "  babelqueue-connect init --from old.json --worker-config worker.properties",
@@ -189,12 +191,14 @@ public final class InitCommand implements Callable<Integer> {
       description = "Write a new file instead of printing.")
   @Nullable Path output;
 
+  @Mixin ProducerOptions producer = new ProducerOptions();
+
   public InitCommand(Context context) {
     this.context = context;
   }
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     int words = spec.commandLine().getParseResult().matchedPositionals().size();
     if (from != null) {
       if (words > 0 || exactlyOnce || address != null || region != null) {
@@ -219,7 +223,7 @@ public final class InitCommand implements Callable<Integer> {
     return create();
   }
 
-  private int create() throws IOException {
+  private int create() throws IOException, InterruptedException {
     refuseSettingsOfOtherBrokers(broker.name());
     String queueName =
         Objects.requireNonNullElse(queue, Objects.requireNonNullElse(topic, EXAMPLE));
@@ -259,7 +263,10 @@ public final class InitCommand implements Callable<Integer> {
                     .replaceAll("^-|-$", "")
                 + (direction == Direction.source ? "-from-" : "-to-")
                 + broker;
-    write(config, false, shown -> chosenFormat().write(connector, shown, cluster, ""));
+    write(
+        producer.fit(context, config, settings.keySet(), Map.of()),
+        false,
+        shown -> chosenFormat().write(connector, shown, cluster, ""));
     config.forEach(
         (key, value) -> {
           if (Secrets.isPlaceholder(value)
@@ -436,7 +443,7 @@ public final class InitCommand implements Callable<Integer> {
     };
   }
 
-  private int convert(Path path) throws IOException {
+  private int convert(Path path) throws IOException, InterruptedException {
     TextFile file = TextFile.read(path);
     ConnectorFile.Entry theirs = ConnectorFile.only(file);
     boolean isResource = theirs.form() == ConnectorFile.Form.RESOURCE;
@@ -462,8 +469,10 @@ public final class InitCommand implements Callable<Integer> {
         !NewFile.isPublic(path)
             || (workerConfig != null && !NewFile.isPublic(workerConfig))
             || (edits && new StrimziResource(file).hasSecret());
+    Set<String> chosen = new LinkedHashSet<>(settings.keySet());
+    chosen.addAll(theirs.settings().keySet());
     write(
-        migration.config(),
+        producer.fit(context, migration.config(), chosen, worker()),
         confidential,
         shown ->
             edits

@@ -37,6 +37,14 @@ public final class KafkaOptions {
           "Properties of Kafka's clients, such as TLS and SASL. Default: $BABELQUEUE_COMMAND_CONFIG.")
   @Nullable Path file;
 
+  /** For a command that describes these options in its own way. */
+  public static KafkaOptions of(String servers, @Nullable Path file) {
+    KafkaOptions options = new KafkaOptions();
+    options.servers = servers;
+    options.file = file;
+    return options;
+  }
+
   /** Whether the user has said anything about Kafka. */
   public boolean isGiven(Context context) {
     return servers != null || file != null || context.variable(VARIABLE) != null;

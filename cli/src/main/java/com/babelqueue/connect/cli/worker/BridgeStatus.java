@@ -56,6 +56,7 @@ final class BridgeStatus {
   private final Map<String, List<Problem>> topicProblems = new HashMap<>();
   private final Map<String, Flow> flows = new HashMap<>();
 
+  private final Map<String, ProducerTip> tips = new HashMap<>();
   private boolean kafkaUnreachable;
   private boolean workerStuck;
 
@@ -248,6 +249,28 @@ final class BridgeStatus {
             connector.isSource() ? finding.depth() > 0 : unread.contains(connector.name()),
             movement,
             problems));
+  }
+
+  /** Notes whether Connect's producer limits a source with a backlog. Only after {@link #judge}. */
+  void judgeProducer(ConnectorState source, TaskReports.Said tasks, @Nullable KafkaSession kafka)
+      throws InterruptedException {
+    // Not every broker tells its backlog.
+    if (tasks.reports().stream().anyMatch(one -> one.text().equals(TaskReport.LIMITED))
+        && source.isActive()
+        && flow(source).kind() != Flow.Kind.STALLED
+        && lags.getOrDefault(source.name(), 1L) > 0) {
+      tips.put(
+          source.name(),
+          ProducerTip.of(
+              kafka != null && hasKafkaResponded()
+                  ? ProducerTip.ruleFor(source, kafka)
+                  : ProducerTip.withoutKafka(source)));
+    }
+  }
+
+  /** Empty unless Connect's producer limits it. */
+  Optional<ProducerTip> tip(ConnectorState connector) {
+    return Optional.ofNullable(tips.get(connector.name()));
   }
 
   /** The flow of a connector whose offsets are not known. */

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.cli.worker;
 
-import com.babelqueue.connect.broker.kafka.ProducerAdvice;
+import com.babelqueue.connect.broker.kafka.RequestsInFlight;
 import com.babelqueue.connect.broker.kafka.SourceWarnings;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Terminal;
@@ -13,7 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -71,19 +70,24 @@ public final class CheckCommand implements Callable<Integer> {
         .distinct()
         .forEach(context.terminal()::note);
     if (check.isValid() && !servers.json()) {
+      check.entries().forEach(entry -> check.tipFor(entry).ifPresent(tip -> print(entry, tip)));
       check.entries().stream()
           .filter(entry -> entry.connector().isOurs() && entry.connector().isSource())
-          .flatMap(
-              entry ->
-                  Stream.concat(
-                      ProducerAdvice.compression(entry.settings())
-                          .map("Tip for a distant Kafka: "::concat)
-                          .stream(),
-                      ProducerAdvice.moreRequests(entry.settings()).stream()))
+          .flatMap(entry -> RequestsInFlight.moreRequests(entry.settings()).stream())
           .distinct()
           .forEach(context.terminal()::note);
     }
     return check.isValid() ? 0 : 1;
+  }
+
+  private void print(ConnectorFile.Entry entry, ProducerTip tip) {
+    Terminal terminal = context.terminal();
+    terminal.note(
+        "With a distant Kafka, "
+            + entry.connector().name()
+            + " is much faster with these, in place of any that it has:");
+    terminal.note(tip.lines(entry.form()));
+    terminal.note(tip.remark());
   }
 
   private void printAcls(List<ConnectorFile.Entry> entries) {

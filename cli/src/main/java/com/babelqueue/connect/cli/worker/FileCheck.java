@@ -2,6 +2,7 @@ package com.babelqueue.connect.cli.worker;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.kafka.ProducerSettings;
 import com.babelqueue.connect.broker.kafka.SourceWarnings;
 import com.babelqueue.connect.broker.validation.ClusterCheck;
 import com.babelqueue.connect.broker.validation.UnknownSettings;
@@ -45,6 +46,9 @@ final class FileCheck {
 
   /** What was not checked, and why. */
   private final Set<String> unchecked = new LinkedHashSet<>();
+
+  /** By name, for the sources whose topics were checked. */
+  private final Map<String, ProducerSettings> producers = new HashMap<>();
 
   /** Reads the file. */
   FileCheck(Terminal terminal, Path file) {
@@ -128,6 +132,13 @@ final class FileCheck {
       found.removeIf(
           problem -> !problem.isWarning() && hasProblem(problem.connector(), problem.setting()));
       problems.addAll(found);
+      if (connector.isOurs() && connector.isSource()) {
+        ProducerSettings rule = ProducerTip.ruleFor(connector, kafka);
+        producers.put(connector.name(), rule);
+        rule.aboveLimit()
+            .filter(fault -> !hasProblem(connector.name(), fault.setting()))
+            .ifPresent(fault -> problems.add(TopicProblems.problem(connector, fault, true)));
+      }
     }
     named.stream()
         .filter(topics::isHidden)
@@ -136,6 +147,15 @@ final class FileCheck {
                 unchecked.add(
                     "Topic %s was not checked. Grant Describe on it to the user of --command-config."
                         .formatted(topic)));
+  }
+
+  /** Empty unless the entry is a source that other producer settings would make much faster. */
+  Optional<ProducerTip> tipFor(ConnectorFile.Entry entry) {
+    return Optional.of(entry.connector())
+        .filter(one -> one.isOurs() && one.isSource())
+        .map(one -> producers.getOrDefault(one.name(), ProducerTip.withoutKafka(one)))
+        .filter(ProducerSettings::areMuchFaster)
+        .map(ProducerTip::of);
   }
 
   private boolean hasProblem(String connector, String setting) {
@@ -299,6 +319,11 @@ final class FileCheck {
           .put("setting", problem.setting())
           .put("message", secrets.mask(problem.message()))
           .put("remedy", problem.remedy().isEmpty() ? null : problem.remedy());
+    }
+    ArrayNode tips = result.putArray("producer_advice");
+    for (ConnectorFile.Entry entry : entries) {
+      tipFor(entry)
+          .ifPresent(tip -> tips.add(tip.json(secrets).put("connector", entry.connector().name())));
     }
     terminal.json(result, false);
   }

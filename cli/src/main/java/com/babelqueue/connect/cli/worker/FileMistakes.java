@@ -1,6 +1,6 @@
 package com.babelqueue.connect.cli.worker;
 
-import com.babelqueue.connect.broker.kafka.ProducerAdvice;
+import com.babelqueue.connect.broker.kafka.RequestsInFlight;
 import com.babelqueue.connect.broker.kafka.SourceWarnings;
 import com.babelqueue.connect.broker.validation.JobIdLists;
 import com.babelqueue.connect.broker.validation.MisreadValues;
@@ -45,9 +45,9 @@ final class FileMistakes {
     }
     if (connector.isOurs()) {
 
-      ProducerAdvice.warning(connector.config())
+      RequestsInFlight.warning(connector.config())
           .filter(text -> connector.isSource())
-          .map(text -> Problem.warning(connector.name(), ProducerAdvice.IN_FLIGHT, text, ""))
+          .map(text -> Problem.warning(connector.name(), RequestsInFlight.IN_FLIGHT, text, ""))
           .ifPresent(problems::add);
       SettingsValidation.advice(connector.config())
           .forEach((key, text) -> problems.add(Problem.warning(connector.name(), key, text, "")));

@@ -68,10 +68,10 @@ final class Inspection implements AutoCloseable {
       for (ConnectorState connector : connectors) {
         // Without Kafka, a validation may time out and blame a healthy broker.
         boolean validated = isAsked(connector) && !status.isKafkaDown();
+        TaskReports.Said tasks = reports.of(connector);
         status.judge(
-            connector,
-            validated ? validations.of(connector) : Validations.Finding.NOTHING,
-            reports.of(connector));
+            connector, validated ? validations.of(connector) : Validations.Finding.NOTHING, tasks);
+        status.judgeProducer(connector, tasks, kafka);
       }
     }
     return status;

@@ -100,6 +100,7 @@ public final class StatusCommand implements Callable<Integer> {
         terminal.blank();
       }
       printConnectors(status);
+      status.connectors().forEach(one -> status.tip(one).ifPresent(tip -> print(one, tip)));
       printDeadLetters(status);
       if (inspection.kafka() == null) {
         terminal.note("Add --bootstrap-server to see flow, lag and dead letters.");
@@ -164,6 +165,17 @@ public final class StatusCommand implements Callable<Integer> {
       }
     }
     table.print();
+  }
+
+  private void print(ConnectorState source, ProducerTip tip) {
+    Terminal terminal = context.terminal();
+    terminal.blank();
+    terminal.say(
+        source.name()
+            + " is limited by Connect's producer."
+            + (tip.settings().isEmpty() ? "" : " Set these, in place of any that it has:"));
+    tip.lines(ConnectorFile.Form.JSON).forEach(terminal::verbatim);
+    terminal.say(tip.remark());
   }
 
   private void remark(Table table, String who, JsonNode state) {
@@ -232,6 +244,9 @@ public final class StatusCommand implements Callable<Integer> {
               .put("latest_message_age_seconds", status.age(connector))
               .put("flow", flow.kind().label())
               .put("flow_detail", flow.detail().isEmpty() ? null : detail(connector, flow));
+      entry.set(
+          "producer_advice",
+          status.tip(connector).map(tip -> tip.json(context.terminal().secrets())).orElse(null));
       ArrayNode tasks = entry.putArray("tasks");
       for (JsonNode task : connector.tasks()) {
         tasks

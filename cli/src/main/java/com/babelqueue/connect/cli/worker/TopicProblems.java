@@ -2,6 +2,7 @@ package com.babelqueue.connect.cli.worker;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
+import com.babelqueue.connect.broker.kafka.SourceTopics;
 import com.babelqueue.connect.broker.kafka.TopicFacts;
 import com.babelqueue.connect.broker.kafka.TopicRules;
 import com.babelqueue.connect.broker.kafka.TopicState;
@@ -96,18 +97,7 @@ final class TopicProblems {
 
   /** A source's queues as {@code ${queue}} gives them. */
   static List<String> queuesOf(ConnectorState source) {
-    return source.config().keySet().stream()
-        .filter(key -> key.matches("\\w+\\.queues|pulsar\\.topics"))
-        .flatMap(
-            key ->
-                source.list(key).stream()
-                    .map(
-                        queue ->
-                            // There a URL, an ARN or a namespace may come before the name.
-                            key.matches("(sqs|pulsar)\\..*")
-                                ? queue.replaceFirst("^[^$]*[/:]", "")
-                                : queue))
-        .toList();
+    return new SourceTopics(source.config()).queues();
   }
 
   private static TopicRules rulesOf(ConnectorState source) {
@@ -160,8 +150,7 @@ final class TopicProblems {
                     sink.name(), "topics", "Topic " + topic + " has never had a record", question));
   }
 
-  private static Problem problem(
-      ConnectorState connector, TopicRules.Finding finding, boolean mayWork) {
+  static Problem problem(ConnectorState connector, TopicRules.Finding finding, boolean mayWork) {
     return new Problem(
         connector.name(),
         finding.setting(),

@@ -62,7 +62,7 @@ final class SmallTopics {
     assertThat(kafka.rest().validate(settings.get("connector.class"), settings))
         .singleElement()
         .asString()
-        .contains(BATCH_SIZE, "max.message.bytes=128000 of topic refused", "128000 or less");
+        .contains(BATCH_SIZE, "max.message.bytes=128000 of topic refused", BATCH_SIZE + "=115200");
   }
 
   void assertAStalledTaskNamesTheBatchSizeAndRecovers() throws Exception {

@@ -5,7 +5,7 @@ import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
-import com.babelqueue.connect.broker.kafka.ProducerAdvice;
+import com.babelqueue.connect.broker.kafka.RequestsInFlight;
 import com.babelqueue.connect.broker.kafka.SourceWarnings;
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
@@ -133,7 +133,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   @Override
   public final void start(Map<String, String> props) {
     SettingsValidation.warn(props, config(), new Rules(QueuePatterns.of(props, listing())));
-    ProducerAdvice.warning(props, WorkerVersion.isBefore42(WorkerVersion.current()))
+    RequestsInFlight.warning(props, WorkerVersion.isBefore42(WorkerVersion.current()))
         .ifPresent(warning -> LOG.warn("{}", warning));
     settings = Map.copyOf(props);
     config = configure(QueuePatterns.of(props, listing()).withExamples(props));

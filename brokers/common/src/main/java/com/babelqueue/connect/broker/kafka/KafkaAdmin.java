@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -180,18 +181,23 @@ public final class KafkaAdmin implements AutoCloseable {
 
   /** Whether the brokers create a topic on first use; empty if they do not tell this user. */
   public Optional<Boolean> createsTopics() throws BrokerException, InterruptedException {
-    return brokerValue(AUTO_CREATE).map(Boolean::valueOf);
+    return Optional.ofNullable(brokerSettings().get(AUTO_CREATE)).map(Boolean::valueOf);
   }
 
-  /** A setting of the brokers; empty if they do not tell this user. */
-  public Optional<String> brokerValue(String key) throws BrokerException, InterruptedException {
-    return brokerValue(key, Optional.empty());
+  /** See {@link KafkaSettings#isEventHubs}. */
+  boolean isEventHubs() {
+    return settings.isEventHubs();
+  }
+
+  /** Empty if the brokers do not tell this user. */
+  Map<String, String> brokerSettings() throws BrokerException, InterruptedException {
+    return brokerSettings(Map.of());
   }
 
   /**
    * @param ifHidden for brokers that tell their settings to nobody, as those of MSK Serverless
    */
-  private Optional<String> brokerValue(String key, Optional<String> ifHidden)
+  private Map<String, String> brokerSettings(Map<String, String> ifHidden)
       throws BrokerException, InterruptedException {
     String broker =
         await("describing the cluster", admin().describeCluster().nodes())
@@ -201,11 +207,30 @@ public final class KafkaAdmin implements AutoCloseable {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, broker);
     return await(
         "reading the settings of broker " + broker,
-        only(admin().describeConfigs(List.of(resource)).values()).thenApply(all -> value(all, key)),
+        only(admin().describeConfigs(List.of(resource)).values()).thenApply(KafkaAdmin::values),
         e ->
             e.getCause() instanceof InvalidRequestException
                 ? ifHidden
-                : instead(e, isWithheld(e), Optional.empty()));
+                : instead(e, isWithheld(e), Map.of()));
+  }
+
+  /** Leaves out missing topics. A topic's settings are empty without {@code DescribeConfigs}. */
+  Map<String, Map<String, String>> topicSettings(Collection<String> topics)
+      throws BrokerException, InterruptedException {
+    Map<String, Map<String, String>> found = new TreeMap<>();
+    for (var topic : settingsOf(topics).entrySet()) {
+      String name = topic.getKey().name();
+      Optional<Map<String, String>> values =
+          await(
+              "reading the settings of topic " + name,
+              topic.getValue().thenApply(config -> Optional.of(values(config))),
+              e ->
+                  isMissing(e)
+                      ? Optional.empty()
+                      : instead(e, isWithheld(e), Optional.of(Map.of())));
+      values.ifPresent(all -> found.put(name, all));
+    }
+    return found;
   }
 
   /** The topics that this user may see, without Kafka's internal ones. */
@@ -251,28 +276,21 @@ public final class KafkaAdmin implements AutoCloseable {
   public Map<String, TopicFacts> facts(Collection<String> topics)
       throws BrokerException, InterruptedException {
     Map<String, TopicFacts> facts = new TreeMap<>();
-    for (var topic : settingsOf(topics).entrySet()) {
-      String name = topic.getKey().name();
-      facts.put(
-          name,
-          await(
-              "reading the settings of topic " + name,
-              topic.getValue().thenApply(KafkaAdmin::factsIn),
-              e ->
-                  isMissing(e)
-                      ? TopicFacts.unseen(TopicState.MISSING)
-                      : instead(e, isWithheld(e), TopicFacts.UNKNOWN)));
-    }
+    topics.forEach(name -> facts.put(name, TopicFacts.unseen(TopicState.MISSING)));
+    topicSettings(topics)
+        .forEach(
+            (name, values) ->
+                facts.put(name, values.isEmpty() ? TopicFacts.UNKNOWN : factsIn(values)));
     return facts;
   }
 
-  private static TopicFacts factsIn(Config topic) {
+  private static TopicFacts factsIn(Map<String, String> topic) {
     boolean compacted =
-        value(topic, TopicConfig.CLEANUP_POLICY_CONFIG).orElse("").contains("compact");
+        topic.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "").contains("compact");
     return new TopicFacts(
         compacted ? TopicState.COMPACTED : TopicState.OPEN,
         true,
-        value(topic, TopicConfig.MAX_MESSAGE_BYTES_CONFIG)
+        Optional.ofNullable(topic.get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG))
             .filter(bytes -> bytes.matches("[1-9]\\d{0,8}"))
             .map(Integer::valueOf)
             .orElse(Integer.MAX_VALUE));
@@ -305,8 +323,8 @@ public final class KafkaAdmin implements AutoCloseable {
   /** Has the cluster try all but the creation itself: it refuses a name too close to another. */
   private TopicState stateOfNew(String topic) throws BrokerException, InterruptedException {
     // Hidden settings count as no, since a record for a topic that is not created stalls the task.
-    Optional<String> no = Optional.of("false");
-    if (!settings.hasConnectCreateTopics() && brokerValue(AUTO_CREATE, no).equals(no)) {
+    Map<String, String> no = Map.of(AUTO_CREATE, "false");
+    if (!settings.hasConnectCreateTopics() && "false".equals(brokerSettings(no).get(AUTO_CREATE))) {
       return TopicState.MISSING;
     }
     NewTopic wanted = new NewTopic(topic, Optional.empty(), Optional.empty());
@@ -332,7 +350,8 @@ public final class KafkaAdmin implements AutoCloseable {
       throws BrokerException, InterruptedException {
     Set<String> found = new TreeSet<>();
     for (var topic : settingsOf(topics).entrySet()) {
-      value(await("describing topics", topic.getValue()), TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG)
+      Map<String, String> values = values(await("describing topics", topic.getValue()));
+      Optional.ofNullable(values.get(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG))
           .filter(type -> !type.equals(LOG_APPEND_TIME))
           .ifPresent(type -> found.add(topic.getKey().name()));
     }
@@ -440,8 +459,10 @@ public final class KafkaAdmin implements AutoCloseable {
         .values();
   }
 
-  private static Optional<String> value(Config config, String key) {
-    return Optional.ofNullable(config.get(key)).map(ConfigEntry::value);
+  private static Map<String, String> values(Config config) {
+    return config.entries().stream()
+        .filter(entry -> entry.value() != null)
+        .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
   }
 
   /** Whether Kafka has accepted the login, and does not answer this request. */

@@ -58,6 +58,23 @@ public final class SourceTopics {
         && !new TransformChain(settings).renames();
   }
 
+  /** The queues that the settings name, as {@code ${queue}} gives them. */
+  public List<String> queues() {
+    return settings.keySet().stream()
+        .filter(key -> key.matches("\\w+\\.queues|pulsar\\.topics"))
+        .flatMap(
+            key ->
+                list(key).stream()
+                    .filter(queue -> !queue.isEmpty())
+                    .map(
+                        queue ->
+                            // There a URL, an ARN or a namespace may come before the name.
+                            key.matches("(sqs|pulsar)\\..*")
+                                ? queue.replaceFirst("^[^$]*[/:]", "")
+                                : queue))
+        .toList();
+  }
+
   /** Whether no record has a key, for certain. */
   boolean areKeyless() {
     return get("kafka.key").matches("(?i)(none)?") && !new TransformChain(settings).maySetKey();
@@ -80,7 +97,20 @@ public final class SourceTopics {
     return topics;
   }
 
-  /** The same without those of ordinary records. */
+  /** Whether the {@link #named} topics are all that the source writes. */
+  boolean areAllNamed(Collection<String> queues) {
+    // Another project's transform may choose any topic or partition.
+    return new TransformChain(settings)
+            .steps().stream().noneMatch(step -> step.name().contains("."))
+        && (queues.isEmpty() ? Stream.of(QUEUE) : queues.stream())
+            .map(queue -> ofQueue(queue, false))
+            .allMatch(
+                topics ->
+                    topics.containsValue(TARGET)
+                        && (!takePoison() || topics.containsValue(DEAD_LETTERS)));
+  }
+
+  /** The {@link #named} topics without those of ordinary records. */
   public Set<String> deadLetters(Collection<String> queues) {
     return withoutTarget(named(queues));
   }
@@ -211,7 +241,8 @@ public final class SourceTopics {
     return bytes.matches("\\d{1,9}") ? Integer.parseInt(bytes) : Integer.MAX_VALUE;
   }
 
-  private String createdWith(String topic, String key) {
+  /** A setting with which Connect would create the topic; empty if the brokers' default applies. */
+  String createdWith(String topic, String key) {
     String group =
         list(CREATION + "groups").stream()
             .filter(
@@ -221,7 +252,9 @@ public final class SourceTopics {
                         && !matches(topic, name + ".exclude"))
             .findFirst()
             .orElse("default");
-    return get(CREATION + group + "." + key);
+    String value = get(CREATION + group + "." + key);
+    // A group inherits the partitions, but no topic setting.
+    return value.isEmpty() && key.equals("partitions") ? get(CREATION + "default." + key) : value;
   }
 
   private boolean matches(String topic, String key) {

@@ -22,7 +22,6 @@ public final class TopicRules {
   private static final String TOPICS = "topics";
   private static final String TIERS = "retry.tiers";
   private static final String MAX_RECORD_BYTES = "max.record.bytes";
-  private static final String BATCH_SIZE = "producer.override.batch.size";
   private static final int DEFAULT_MAX_RECORD_BYTES = 1_048_576;
 
   /** Who refuses a connector for a finding. */
@@ -161,7 +160,6 @@ public final class TopicRules {
         if (source != null) {
           compacted(source, one, facts).ifPresent(found::add);
           tooSmall(source, one, facts).ifPresent(found::add);
-          belowBatch(one, facts).ifPresent(found::add);
         }
       }
     }
@@ -237,19 +235,6 @@ public final class TopicRules {
                 .formatted(subject(one, facts), limit, largest, outcome),
             "Set %s=%d, or raise the topic's max.message.bytes."
                 .formatted(MAX_RECORD_BYTES, limit)));
-  }
-
-  private Optional<Finding> belowBatch(Written one, TopicFacts facts) {
-    return facts.hasKnownLimit() && facts.maxBytes() < number(BATCH_SIZE, 0)
-        ? Optional.of(
-            warning(
-                BATCH_SIZE,
-                "Topic "
-                    + one.topic()
-                    + " refuses a full batch, which stalls a worker before Kafka 4.2",
-                "Set %s=%d, or raise the topic's max.message.bytes."
-                    .formatted(BATCH_SIZE, facts.maxBytes() / 10 * 9)))
-        : Optional.empty();
   }
 
   private int number(String key, int otherwise) {

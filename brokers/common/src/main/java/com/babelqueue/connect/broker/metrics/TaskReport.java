@@ -27,6 +27,12 @@ public record TaskReport(int task, Code code, long depth, long age, String text)
    */
   public static final String DEPTH_KEY = "cli.check.depth";
 
+  /**
+   * The text of a source that is slow, with {@link Code#OK}. With a code of its own, older command
+   * lines would call its flow unknown.
+   */
+  public static final String LIMITED = "is limited by Connect's producer";
+
   private static final Pattern LINE =
       Pattern.compile("(?s)(\\d{1,9}) (\\w+) (-?\\d{1,18}) (-?\\d{1,18}) (.*)");
 

@@ -76,7 +76,7 @@ class MskServerlessTest {
     try (KafkaAdmin topics = KafkaAdmin.open(settings(kafka), "test")) {
       assertThat(topics.factsForWriter("orders").state()).isEqualTo(TopicState.OPEN);
       assertThat(topics.facts("orders").maxBytes()).isEqualTo(8_388_608);
-      assertThat(topics.brokerValue("message.max.bytes")).isEmpty();
+      assertThat(topics.brokerSettings()).isEmpty();
       assertThatThrownBy(
               () ->
                   TopicRules.ofSource(Map.of("kafka.topic", "orders"), List.of())
@@ -115,7 +115,7 @@ class MskServerlessTest {
     }
   }
 
-  /** The reason for {@link ProducerAdvice}: only a transaction makes five requests safe. */
+  /** The reason for {@link RequestsInFlight}: only a transaction makes five requests safe. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void fiveRequestsOvertakeARefusedFirstBatchOutsideTransactions(boolean transactional) {

@@ -12,7 +12,19 @@ import javax.management.ObjectName;
 final class ProducerMetrics {
   private static final String PRODUCER = "kafka.producer:type=producer-metrics,client-id=";
 
+  /** Since the producer's start; NaN if unknown. */
+  record Totals(double requests, double bufferWaitNanos) {}
+
   private ProducerMetrics() {}
+
+  static Totals totals(String task) {
+    return new Totals(read(task, "request-total"), read(task, "bufferpool-wait-time-ns-total"));
+  }
+
+  /** How long batches have lately waited to be sent; NaN if unknown. */
+  static double queueNanos(String task) {
+    return read(task, "record-queue-time-avg") * 1e6;
+  }
 
   /** How often Kafka has refused a batch as too large; 0 if unknown. */
   static long batchSplits(String task) {

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.engine;
 
-import com.babelqueue.connect.broker.kafka.ProducerAdvice;
+import com.babelqueue.connect.broker.kafka.ProducerSettings;
+import com.babelqueue.connect.broker.kafka.RequestsInFlight;
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.time.Duration;
@@ -20,17 +21,16 @@ final class ProducerWatch {
   /** Longer than a transaction of an exactly-once worker lasts by default. */
   static final Duration PATIENCE = Duration.ofSeconds(90);
 
-  /** The producer is blamed once it has held the task back for nine tenths of such a period. */
+  /** The log blames the producer once it has limited the task for so long. */
   static final Duration SLOW_PERIOD = Duration.ofMinutes(2);
 
   /** So long without an acknowledgement is not slowness. */
   private static final Duration STALL = Duration.ofSeconds(10);
 
-  /** By default a round trip to Kafka carries 16 KiB for each partition. */
-  private static final String BATCH_SIZE = "producer.override.batch.size";
+  /** How often the producer's speed is judged. */
+  private static final Duration SAMPLE = Duration.ofSeconds(5);
 
-  /** As in the examples: it fits a topic limited to 128 KB, and 512 fit the producer's buffer. */
-  private static final int ADVISED_BATCH = 65_536;
+  private static final String BATCH_SIZE = ProducerSettings.BATCH_SIZE;
 
   /** Even a producer of Kafka 4.4 never splits a record of a few bytes from a large one. */
   static final String BATCH_REMEDY =
@@ -62,11 +62,18 @@ final class ProducerWatch {
   private long periodStart;
 
   private long checkedAt;
+  private long limitedSince;
 
   /** Nanoseconds of this period. */
   private long heldBackFor;
 
   private boolean holdsBack;
+
+  /** Whether Connect has had records in this period. An idle task reads no metrics. */
+  private boolean busy;
+
+  /** The producer's totals when its speed was last judged. */
+  private ProducerMetrics.Totals totals = new ProducerMetrics.Totals(0, 0);
 
   /** How many batches the producer had split at the last sample of this stall; -1 before it. */
   private long splits = -1;
@@ -83,19 +90,19 @@ final class ProducerWatch {
     if (!settings.containsKey(BATCH_SIZE)) {
       advice.add(
           "Set %s=%s, if the topic's max.message.bytes is at least that."
-              .formatted(BATCH_SIZE, ADVISED_BATCH));
+              .formatted(BATCH_SIZE, ProducerSettings.EXAMPLE_BATCH));
     }
-    ProducerAdvice.compression(settings).ifPresent(advice::add);
-    if (!advice.isEmpty()) {
+    if (!advice.isEmpty() || !settings.containsKey(ProducerSettings.COMPRESSION)) {
+      advice.add("babelqueue-connect status prints the fastest settings for its topics.");
       advice.add(
           "Where the worker forbids overrides, use the prefix producer. in its configuration.");
     }
     boolean oldWorker = WorkerVersion.isBefore42(WorkerVersion.current());
     if (!oldWorker) {
-      ProducerAdvice.moreRequests(settings).ifPresent(advice::add);
+      RequestsInFlight.moreRequests(settings).ifPresent(advice::add);
     }
     this.risk =
-        ProducerAdvice.warning(settings, oldWorker).map(text -> ". Also, " + text).orElse("");
+        RequestsInFlight.warning(settings, oldWorker).map(text -> ". Also, " + text).orElse("");
     this.task = task;
     this.handoff = handoff;
     this.metrics = metrics;
@@ -103,6 +110,7 @@ final class ProducerWatch {
     this.since = ticker.getAsLong();
     this.periodStart = since;
     this.checkedAt = since;
+    this.limitedSince = since;
   }
 
   /** Connect has reported a record. */
@@ -145,6 +153,7 @@ final class ProducerWatch {
       progress();
     }
     long now = ticker.getAsLong();
+    busy |= waiting > 0;
     checkSpeed(now);
     checkSplits(now);
     if (now - since >= TaskStalls.KAFKA_PATIENCE.toNanos()) {
@@ -196,14 +205,15 @@ final class ProducerWatch {
   private void checkSpeed(long now) {
     heldBackFor += holdsBack ? now - checkedAt : 0;
     checkedAt = now;
-    if (now - since > STALL.toNanos()) {
-      // An outage is not a matter of settings.
-      heldBackFor = 0;
-    }
-    if (now - periodStart < SLOW_PERIOD.toNanos()) {
+    if (now - periodStart < SAMPLE.toNanos()) {
       return;
     }
-    if (!advice.isEmpty() && heldBackFor >= (now - periodStart) * 0.9) {
+    // An outage is not a matter of settings.
+    metrics.limitedByProducer =
+        busy && isLimited(now - periodStart) && now - since <= STALL.toNanos();
+    if (!metrics.limitedByProducer) {
+      limitedSince = now;
+    } else if (!advice.isEmpty() && now - limitedSince >= SLOW_PERIOD.toNanos()) {
       LOG.warn(
           "Task {} has been limited by Connect's producer for {} minutes. {}",
           task,
@@ -213,5 +223,23 @@ final class ProducerWatch {
     }
     periodStart = now;
     heldBackFor = 0;
+    busy = false;
+  }
+
+  /**
+   * The producer's metrics tell it from a slow transform or converter. Without them, it is blamed
+   * when Connect has held the task back for nine tenths of the period.
+   */
+  private boolean isLimited(long period) {
+    double roundTrip = requestNanos();
+    if (Double.isNaN(roundTrip)) {
+      return heldBackFor >= period * 0.9;
+    }
+    ProducerMetrics.Totals before = totals;
+    totals = ProducerMetrics.totals(task);
+    boolean keepsSending = (totals.requests() - before.requests()) * roundTrip >= period / 2.0;
+    // A batch waits for one round trip at most, unless full ones queue before it.
+    return (keepsSending && ProducerMetrics.queueNanos(task) > 2 * roundTrip)
+        || totals.bufferWaitNanos() - before.bufferWaitNanos() >= period / 2.0;
   }
 }

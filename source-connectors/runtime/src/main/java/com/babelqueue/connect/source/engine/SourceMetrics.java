@@ -107,6 +107,9 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   /** Whether the producer keeps splitting batches in vain. Written by the engine's thread. */
   volatile boolean batchesRefused;
 
+  /** Whether Connect's producer has lately limited the rate. Written by the engine's thread. */
+  volatile boolean limitedByProducer;
+
   /** Null once Kafka has acknowledged a record. Written by the engine's thread. */
   private volatile @Nullable Drops drops;
 

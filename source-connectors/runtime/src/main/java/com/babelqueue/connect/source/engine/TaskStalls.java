@@ -62,8 +62,10 @@ public final class TaskStalls {
 
   public static TaskReport report(int number, SourceMetrics task) {
     Stall found = task.stall();
+    String text =
+        found.code() == Code.OK && task.limitedByProducer ? TaskReport.LIMITED : found.text();
     return new TaskReport(
-        number, found.code(), task.depth(), (long) task.getLatestMessageAgeSeconds(), found.text());
+        number, found.code(), task.depth(), (long) task.getLatestMessageAgeSeconds(), text);
   }
 
   /** The stalls that only a source has. */

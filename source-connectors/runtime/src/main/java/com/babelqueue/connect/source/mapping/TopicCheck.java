@@ -3,7 +3,9 @@ package com.babelqueue.connect.source.mapping;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.kafka.ProducerSettings;
 import com.babelqueue.connect.broker.kafka.SourceTopics;
+import com.babelqueue.connect.broker.kafka.TopicLimits;
 import com.babelqueue.connect.broker.kafka.TopicRules;
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.config.AllowedNames;
@@ -11,6 +13,7 @@ import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.SourceConfig.PoisonPolicy;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,9 +28,6 @@ import java.util.regex.Pattern;
 public final class TopicCheck {
   /** The key by which {@code RouteByUrn} says what is allowed. */
   private static final Pattern ROUTES = Pattern.compile("transforms\\..+\\.topics\\.allowed");
-
-  /** What stands before a setting of the producer that this connector alone has. */
-  private static final String PRODUCER = "producer.override.";
 
   private static final EscapingLogger LOG = EscapingLogger.of(TopicCheck.class);
 
@@ -62,7 +62,7 @@ public final class TopicCheck {
 
   /** Reports what the connector's own producer settings would do to messages. */
   public static void producer(SourceConfig config, BiConsumer<String, String> problems) {
-    String acks = PRODUCER + "acks";
+    String acks = ProducerSettings.PREFIX + "acks";
     if ("0".equals(config.originalsStrings().getOrDefault(acks, "").strip())) {
       problems.accept(
           SourceConfig.TOPIC.key(),
@@ -70,7 +70,7 @@ public final class TopicCheck {
               + acks
               + "=0: a message would leave its queue before Kafka has it");
     }
-    String largest = PRODUCER + "max.request.size";
+    String largest = ProducerSettings.PREFIX + "max.request.size";
     String bytes = config.originalsStrings().getOrDefault(largest, "").strip();
     // Connect itself reports what is no number.
     if (bytes.matches("[0-9]{1,9}")
@@ -96,7 +96,7 @@ public final class TopicCheck {
       Set<String> existing = topics.topics();
       checkRoutes(config, existing);
       if (canAsk(config)) {
-        BatchSizeCheck.run(config, topics, existing, WorkerVersion.current());
+        checkBatchSize(config, topics, existing, WorkerVersion.current());
       }
       TopicRules.ofSource(config.originalsStrings(), List.of()).validate(topics::factsForWriter);
     } catch (BrokerException e) {
@@ -104,6 +104,52 @@ public final class TopicCheck {
           ? BrokerException.misconfigured(KafkaSettings.BOOTSTRAP_SERVERS, e.getMessage(), e)
           : e;
     }
+  }
+
+  /**
+   * Refuses a batch size on which the task stalls once it has a backlog. Only warns of one that
+   * this worker copes with, or that only some messages would meet.
+   *
+   * @param worker the version of the worker's Kafka client
+   */
+  static void checkBatchSize(
+      SourceConfig config, KafkaAdmin kafka, Set<String> existing, String worker)
+      throws BrokerException, InterruptedException {
+    Map<String, String> settings = config.originalsStrings();
+    if (!settings.containsKey(ProducerSettings.BATCH_SIZE)) {
+      return;
+    }
+    Set<String> certain = new HashSet<>();
+    Set<String> written =
+        new HashSet<>(new SourceTopics(settings).deadLetters(config.deliveryQueues()));
+    written.retainAll(existing);
+    if (config.messagesChooseTopics()) {
+      existing.stream().filter(config.allowedTopics()::allow).forEach(written::add);
+    } else {
+      config.deliveryQueues().forEach(queue -> certain.add(config.topic().render(queue)));
+    }
+    written.addAll(certain);
+    if (settings.containsKey("topic.creation.groups")) {
+      // Workers have always accepted any batch size for a topic that a group may create.
+      certain.retainAll(existing);
+    }
+    List<TopicLimits> limits;
+    try {
+      limits = TopicLimits.read(kafka, settings, written);
+    } catch (BrokerException e) {
+      LOG.warn(
+          "Cannot compare {} with the topics' limits: {}",
+          ProducerSettings.BATCH_SIZE,
+          e.getMessage());
+      return;
+    }
+    ProducerSettings rule = ProducerSettings.of(settings, config.deliveryQueues(), limits);
+    Optional<String> fault = rule.aboveLimit().map(TopicRules.Finding::line);
+    if (WorkerVersion.isBefore42(worker)
+        && limits.stream().anyMatch(one -> certain.contains(one.topic()) && rule.exceeds(one))) {
+      throw BrokerException.misconfigured(ProducerSettings.BATCH_SIZE, fault.orElseThrow(), null);
+    }
+    fault.ifPresent(text -> LOG.warn("Connector {}: {}", config.connectorName(), text));
   }
 
   /** A record that a transform routes is looked at by nobody before Connect's producer has it. */

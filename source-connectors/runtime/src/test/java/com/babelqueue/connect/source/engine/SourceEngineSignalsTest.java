@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.harness.LogCapture;
 import java.time.Duration;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.metrics.JmxReporter;
 import org.apache.kafka.common.metrics.KafkaMetricsContext;
+import org.apache.kafka.common.metrics.Measurable;
 import org.apache.kafka.common.metrics.MetricConfig;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.metrics.Sensor;
@@ -19,6 +21,7 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the log says of a broker that flaps and of a Kafka that is silent: little, and in time. */
@@ -137,12 +140,7 @@ class SourceEngineSignalsTest {
   void blamesTheBatchSizeOnlyWhileTheProducerKeepsSplittingBatches(String name) throws Exception {
     EngineWalk walk = EngineWalk.over("name", name);
     walk.broker.sendMany(3);
-    try (Metrics producer =
-            new Metrics(
-                new MetricConfig().tags(Map.of("client-id", "connector-producer-" + name + "-0")),
-                List.of(new JmxReporter()),
-                Time.SYSTEM,
-                new KafkaMetricsContext("kafka.producer"));
+    try (Metrics producer = producerOf(name);
         LogCapture log = LogCapture.of("is stalled", "acknowledges records again")) {
       Sensor splits = producer.sensor("splits");
       splits.add(producer.metricName("batch-split-total", "producer-metrics"), new CumulativeSum());
@@ -167,6 +165,51 @@ class SourceEngineSignalsTest {
     }
   }
 
+  private static Metrics producerOf(String connector) {
+    return new Metrics(
+        new MetricConfig().tags(Map.of("client-id", "connector-producer-" + connector + "-0")),
+        List.of(new JmxReporter()),
+        Time.SYSTEM,
+        new KafkaMetricsContext("kafka.producer"));
+  }
+
+  /** Connect holds the task back in each case, and Kafka is 20 ms away. */
+  @ParameterizedTest
+  @CsvSource({
+    "full batches queue, 45, 900, 0, true",
+    "the buffer is exhausted, 45, 15, 0.9, true",
+    "a transform is slow, 45, 15, 0, false",
+    "the producer lingers, 2, 500, 0, false"
+  })
+  void reportsTheProducerOnlyWhileItsMetricsShowItAsTheLimit(
+      String why, double requests, double queueMillis, double bufferWait, boolean limited)
+      throws Exception {
+    EngineWalk walk = EngineWalk.over("name", "limited", "max.in.flight.messages", "10");
+    int[] second = {0};
+    try (Metrics producer = producerOf("limited")) {
+      Map.<String, Measurable>of(
+              "request-latency-avg", (config, now) -> 20,
+              "record-queue-time-avg", (config, now) -> queueMillis,
+              "request-total", (config, now) -> second[0] * requests,
+              "bufferpool-wait-time-ns-total", (config, now) -> second[0] * bufferWait * 1e9)
+          .forEach(
+              (name, value) ->
+                  producer.addMetric(producer.metricName(name, "producer-metrics"), value));
+      walk.broker.sendMany(120);
+      for (; second[0] < 12; second[0]++) {
+        List<SourceRecord> records = walk.poll();
+        walk.pass(Duration.ofMillis(990), Duration.ofMillis(330));
+        walk.acknowledge(records);
+      }
+
+      TaskReport report = TaskStalls.report(0, walk.metrics);
+      assertThat(report.code()).isEqualTo(TaskReport.Code.OK);
+      assertThat(report.text()).as(why).isEqualTo(limited ? TaskReport.LIMITED : "");
+      walk.pass(Duration.ofSeconds(11), Duration.ofSeconds(1));
+      assertThat(TaskStalls.report(0, walk.metrics).text()).isEmpty();
+    }
+  }
+
   @Test
   void namesTheMissingOverrideOnceWhenTheProducerLimitsTheTask() throws Exception {
     assertThat(adviceAfterTenMinutes(40))
@@ -178,7 +221,7 @@ class SourceEngineSignalsTest {
     assertThat(adviceAfterTenMinutes(40, batch, "65536"))
         .singleElement()
         .asString()
-        .contains(compression + "=zstd", "a tenth below")
+        .contains("babelqueue-connect status")
         .doesNotContain(batch, "requests.per.connection");
     assertThat(adviceAfterTenMinutes(40, batch, "65536", compression, "none")).isEmpty();
   }

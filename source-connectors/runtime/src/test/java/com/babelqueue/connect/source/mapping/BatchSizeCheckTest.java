@@ -36,10 +36,10 @@ class BatchSizeCheckTest {
 
   @ParameterizedTest
   @CsvSource({
-    "3.9.2, 128001, small, , refused: .*=128000 of topic small.*Set it to 128000 or less.*",
+    "3.9.2, 128001, small, , refused: .*=128000 of topic small.*batch.size=115200.*",
     "3.9.2, 128000, small, , ''",
-    "4.2.0, 128001, small, , .*WARN.*=128000 of topic small.*Set it to 128000 or less.*",
-    "3.9.2, 128000, small, producer.override.compression.type=zstd, .*WARN.* to 115200 or less",
+    "4.2.0, 128001, small, , .*WARN.*=128000 of topic small.*batch.size=115200.*",
+    "3.9.2, 128000, small, producer.override.compression.type=zstd, .*WARN.*batch.size=115200.*",
     "3.9.2, 115200, small, producer.override.compression.type=zstd, ''",
     "3.9.2, 524288, usual, , ''",
     "3.9.2, 524288, from-${queue}, , refused: .*topic from-q.*",
@@ -49,7 +49,7 @@ class BatchSizeCheckTest {
     "3.9.2, 524288, new, , ''",
     "3.9.2, 2000000, new, , refused: .*=1048588 of topic new.*",
     "3.9.2, 524288, new, topic.creation.default.max.message.bytes=9000, refused: .*=9000 of.*",
-    "3.9.2, 2000000, new, topic.creation.groups=large, ''"
+    "3.9.2, 2000000, new, topic.creation.groups=large, .*WARN.*=1048588 of topic new.*"
   })
   void comparesTheBatchWithTheLimitOfEachTopic(
       String worker, String batch, String topic, String more, String outcome) throws Exception {
@@ -71,7 +71,7 @@ class BatchSizeCheckTest {
   private static String outcome(TestSourceConfig config, String worker) throws Exception {
     try (KafkaAdmin topics = KafkaAdmin.open(config.kafka(), "test");
         LogCapture log = LogCapture.of("producer.override.batch.size")) {
-      BatchSizeCheck.run(config, topics, kafka.topics(), worker);
+      TopicCheck.checkBatchSize(config, topics, kafka.topics(), worker);
       return String.join("\n", log.lines());
     } catch (BrokerException e) {
       assertThat(e.setting()).isEqualTo("producer.override.batch.size");

@@ -3,11 +3,10 @@ package com.babelqueue.connect.broker.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ProducerAdviceTest {
+class RequestsInFlightTest {
   @ParameterizedTest
   @CsvSource({
     "5, required, 4.2.0, ''",
@@ -18,16 +17,9 @@ class ProducerAdviceTest {
   void severalRequestsNeedExactlyOnceAndANewWorker(
       String requests, String support, String worker, String warning) {
     Map<String, String> settings =
-        Map.of(ProducerAdvice.IN_FLIGHT, requests, "exactly.once.support", support);
+        Map.of(RequestsInFlight.IN_FLIGHT, requests, "exactly.once.support", support);
 
-    assertThat(ProducerAdvice.warning(settings, WorkerVersion.isBefore42(worker)).orElse(""))
+    assertThat(RequestsInFlight.warning(settings, WorkerVersion.isBefore42(worker)).orElse(""))
         .matches(warning);
-  }
-
-  @Test
-  void adviceForZstdNamesWhatEventHubsTakes() {
-    assertThat(ProducerAdvice.compression(Map.of()).orElseThrow()).contains("on Event Hubs gzip");
-    assertThat(ProducerAdvice.warning(Map.of(ProducerAdvice.IN_FLIGHT, "5")).orElseThrow())
-        .contains("on Event Hubs gzip");
   }
 }

@@ -5,24 +5,18 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Says which settings of Connect's producer make a source faster without risk to its order. The log
- * and the command line share it. Stateless.
+ * Says when Connect's producer may have several requests in flight without risk to a source's
+ * order. The log and the command line share it. Stateless.
  *
  * <p>A partition that does not know a producer yet takes any batch as its first, and then refuses
  * the earlier ones for ever (KAFKA-15591). Only version 2 of Kafka's transactions rules that out.
  */
 @NullMarked
-public final class ProducerAdvice {
+public final class RequestsInFlight {
   /** The setting for the number of requests in flight. */
   public static final String IN_FLIGHT = "producer.override.max.in.flight.requests.per.connection";
 
-  /** The setting for the compression of batches. */
-  public static final String COMPRESSION = "producer.override.compression.type";
-
-  /** A connector cannot see which Kafka its worker uses. */
-  private static final String CODEC = "=zstd (on Event Hubs gzip, and not in its Standard tier)";
-
-  private ProducerAdvice() {}
+  private RequestsInFlight() {}
 
   /** A warning for an at-least-once source with several requests in flight. */
   public static Optional<String> warning(Map<String, String> settings) {
@@ -43,22 +37,8 @@ public final class ProducerAdvice {
         IN_FLIGHT
             + (isExactlyOnce(settings) ? " above 1 on a worker before Kafka 4.2" : " above 1")
             + " can reorder records, and with idempotence can hold messages until the task"
-            + " restarts (KAFKA-15591). Remove it, and for a distant Kafka set "
-            + COMPRESSION
-            + CODEC
-            + " or a larger producer.override.batch.size");
-  }
-
-  /** Advice for a source that has not chosen a compression. */
-  public static Optional<String> compression(Map<String, String> settings) {
-    return settings.containsKey(COMPRESSION)
-        ? Optional.empty()
-        : Optional.of(
-            "With "
-                + COMPRESSION
-                + CODEC
-                + " each batch carries more messages; keep batch.size a tenth below"
-                + " the topic's max.message.bytes then.");
+            + " restarts (KAFKA-15591). Remove it, and for a distant Kafka use the"
+            + " producer settings that babelqueue-connect check prints");
   }
 
   /** Advice for an exactly-once source that has not chosen its number of requests. */
