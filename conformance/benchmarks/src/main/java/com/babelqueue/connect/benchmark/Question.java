@@ -68,11 +68,22 @@ public enum Question {
       The converter is Apicurio's, which takes [more of that CPU than we do](../README.md#avro).
       """,
       Question.rateAndCpu()),
-  KAFKA_DISTANCE(
-      "Kafka 20 ms away",
+  PRODUCER(
+      "A source and a distant Kafka",
       """
-      Against Kafka on the same machine, with one partition and the same proxy on both sides. A source sends one batch for each partition
-      and round trip, so it needs [compression or a larger batch](../../../docs/tuning.md#a-distant-kafka). A sink needs
+      Messages a second into one partition of a default topic, by the round trip to Kafka: with the example's settings, and with
+      [those that `init` writes](../../../docs/tuning.md#a-distant-kafka). A proxy adds the delay, and the nearby runs pass it too.
+      """,
+      column("Body, distance", "condition"),
+      column("Example", "referenceValue"),
+      column("`init`", "value"),
+      column("Against the example", "ratio"),
+      column("Against `init` nearby", Question.NEARBY_RATIO),
+      column("Spread, %", Question.SPREAD)),
+  KAFKA_DISTANCE(
+      "A sink with Kafka 20 ms away",
+      """
+      Against Kafka on the same machine, with one partition and the same proxy on both sides. A sink needs
       [a larger fetch](../../../docs/tuning.md#a-larger-fetch-for-sinks). Where the broker is the limit, the ratio is 1 within the spread.
       """,
       column("Settings", "condition"),
@@ -117,6 +128,7 @@ public enum Question {
   public static final String CPU = "CPU, µs a message";
   public static final String CPU_RATIO = "CPU ratio";
   public static final String HEAP = "live heap, MiB";
+  public static final String NEARBY_RATIO = "nearby ratio";
   public static final String HEAP_RATIO = "live heap ratio";
   public static final String MEGABYTES = "MB/s";
   public static final String MOVED = "messages/s of each";

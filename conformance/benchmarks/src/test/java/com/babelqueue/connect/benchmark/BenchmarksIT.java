@@ -86,6 +86,8 @@ class BenchmarksIT {
             "parts=plan,kafka,tls,backlog,first-minute",
             "minute=1",
             "directions=source",
+            "kafka=0,20",
+            "bytes=330",
             "rounds=2",
             "warmup=0",
             "messages=200"));
@@ -97,7 +99,7 @@ class BenchmarksIT {
     assertThat(results)
         .extracting(result -> result.path("reference").asText())
         .containsExactlyInAnyOrder(
-            "itself", "Kafka near", "Kafka near", "no TLS", "200 messages", "steady state");
+            "itself", "the example", "the example", "no TLS", "200 messages", "steady state");
     assertThat(results)
         .allSatisfy(
             result -> {

@@ -17,6 +17,7 @@ final class BenchmarkOptions {
   static {
     DEFAULTS.put("parts", "source,sink,queues,tasks,once");
     DEFAULTS.put("distances", "0,2,20");
+    DEFAULTS.put("kafka", "0,5,20");
     DEFAULTS.put("queues", "100,1000");
     DEFAULTS.put("busy", "500");
     DEFAULTS.put("rounds", "3");
@@ -83,9 +84,9 @@ final class BenchmarkOptions {
         new BenchmarkOptions(
             switch (broker) {
               // Its SDK takes longest to compile, and each run begins with many TLS handshakes.
-              case "sqs" -> List.of("parts=sizes,plan,sizing", "warmup=50", "seconds=5");
-              case "servicebus" -> List.of("parts=sizes,plan,sizing", "warmup=35");
-              case "rabbitmq" -> List.of("parts=sizes,plan,sizing", "warmup=20");
+              case "sqs" -> List.of("parts=sizes,producer,plan,sizing", "warmup=50", "seconds=5");
+              case "servicebus" -> List.of("parts=sizes,producer,plan,sizing", "warmup=35");
+              case "rabbitmq" -> List.of("parts=sizes,producer,plan,sizing", "warmup=20");
               // What depends on Kafka alone is measured on the broker that costs least.
               case "redis" -> List.of("parts=sizes,kafka,plan,once-rates", "warmup=12");
               default -> List.of("parts=sizes,plan", "warmup=20");
@@ -130,6 +131,16 @@ final class BenchmarkOptions {
   /** The sizes of bodies to compare. */
   List<Integer> bytes() {
     return numbers("bytes");
+  }
+
+  /** The same for {@link ProducerBenchmark}, which has other defaults. */
+  List<Integer> producerBytes() {
+    return given.containsKey("bytes") ? bytes() : List.of(330, 20_000);
+  }
+
+  /** Round trips to Kafka, in milliseconds; the shortest first. */
+  List<Integer> kafkaDistances() {
+    return numbers("kafka").stream().sorted().toList();
   }
 
   /** How many connectors share a worker; the fewest first. */
@@ -203,8 +214,8 @@ final class BenchmarkOptions {
   }
 
   /**
-   * Producer settings that {@link FanOutBenchmark} tries beside the example's: commas between the
-   * attempts, and {@code +} between the {@code key:value} of one.
+   * Producer settings that {@link FanOutBenchmark} and {@link ProducerBenchmark} try beside the
+   * example's: commas between the attempts, and {@code +} between the {@code key:value} of one.
    */
   List<Map<String, String>> producers() {
     return Arrays.stream(text("producers").split(",", -1))

@@ -50,6 +50,7 @@ public final class BridgeBenchmark {
   private final PlanBenchmark plan;
   private final ConditionsBenchmark conditions;
   private final LatencyBenchmark latency;
+  private final ProducerBenchmark producer;
 
   private BridgeBenchmark(
       String broker, Stage stage, BenchmarkOptions options, ResultsFolder folder) {
@@ -64,6 +65,7 @@ public final class BridgeBenchmark {
     this.example = new ExampleBenchmark(name, stage, envelopes, options, this::add);
     this.plan = new PlanBenchmark(name, stage, worker, options, this::add);
     this.conditions = new ConditionsBenchmark(name, stage, worker, options, this::add);
+    this.producer = new ProducerBenchmark(broker, stage, worker, options);
     this.latency = new LatencyBenchmark(name, stage, options, this::add);
   }
 
@@ -145,6 +147,7 @@ public final class BridgeBenchmark {
       case "once-rates" -> latency.againstAtLeastOnce();
       case "first-minute" -> conditions.firstMinute();
       case "sizing" -> stage.sizing().run(options.run(broker), row -> add(Question.SIZING, row));
+      case "producer" -> run("kafka", "source");
       case "tasks" -> example.tasks();
       case "fan-out" -> stage.fanOut().run(options.run(broker), row -> add(Question.FAN_OUT, row));
       default -> {
@@ -160,7 +163,13 @@ public final class BridgeBenchmark {
       case "plan" -> plan.plan(direction);
       case "sizes" -> plan.sizes(direction);
       case "steady-state" -> conditions.steadyState(direction);
-      case "kafka" -> conditions.distantKafka(direction);
+      case "kafka" -> {
+        if (direction.equals("source")) {
+          producer.run(row -> add(Question.PRODUCER, row));
+        } else {
+          conditions.distantKafka();
+        }
+      }
       case "tls" -> {
         if (Encryption.reaches(broker)) {
           conditions.tls(direction);

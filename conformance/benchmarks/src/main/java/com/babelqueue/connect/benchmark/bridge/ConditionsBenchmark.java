@@ -28,19 +28,6 @@ final class ConditionsBenchmark {
   private static final Map<String, String> LARGER_FETCH =
       Map.of("consumer.override.max.partition.fetch.bytes", "8388608");
 
-  /** As the tuning guide has it for a source. */
-  private static final Map<String, String> COMPRESSED =
-      Map.of(
-          "producer.override.compression.type",
-          "zstd",
-          "producer.override.enable.idempotence",
-          "true");
-
-  /**
-   * Kafka's producer learns how well a topic compresses in about 180 batches, and underfills those.
-   */
-  private static final int UNTIL_BATCHES_ARE_FULL = 50_000;
-
   private final String name;
   private final Stage stage;
   private final WarmWorker worker;
@@ -87,48 +74,25 @@ final class ConditionsBenchmark {
   }
 
   /** Kafka is behind the proxy on every side, so that they differ in its delay alone. */
-  void distantKafka(String direction) throws Exception {
+  void distantKafka() throws Exception {
     int far = DistantKafka.MILLIS;
-    List<Condition> conditions = new ArrayList<>();
-    conditions.add(new Condition("the example", kafkaAt(far, direction, Map.of()), null));
-    if (direction.equals("sink")) {
-      conditions.add(
-          new Condition(
-              "a fetch of 8 MiB",
-              kafkaAt(far, direction, LARGER_FETCH),
-              Bound.atLeast(WANTED_AT_A_DISTANCE)));
-    } else {
-
-      conditions.add(
-          new Condition("zstd and idempotence", kafkaAt(far, direction, COMPRESSED), null));
-    }
     compare(
         Question.KAFKA_DISTANCE,
-        direction,
-        conditions,
+        "sink",
+        List.of(
+            new Condition("the example", sinkAt(far, Map.of()), null),
+            new Condition(
+                "a fetch of 8 MiB",
+                sinkAt(far, LARGER_FETCH),
+                Bound.atLeast(WANTED_AT_A_DISTANCE))),
         "Kafka near",
-        kafkaAt(0, direction, Map.of()));
+        sinkAt(0, Map.of()));
   }
 
-  /** Every side of a source leaves out as many first messages, since any task's start is slow. */
-  private Side kafkaAt(int millis, String direction, Map<String, String> tuning) {
-    int untimed =
-        direction.equals("source") && options.messages() == 0 ? UNTIL_BATCHES_ARE_FULL : 0;
+  private Side sinkAt(int millis, Map<String, String> tuning) {
     Map<String, String> settings = new HashMap<>(stage.distantKafka().overrides());
     settings.putAll(tuning);
-    Side side =
-        worker.with(
-            direction,
-            Load.ORDERS,
-            settings,
-            crossing ->
-                Crossing.of(
-                    crossing.count(),
-                    () -> {
-                      long arrived = crossing.arrived();
-                      return arrived < untimed ? 0 : arrived;
-                    }));
-    return stage.distantKafka().at(millis, (run, messages) -> side.move(run, untimed + messages));
+    return stage.distantKafka().at(millis, worker.with("sink", Load.ORDERS, settings));
   }
 
   /** Both sides pass a proxy, so that they differ in the encryption alone. */
