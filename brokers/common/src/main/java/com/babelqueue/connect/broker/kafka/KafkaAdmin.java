@@ -184,11 +184,6 @@ public final class KafkaAdmin implements AutoCloseable {
     return Optional.ofNullable(brokerSettings().get(AUTO_CREATE)).map(Boolean::valueOf);
   }
 
-  /** See {@link KafkaSettings#isEventHubs}. */
-  boolean isEventHubs() {
-    return settings.isEventHubs();
-  }
-
   /** Empty if the brokers do not tell this user. */
   Map<String, String> brokerSettings() throws BrokerException, InterruptedException {
     return brokerSettings(Map.of());
