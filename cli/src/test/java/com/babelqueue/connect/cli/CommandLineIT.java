@@ -187,8 +187,8 @@ class CommandLineIT {
       assertThat(onSink("check", once, here).exits(0).out()).doesNotContain(mismatch);
       assertThat(onSink("check", once, elsewhere, override).exits(0).out())
           .doesNotContain(mismatch);
-      assertThat(onSink("check", once, here, override).exits(1).out()).contains(mismatch);
-      assertThat(onSink("apply", once, elsewhere).exits(1).out()).contains(mismatch);
+      assertThat(onSink("check", once, elsewhere).exits(0).out()).contains(mismatch);
+      assertThat(onSink("apply", once, here, override).exits(1).out()).contains(mismatch);
 
       assertThat(onSink("apply", elsewhere).exits(0).err()).contains(mismatch);
       assertThat(cli.run("status moved").exits(0).out()).contains(mismatch);

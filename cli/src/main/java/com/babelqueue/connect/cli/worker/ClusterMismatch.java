@@ -10,8 +10,9 @@ final class ClusterMismatch {
   private ClusterMismatch() {}
 
   /**
-   * A problem for a sink whose tasks fail on it. Other connectors may write to another cluster on
-   * purpose, and get a warning.
+   * A problem only where the tasks are sure to fail: the sink skips by offset, and its own override
+   * names the cluster that it reads. The REST API does not show a worker's {@code
+   * consumer.bootstrap.servers}, and other connectors may use two clusters on purpose.
    *
    * @param result a validation's entry for each setting
    */
@@ -21,25 +22,35 @@ final class ClusterMismatch {
         .noneMatch(entry -> entry.at("/value/name").asText().equals(ClusterCheck.MISMATCH_KEY))) {
       return Optional.empty();
     }
-    boolean skips =
-        connector.setting(ConnectorFile.CLASS).matches(".*(Redis|Pulsar|Artemis)Sink.*")
-            && connector.setting("delivery.guarantee").matches("(?i)(exactly|effectively).once");
+    boolean skips = skipsByOffset(connector);
+    boolean certain = connector.mayUseAnotherCluster();
+    String client = connector.isSource() ? "producer" : "consumer";
     String harm =
         connector.isSource()
-            ? "writes, so the wrong topics are checked"
+            ? "the wrong topics are checked"
             : skips
-                ? "reads, so new records could be skipped as already sent"
-                : "reads, so its retries and dead letters go there";
+                ? "the tasks fail rather than skip new records as already sent"
+                : "retries and dead letters go there";
+    String expected =
+        certain ? client + ".override.bootstrap.servers" : "the worker's bootstrap.servers";
+    String unless =
+        certain
+            ? ""
+            : ", unless the worker's " + client + ".bootstrap.servers names that other cluster too";
     return Optional.of(
         new Problem(
             connector.name(),
             KafkaSettings.BOOTSTRAP_SERVERS,
-            KafkaSettings.BOOTSTRAP_SERVERS
-                + " names another Kafka cluster than the connector "
-                + harm,
-            connector.mayUseAnotherCluster()
-                ? "Set it to the connector's override of bootstrap.servers."
-                : "Set it to the worker's bootstrap.servers.",
-            !skips));
+            "%s names another Kafka cluster than %s, so %s"
+                .formatted(KafkaSettings.BOOTSTRAP_SERVERS, expected, harm),
+            "Set it to " + expected + unless + ".",
+            !(skips && certain)));
+  }
+
+  private static boolean skipsByOffset(ConnectorState connector) {
+    String type = connector.setting(ConnectorFile.CLASS);
+    String guarantee = connector.setting("delivery.guarantee");
+    return (type.matches(".*(Redis|Pulsar)Sink.*") && guarantee.matches("(?i)exactly.once"))
+        || (type.contains("ArtemisSink") && guarantee.matches("(?i)effectively.once"));
   }
 }
