@@ -88,11 +88,6 @@ public final class RedisSinkConnector extends BridgeSinkConnector {
     try (ListSender sender = new ListSender(config)) {
       sender.open(failure -> {});
       sender.checkRules();
-    } catch (BrokerException e) {
-      if (e.isRetriable()) {
-        throw BrokerException.misconfigured(config.redis().addressKey(), e.getMessage(), e);
-      }
-      throw e;
     }
   }
 

@@ -67,18 +67,6 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
     RedisSourceConfig config = (RedisSourceConfig) parsed;
     RedisConnections connections =
         new RedisConnections(config.redis(), config.clientName() + "-validation");
-    try {
-      look(connections, config);
-    } catch (BrokerException e) {
-      if (e.isRetriable()) {
-        throw BrokerException.misconfigured(config.redis().addressKey(), e.getMessage(), e);
-      }
-      throw e;
-    }
-  }
-
-  private static void look(RedisConnections connections, RedisSourceConfig config)
-      throws BrokerException {
     List<QueueLists> all = config.lists();
     // In a cluster each queue may be on another node.
     int share = connections.reachesAllKeys() ? QUEUES_OF_A_CONNECTION : 1;
