@@ -48,6 +48,10 @@ final class DelayQueues {
     return last != null && !last.stale && millis.getAsLong() - last.at < DECLARED_FOR_MS;
   }
 
+  boolean isNew(String name) {
+    return !declared.containsKey(name);
+  }
+
   /** Whether this queue may exist beside those that do. */
   boolean hasRoomFor(String name) {
     long now = millis.getAsLong();

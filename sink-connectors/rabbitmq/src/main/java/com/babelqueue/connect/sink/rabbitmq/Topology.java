@@ -183,8 +183,11 @@ final class Topology {
       applyDeclaration(queue);
       Map<String, Object> arguments = delayArguments(queue, delayMs);
       if (target.equals(name)) {
-        declareDelayQueue(name, arguments);
-        if (config.delayMode() == DelayMode.QUEUE && renew(name) >= MAX_REQUEUES) {
+        boolean hasMessages = declareDelayQueue(name, arguments) > 0;
+        // A new task follows earlier ones to the substitute, or each start would cost a delivery.
+        if (config.delayMode() == DelayMode.QUEUE
+            && ((hasMessages && queues.isNew(name) && hasSubstitute(queue, delayMs))
+                || renew(name) >= MAX_REQUEUES)) {
           // At the delivery limit the first message would arrive early. A declaration renews a
           // classic queue.
           target = Routing.classicDelayQueue(queue, delayMs);
@@ -202,6 +205,16 @@ final class Topology {
     }
     queues.add(name, target, delayMs);
     return target;
+  }
+
+  /** False also without the permission; an outage shows in the renewal that follows. */
+  private boolean hasSubstitute(String queue, long delayMs) throws BrokerException {
+    try (Channel channel = channel()) {
+      channel.queueDeclarePassive(Routing.classicDelayQueue(queue, delayMs));
+      return true;
+    } catch (IOException | TimeoutException | ShutdownSignalException | UnfitMessageException e) {
+      return false;
+    }
   }
 
   /**
@@ -271,10 +284,10 @@ final class Topology {
     return arguments;
   }
 
-  private void declareDelayQueue(String name, Map<String, Object> arguments)
-      throws BrokerException {
+  /** Returns how many messages wait in the queue. */
+  private int declareDelayQueue(String name, Map<String, Object> arguments) throws BrokerException {
     try (Channel channel = channel()) {
-      channel.queueDeclare(name, true, false, false, arguments);
+      return channel.queueDeclare(name, true, false, false, arguments).getMessageCount();
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
       throw failures.queue(name, RabbitMqSinkConfig.DELAY.key(), RabbitMqSinkConfig.DELAY.key(), e);
     }

@@ -248,6 +248,23 @@ class RabbitMqDelayTest extends SenderFixture {
   }
 
   @Test
+  void onAmazonMqTaskStartsDeliverNoMessageEarly() throws Exception {
+    try (AmazonMqProfile amazon = AmazonMqProfile.start()) {
+      amazon.createQueue(queue);
+
+      for (int number = 0; number < 25; number++) {
+        open(Map.of("rabbitmq.delay", "queue"));
+        sendOverANewConnection(delayed(number, 600_000));
+        sender.close();
+      }
+
+      assertThat(broker.ready(queue)).isZero();
+      assertThat(broker.ready(queue + ".delay.600000")).isEqualTo(3);
+      assertThat(broker.ready(queue + ".delay.0600000")).isEqualTo(22);
+    }
+  }
+
+  @Test
   void aClassicDelayQueueKeepsItsNameAndOrderOverRenewals() throws Exception {
     broker.createQueue(queue);
     open(Map.of("rabbitmq.delay", "queue"));
