@@ -22,7 +22,7 @@ final class ClusterGuard {
   ClusterGuard(SinkConfig config, SinkTaskContext context) {
     this.config = config;
     this.context = context;
-    this.due = config.delivery() != SinkConfig.Delivery.AT_LEAST_ONCE && !config.deduplicatesById();
+    this.due = config.deduplicatesByOffset();
   }
 
   /**

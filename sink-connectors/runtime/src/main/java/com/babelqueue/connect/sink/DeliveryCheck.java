@@ -63,9 +63,7 @@ final class DeliveryCheck {
    *     then dropped as duplicates
    */
   static void replay(SinkConfig config, Map<TopicPartition, @Nullable Long> offsets) {
-    if (config.delivery() != Delivery.AT_LEAST_ONCE
-        && !config.deduplicatesById()
-        && goesBack(config, offsets)) {
+    if (config.deduplicatesByOffset() && goesBack(config, offsets)) {
       throw ConnectErrors.fatal(
           "The broker remembers this sink's offsets, and would drop the replayed records as duplicates. Set "
               + SinkConfig.DELIVERY

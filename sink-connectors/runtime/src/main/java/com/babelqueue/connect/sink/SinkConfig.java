@@ -377,6 +377,11 @@ public abstract class SinkConfig extends BridgeConfig {
     return false;
   }
 
+  /** Whether, with these settings, a record is skipped if its offset was sent before. */
+  protected boolean deduplicatesByOffset() {
+    return delivery() != Delivery.AT_LEAST_ONCE && !deduplicatesById();
+  }
+
   public final NullValues nullValues() {
     return NULL_VALUES.of(this);
   }

@@ -146,6 +146,12 @@ public final class SettingsValidation {
           "message.format",
           "message.format is not set, so every message that is no BabelQueue envelope is poison. Set raw for ordinary messages, babelqueue for envelopes, or auto for both.");
     }
+    if (props.getOrDefault("connector.class", "").matches(".*(Redis|Pulsar)Sink.*")
+        && props.getOrDefault("delivery.guarantee", "").strip().matches("(?i)effectively.once")) {
+      advice.put(
+          "delivery.guarantee",
+          "delivery.guarantee=effectively-once removes no duplicates on Redis and Pulsar, so a record can arrive twice. Set exactly-once; docs/exactly-once.md says what that needs");
+    }
     unusedTasks(props).ifPresent(warning -> advice.put("tasks.max", warning));
     advice.putAll(ConverterCheck.warnings(props));
     return advice;

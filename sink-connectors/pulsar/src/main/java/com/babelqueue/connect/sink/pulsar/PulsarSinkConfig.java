@@ -178,6 +178,11 @@ public final class PulsarSinkConfig extends SinkConfig {
   }
 
   @Override
+  protected boolean deduplicatesByOffset() {
+    return delivery() == Delivery.EXACTLY_ONCE;
+  }
+
+  @Override
   public String destinationSetting() {
     return TOPIC.key();
   }

@@ -9,7 +9,6 @@ import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.RecordOrigin;
 import com.babelqueue.connect.sink.Send;
 import com.babelqueue.connect.sink.SinkConfig;
-import com.babelqueue.connect.sink.SinkConfig.Delivery;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,7 +85,7 @@ final class SendingSession {
       throws BrokerException {
     config.keys().load();
     PartitionIds partitions =
-        config.delivery() == Delivery.EXACTLY_ONCE
+        config.deduplicatesByOffset()
             ? PartitionIds.open(config.kafka(), config.connectorName() + "-" + config.taskId())
             : null;
     PulsarClients clients = config.clients();

@@ -12,7 +12,6 @@ import com.babelqueue.connect.sink.LossDetection;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.Send;
 import com.babelqueue.connect.sink.Sender;
-import com.babelqueue.connect.sink.SinkConfig.Delivery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -74,7 +73,7 @@ final class ListSender implements Sender {
     this.maxElementBytes = RedisSinkConfig.MAX_ELEMENT_BYTES.of(config);
     this.connections = new RedisConnections(config.redis(), config.clientName());
     this.audit =
-        config.delivery() == Delivery.EXACTLY_ONCE
+        config.deduplicatesByOffset()
             ? new OffsetAudit(config, connections.failures(), System::nanoTime)
             : null;
   }

@@ -104,6 +104,11 @@ public final class RedisSinkConfig extends SinkConfig {
   }
 
   @Override
+  protected boolean deduplicatesByOffset() {
+    return delivery() == Delivery.EXACTLY_ONCE;
+  }
+
+  @Override
   public String destinationSetting() {
     return QUEUE.key();
   }

@@ -1,0 +1,44 @@
+package com.babelqueue.connect.sink.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.babelqueue.connect.broker.validation.SettingsValidation;
+import java.util.Collections;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+
+/** The sink accepts {@code effectively-once}, but stores offsets only for {@code exactly-once}. */
+class EffectivelyOnceTest {
+  @Test
+  void getsAWarning() {
+    assertThat(SettingsValidation.advice(with("effectively-once")).get("delivery.guarantee"))
+        .contains("Set exactly-once");
+    assertThat(SettingsValidation.advice(with("exactly-once")))
+        .doesNotContainKey("delivery.guarantee");
+  }
+
+  @Test
+  void allowsAReplay() {
+    Map<TopicPartition, Long> reset =
+        Collections.singletonMap(new TopicPartition("orders", 0), null);
+    RedisSinkConnector connector = new RedisSinkConnector();
+
+    assertThat(connector.alterOffsets(with("effectively-once"), reset)).isTrue();
+    assertThatThrownBy(() -> connector.alterOffsets(with("exactly-once"), reset))
+        .hasMessageContaining("would drop the replayed records");
+  }
+
+  private static Map<String, String> with(String guarantee) {
+    return Map.of(
+        "name",
+        "orders",
+        "connector.class",
+        RedisSinkConnector.class.getName(),
+        "redis.queue",
+        "orders",
+        "delivery.guarantee",
+        guarantee);
+  }
+}
