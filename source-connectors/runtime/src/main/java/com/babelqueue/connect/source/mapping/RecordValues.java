@@ -49,7 +49,7 @@ final class RecordValues {
   private final boolean textRecords;
   private final boolean typed;
   private final boolean wrapsLetters;
-  private final boolean mayWriteAddresses;
+  private final boolean mayWriteToString;
 
   RecordValues(SourceConfig config) {
     Map<String, String> settings = config.originalsStrings();
@@ -57,7 +57,7 @@ final class RecordValues {
         ConverterCheck.isOne(
             settings.getOrDefault("value.converter", "").strip(), "StringConverter");
     this.textRecords = textLetters && !ConverterCheck.changesBodies(settings);
-    this.mayWriteAddresses = ConverterCheck.mayWriteAddresses(settings);
+    this.mayWriteToString = ConverterCheck.mayWriteAddresses(settings);
     this.wrapsLetters = ConverterCheck.isGlue(settings);
     this.typed = ConverterCheck.isTyped(settings);
   }
@@ -86,7 +86,7 @@ final class RecordValues {
 
   /** An ordinary record's value; null when the body is {@link #NO_TEXT}. */
   @Nullable SchemaAndValue of(byte @Nullable [] body) {
-    return value(mayWriteAddresses && body != null ? unlikeItsAddress(body) : body, textRecords);
+    return value(mayWriteToString && body != null ? unlikeItsAddress(body) : body, textRecords);
   }
 
   /** The same bytes with an address of another length; see {@link RecordProgress#mayBeGarbled}. */
