@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -142,6 +144,46 @@ class CommitGuardsTest {
     walk.putAgain();
 
     assertThat(walk.committable(ORDERS_0)).isOne();
+  }
+
+  @Test
+  void aRecordWhoseDestinationStaysThrottledIsCommittedOnceItsRetryTopicHasIt() {
+    kafka.mute = true;
+    SinkWalk walk =
+        SinkWalk.writingTo(
+                kafka,
+                TestSinkConfig.DESTINATION,
+                "${header.to}",
+                TestSinkConfig.ALLOWED,
+                "*",
+                "message.format",
+                "raw",
+                "retry.tiers",
+                "5s",
+                "refused.timeout.ms",
+                "10000")
+            .open(ORDERS_0);
+    walk.sender.reaction =
+        send -> {
+          if (send.origin().offset() == 0) {
+            send.retry("throttled");
+          } else {
+            send.sent();
+          }
+        };
+    for (int offset = 0; offset < 6; offset++) {
+      List<SinkRecord> records = Records.of(ORDERS_0, offset, "m" + offset);
+      records.get(0).headers().addString("to", offset == 0 ? "throttled" : "free");
+      walk.put(records);
+      walk.pass(Duration.ofSeconds(4));
+    }
+    assertThat(walk.committable(ORDERS_0)).isZero();
+
+    kafka.acknowledge();
+    walk.putAgain();
+
+    assertThat(kafka.topics()).containsExactly("orders.retry.1");
+    assertThat(walk.committable(ORDERS_0)).isEqualTo(6);
   }
 
   private static final class Losses implements LossDetection {

@@ -63,6 +63,12 @@ public final class ScriptedBroker implements Receiver {
   /** Whether the receiver can tell that the broker has lost acknowledgements, as on Redis. */
   public boolean rolledBack;
 
+  /** Whether a group can be left to another task, as a Service Bus session can. */
+  public boolean releasesGroups;
+
+  /** The unsettled messages of released groups. */
+  public final List<String> leftToOthers = new ArrayList<>();
+
   public ScriptedBroker(LongSupplier ticker) {
     this.queue = new ScriptedQueue(ticker);
   }
@@ -296,6 +302,18 @@ public final class ScriptedBroker implements Receiver {
   public synchronized List<Unsettled> release(List<Delivery> deliveries) throws BrokerException {
     return settle(
         deliveries, released, returnsToEnd ? queue.ready::addLast : queue.ready::addFirst);
+  }
+
+  @Override
+  public synchronized boolean releaseGroup(Delivery first) {
+    if (releasesGroups) {
+      String group = queue.unacked.get((Long) first.handle()).group;
+      List<ScriptedMessage> members =
+          queue.unacked.values().stream().filter(message -> group.equals(message.group)).toList();
+      queue.unacked.values().removeAll(members);
+      members.forEach(message -> leftToOthers.add(message.body.strip()));
+    }
+    return releasesGroups;
   }
 
   @Override

@@ -17,9 +17,9 @@ import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import com.babelqueue.connect.source.watch.BridgeSourceRecord;
 import com.babelqueue.connect.source.watch.WatchedMessage.Drop;
 import java.nio.charset.StandardCharsets;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +53,9 @@ public final class EngineWalk {
 
   /** Whether such a call ends as soon as it has begun. */
   boolean answersAtOnce;
+
+  /** Runs whenever the mapper reads its clock. */
+  Runnable whileMapping = () -> {};
 
   public EngineWalk(TestTicker ticker, ScriptedBroker broker, String... settings) {
     this(ticker, broker, null, null, null, settings);
@@ -92,8 +95,11 @@ public final class EngineWalk {
       props.putIfAbsent("transaction.boundary", "connector");
     }
     SourceConfig config = new TestSourceConfig(props);
-    Clock clock =
-        Clock.fixed(Instant.ofEpochMilli(TestEnvelopes.CREATED_AT + 60_000), ZoneOffset.UTC);
+    InstantSource time =
+        () -> {
+          whileMapping.run();
+          return Instant.ofEpochMilli(TestEnvelopes.CREATED_AT + 60_000);
+        };
     this.tracking =
         DeliveryTracking.of(
             config, () -> stored, metrics.forgottenMessages(), new TickingClock(ticker));
@@ -104,7 +110,7 @@ public final class EngineWalk {
             config,
             search,
             broker,
-            new RecordMapper(config, BINDING, null, clock),
+            new RecordMapper(config, BINDING, null, time.withZone(ZoneOffset.UTC)),
             handoff,
             tracking,
             deduplicator,

@@ -269,6 +269,37 @@ class GroupOrderTest {
     assertThat(broker.readyCount()).isEqualTo(2);
   }
 
+  @Test
+  void aSessionWhoseFollowersTakeTheLimitsIsReleasedWhole() throws Exception {
+    send("a1" + LARGE, "a2", "a3", "a4", "b1");
+
+    assertReleased("a1", "a2", "a3", "a4");
+  }
+
+  @Test
+  void aSessionWhoseHeadNeedsARedeliveryIsReleasedWhole() throws Exception {
+    send(
+        "a1",
+        reading -> {
+          throw new OutOfMemoryError();
+        });
+    send("a2", "b1");
+
+    assertReleased("a1", "a2");
+  }
+
+  /** Another task may have the session now, so this one neither writes nor settles its messages. */
+  private void assertReleased(String... session) throws InterruptedException {
+    broker.releasesGroups = true;
+    start("max.record.bytes", "2000", "max.in.flight.messages", "5");
+    run(5);
+
+    assertThat(broker.leftToOthers).containsExactly(session);
+    assertThat(topic).containsExactly("b1");
+    assertThat(walk.metrics.getInFlightMessages()).isZero();
+    assertThat(walk.metrics.getSettlementFailures()).isZero();
+  }
+
   private void sendUnlocked(String... bodies) {
     for (String body : bodies) {
       broker.sendOdd(body, reading -> reading.orderedGroup(body.substring(0, 1)));

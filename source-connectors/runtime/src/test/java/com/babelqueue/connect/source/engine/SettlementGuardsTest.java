@@ -9,9 +9,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.source.ScriptedStore;
 import com.babelqueue.connect.source.TestEnvelopes;
+import com.babelqueue.connect.source.TestSourceConfig;
+import com.babelqueue.connect.source.assignment.QueuePatterns;
+import com.babelqueue.connect.source.assignment.QueueSearch;
 import com.babelqueue.connect.source.offsets.TransactionsOfConnect;
+import com.babelqueue.connect.source.watch.BridgeSourceRecord;
+import com.babelqueue.connect.source.watch.WatchedMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -291,6 +297,196 @@ class SettlementGuardsTest {
     assertThat(walk.broker.settled).containsExactly(FIRST);
     walk.acknowledge(expect(SECOND));
     expect(grouped);
+  }
+
+  @Test
+  void aHeldMessageIsRequeuedIfTheHeapRunsOutOverItsDeadLetter() throws Exception {
+    walk = EngineWalk.over("max.record.bytes", "2048");
+    String large = FIRST + " ".repeat(5_000);
+    walk.broker.send(large);
+    expect();
+
+    walk.whileMapping =
+        () -> {
+          throw new OutOfMemoryError();
+        };
+    walk.ticker.advance(DeliveryProcessor.HOLD);
+    passHold();
+
+    assertThat(walk.broker.released).containsExactly(large);
+    assertThat(walk.handoff.hasFailed()).isFalse();
+  }
+
+  /** The record fits, but not with the headers of a dead letter. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anOverdueHeadIsAcknowledgedOnlyWithAllPartsOfItsDeadLetter(boolean complete)
+      throws Exception {
+    walk = EngineWalk.over("max.record.bytes", "2048", "message.format", "raw");
+    String body = "x".repeat(1_800);
+    walk.broker.send(body);
+    refuseUntilOverdue(body);
+    List<SourceRecord> parts = walk.poll();
+    assertThat(parts).hasSizeGreaterThan(1);
+    assertThat(String.join("", bodies(parts))).isEqualTo(body);
+
+    walk.acknowledge(parts.subList(1, parts.size()));
+    expect();
+    assertThat(walk.broker.settled).isEmpty();
+    if (complete) {
+      walk.acknowledge(parts.subList(0, 1));
+    } else {
+      walk.refuse(parts.subList(0, 1));
+    }
+    expect();
+    walk.ticker.advance(ofSeconds(60));
+
+    // After an outage the message is still the head, and gets its ordinary record.
+    assertThat(bodies(walk.poll())).isEqualTo(complete ? List.of() : List.of(body));
+    assertThat(walk.broker.settled).hasSize(complete ? 1 : 0);
+  }
+
+  @Test
+  void aQueuesFailureLetsWrittenMessagesBeAcknowledgedBeforeTheReconnect() throws Exception {
+    List<SourceRecord> records = failAQueueWithTwoInFlight();
+
+    walk.acknowledge(records);
+    walk.walk();
+
+    assertThat(walk.broker.settled).containsExactly(FIRST, SECOND);
+    assertThat(walk.broker.closes).isOne();
+  }
+
+  @Test
+  void aQueuesFailureWaitsTenSecondsForKafkaAndLeavesTheRestOnTheQueue() throws Exception {
+    List<SourceRecord> records = failAQueueWithTwoInFlight();
+
+    walk.ticker.advance(ofSeconds(10));
+    walk.acknowledge(records.subList(0, 1));
+    walk.walk();
+
+    assertThat(walk.broker.settled).containsExactly(FIRST);
+    assertThat(walk.broker.readyBodies()).containsExactly(SECOND);
+  }
+
+  @Test
+  void aDeadLetterIsNotAcknowledgedBeforeItsLastPart() throws Exception {
+    walk = EngineWalk.over("max.record.bytes", "2048");
+    send("x".repeat(5_000), 2, 20);
+    List<SourceRecord> parts = walk.poll();
+
+    for (SourceRecord part : parts) {
+      assertThat(walk.broker.settled).isEmpty();
+      walk.acknowledge(List.of(part));
+      walk.settleDue();
+    }
+
+    assertThat(walk.broker.settled).hasSize(1);
+  }
+
+  @Test
+  void anEndedTransactionAcknowledgesNoSecondAttemptThatStillWaitsForAPoll() throws Exception {
+    walk.broker.send(POISON);
+    walk.refuse(expect(POISON));
+    expect();
+    passHold();
+
+    walk.handoff.transactionEnded();
+
+    expect(POISON);
+    assertThat(walk.broker.settled).isEmpty();
+  }
+
+  @Test
+  void aLateDropOfAnEarlierAttemptAcknowledgesNothing() throws Exception {
+    walk.broker.send(FIRST);
+    List<SourceRecord> earlier = expect(FIRST);
+    walk.refuse(earlier);
+    expect(FIRST);
+
+    walk.drop(earlier);
+    walk.settleDue();
+
+    assertThat(walk.broker.settled).isEmpty();
+  }
+
+  @Test
+  void anOverdueHeadWhoseDeadLetterIsFilteredStaysTheHeadOfItsTopic() throws Exception {
+    walk = EngineWalk.over("kafka.topic", "${meta.queue}", "kafka.topic.allowed", "orders");
+    walk.broker.send(FIRST);
+    refuseUntilOverdue(FIRST);
+
+    walk.drop(expect(FIRST));
+    expect();
+    walk.ticker.advance(ofSeconds(60));
+
+    assertThat(expect(FIRST)).extracting(SourceRecord::topic).containsExactly("orders");
+    assertThat(walk.broker.settled).isEmpty();
+  }
+
+  @Test
+  void aFilteredReplacementOfARefusedRecordAcknowledgesNothing() throws Exception {
+    walk.broker.send(FIRST);
+    List<SourceRecord> records = expect(FIRST);
+    messageOf(records).replaced = true;
+
+    walk.drop(records);
+    passHold();
+
+    expect(FIRST);
+    assertThat(walk.broker.settled).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"settle", "reject"})
+  void aRecordOfARefusedBatchIsTriedAgainBeforeItIsSettled(String policy) throws Exception {
+    walk = EngineWalk.over("dropped.records", policy);
+    walk.broker.send(FIRST);
+    List<SourceRecord> records = expect(FIRST);
+    messageOf(records).drop = WatchedMessage.Drop.BATCH_REFUSED;
+
+    walk.drop(records);
+
+    expect(FIRST);
+    assertThat(walk.broker.unackedCount()).isOne();
+  }
+
+  @Test
+  void aRefusalDoesNotReopenAMessageOfALostConnection() throws Exception {
+    walk.broker.send(FIRST);
+    List<SourceRecord> records = expect(FIRST);
+    reconnect();
+
+    walk.refuse(records);
+    walk.walk();
+
+    assertThat(messageOf(records).isOpen()).isFalse();
+  }
+
+  private static WatchedMessage messageOf(List<SourceRecord> records) {
+    return ((BridgeSourceRecord) records.get(0)).message();
+  }
+
+  private List<SourceRecord> failAQueueWithTwoInFlight() throws InterruptedException {
+    Map<String, String> settings = TestSourceConfig.settings();
+    QueueSearch search =
+        new QueueSearch(
+            QueuePatterns.of(settings, null),
+            new QueueSearch.Broker(null, TestSourceConfig::new, probed -> {}),
+            new TestSourceConfig(settings),
+            found -> {},
+            walk.metrics);
+    walk = new EngineWalk(walk.ticker, walk.broker.withSettlementBatch(10), search);
+    walk.broker.send(FIRST);
+    walk.broker.send(SECOND);
+    List<SourceRecord> records = expect(FIRST, SECOND);
+    walk.broker.whileReceiving(
+        () -> {
+          throw BrokerException.unavailable("another queue's node is down", null);
+        });
+    expect();
+    walk.broker.whileReceiving(() -> {});
+    return records;
   }
 
   private void refuseTheFirstOfTwo() throws InterruptedException {
