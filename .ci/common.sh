@@ -8,11 +8,18 @@ java=${java%/release}
 # These tests keep every core busy; more modules at a time would only slow each other down.
 options=(-B -ntp -fae -T2C -Psystem -Dbabelqueue.java="$java")
 
-# A copy of BabelQueue's public conformance suite, where there is one beside the checkout.
+# Optional copies of BabelQueue's conformance suite; see docs/development/testing.md. The project's own cases always run.
 public=${BABELQUEUE_PUBLIC_SUITE:-../shared/conformance}
 [ ! -f "$public/manifest.json" ] || options+=(-Dbabelqueue.conformance.public="$public")
 published=${BABELQUEUE_PUBLISHED_SUITE:-../shared/conformance-published}
 [ ! -f "$published/manifest.json" ] || options+=(-Dbabelqueue.conformance.published="$published")
+
+# absent_suites: names each optional copy that this run lacks.
+absent_suites() {
+  [ -f "$published/manifest.json" ] || echo "BabelQueue's published suite did not run (optional): clone" \
+    "https://github.com/BabelQueue/conformance and set BABELQUEUE_PUBLISHED_SUITE to its folder"
+  [ -f "$public/manifest.json" ] || echo "our cases were not compared with a copy (optional): BABELQUEUE_PUBLIC_SUITE names none"
+}
 
 # printed TAG [SUFFIX]: the lines that tests printed with this tag, each once.
 printed() {
