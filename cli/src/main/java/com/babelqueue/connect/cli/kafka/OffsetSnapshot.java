@@ -33,6 +33,9 @@ public final class OffsetSnapshot {
   /** The largest lag that is read, since status has to be quick. */
   private static final long MAX_READ = 20_000;
 
+  /** Likewise for all groups together, since each partition takes a fetch. */
+  private static final int MAX_PARTITIONS_READ = 100;
+
   private final Map<TopicPartition, Long> starts = new HashMap<>();
   private final Map<TopicPartition, Long> ends = new HashMap<>();
 
@@ -47,6 +50,8 @@ public final class OffsetSnapshot {
 
   /** By group, the partitions in which only aborted records and markers are left. */
   private final Map<String, Set<TopicPartition>> drained = new HashMap<>();
+
+  private int partitionsRead;
 
   private OffsetSnapshot() {}
 
@@ -133,7 +138,8 @@ public final class OffsetSnapshot {
     }
     List<TopicPartition> behind = behind(group, topics);
     for (TopicPartition partition : behind) {
-      if (mayHaveRecords(kafka, partition, end(partition) - lag(group, partition))) {
+      if (++partitionsRead > MAX_PARTITIONS_READ
+          || mayHaveRecords(kafka, partition, end(partition) - lag(group, partition))) {
         return;
       }
     }
