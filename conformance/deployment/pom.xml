@@ -16,6 +16,8 @@
     <!-- Much of a fault is waiting for timeouts. -->
     <forkCount>3</forkCount>
     <debezium.folder>${project.build.directory}/debezium</debezium.folder>
+    <!-- Only system tests need it, so a plain mvn verify does not download it. -->
+    <debezium.skip>${release.tests.skip}</debezium.skip>
   </properties>
 
   <dependencies>
@@ -123,7 +125,7 @@
               <goal>copy</goal>
             </goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${debezium.skip}</skip>
               <outputDirectory>${debezium.folder}</outputDirectory>
               <artifactItems>
                 <artifactItem>
@@ -171,4 +173,18 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>named-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <debezium.skip>${skipTests}</debezium.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>
