@@ -78,11 +78,13 @@ nav:
       - Avro and schema registries: avro.md
       - JSON to Avro with ParseJson: parse-json.md
       - Recipes: recipes.md
+      - From a database to a queue: databases.md
       - Frameworks: frameworks.md
   - Operations:
       - Going to production: production.md
       - Command line: command-line.md
       - Running a cluster: operations.md
+      - Move to another Kafka cluster: move-cluster.md
       - Monitoring: monitoring.md
       - Tuning: tuning.md
       - Troubleshooting: troubleshooting.md

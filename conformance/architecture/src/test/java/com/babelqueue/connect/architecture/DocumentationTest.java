@@ -197,6 +197,10 @@ class DocumentationTest {
         boolean part = text.startsWith("\"");
         JsonNode json = JSON.readTree(part ? "{" + text + "}" : text);
         JsonNode config = part || json.has("connector.class") ? json : json.path("config");
+        if (config.path("connector.class").asText().matches("(io\\.debezium|org\\.apache)\\..*")) {
+          // PipelinesIT runs other projects' connectors.
+          continue;
+        }
         config.properties().stream()
             .filter(setting -> !known.matcher(setting.getKey()).matches())
             .forEach(setting -> unknown.add(page + ": " + setting.getKey()));

@@ -254,9 +254,16 @@ class RecipesIT {
               null,
               new Struct(change).put("after", order).put("op", "c"))
           .map(event -> event == null ? null : converter.fromConnectData(topic, change, event))
-          .forEach(value -> writer.write(topic, "7".getBytes(UTF_8), value, List.of()));
+          .forEach(
+              value ->
+                  writer.write(
+                      topic,
+                      converter.fromConnectData(topic, Schema.INT32_SCHEMA, 7),
+                      value,
+                      List.of()));
     }
 
+    var records = cluster.records(topic, 3);
     start("change-events-sink");
 
     List<GetResponse> events =
@@ -268,7 +275,9 @@ class RecipesIT {
             "{\"before\":null,\"after\":{\"id\":7,\"status\":\"paid\"},\"op\":\"c\"}");
     assertThat(events)
         .extracting(event -> event.getProps().getMessageId())
-        .containsExactly(topic + "-0-0", topic + "-0-2");
+        .containsExactly(
+            topic + "-0-0-" + records.get(0).timestamp(),
+            topic + "-0-2-" + records.get(2).timestamp());
     assertThat(events)
         .extracting(GetResponse::getProps)
         .allSatisfy(

@@ -30,7 +30,7 @@ class TransformExamplesTest {
           "org.apache.kafka.connect.file.FileStreamSinkConnector: file",
           "org.apache.kafka.connect.mirror.MirrorSourceConnector: topics source.cluster.alias"
               + " source.cluster.bootstrap.servers target.cluster.alias"
-              + " target.cluster.bootstrap.servers");
+              + " target.cluster.bootstrap.servers source.consumer.isolation.level");
 
   private static final Pattern OURS =
       Pattern.compile("com\\.babelqueue\\.connect\\.(source|sink)\\.([a-z]+)\\.(\\w+)");

@@ -116,6 +116,37 @@ class RecordIdentityTest {
             "#t 1000 #2 out string orders-0-7", "#2 out string orders-0-7", "out orders-0-7");
   }
 
+  @Test
+  void theTimestampTellsANewRecordOnAMirrorFromAnOldOneAtItsOffset() {
+    MessageMapper mapper = rawMapper("message.id", ID + "-${timestamp}");
+
+    assertThat(
+            Stream.of(1_000, 2_000)
+                .map(time -> id(map(mapper, Records.ORDERS_0, 7, "orders", time))))
+        .containsExactly("orders-0-7-1000", "orders-0-7-2000");
+  }
+
+  @Test
+  void derivedRecordsShareTheirCopiedIdUnlessTheSinkSetsOne() {
+    assertThat(keysOfDerivedRecords(rawMapper("message.type", "line"))).isEqualTo(1);
+    assertThat(keysOfDerivedRecords(rawMapper("message.id", ID + "-${timestamp}"))).isEqualTo(3);
+  }
+
+  private static long keysOfDerivedRecords(MessageMapper mapper) {
+    return IntStream.range(0, 3)
+        .mapToObj(offset -> Records.raw(Records.ORDERS_0, offset, "line " + offset, "mq_id", "7"))
+        .map(record -> (MessageMappingResult.Message) mapper.map(record, RecordOrigin.of(record)))
+        .map(mapped -> mapped.message().idempotencyKey())
+        .distinct()
+        .count();
+  }
+
+  private static MessageMapper rawMapper(String key, String value) {
+    return new MessageMapper(
+        new TestSinkConfig(TestSinkConfig.settings("message.format", "raw", key, value)),
+        new SinkMetrics(() -> 0));
+  }
+
   private static String routed(String topic, List<String> routers) {
     String name = ReturnAddress.workTopicOf(topic);
     for (String router : routers) {

@@ -29,7 +29,7 @@ final class MissingGroups {
         .ifPresent(
             variable ->
                 LOG.warn(
-                    "{} is not applied to record {}, which has no value for {}. Such messages can lose"
+                    "{} is not applied to the record at {}, which has no value for {}. Such messages can lose"
                         + " their order or route, or all share one group. This is logged once. {}",
                     template.setting(),
                     origin,

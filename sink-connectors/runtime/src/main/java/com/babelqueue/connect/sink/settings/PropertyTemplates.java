@@ -56,7 +56,7 @@ public final class PropertyTemplates {
     return switch (property) {
       case CONTENT_TYPE -> "The content type, such as application/json.";
       case CONTENT_ENCODING -> "The content encoding, such as gzip; the body is not changed.";
-      case ID -> "The message id, such as ${topic}-${partition}-${offset}.";
+      case ID -> "The message id, such as ${topic}-${partition}-${offset}-${timestamp}.";
       case CORRELATION_ID -> "The correlation id, such as ${header.request-id}.";
       case REPLY_TO -> "The queue or address for replies.";
       case TYPE -> "The type or subject, such as ${body.event}.";
