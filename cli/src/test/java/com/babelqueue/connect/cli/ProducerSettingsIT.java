@@ -78,7 +78,7 @@ class ProducerSettingsIT {
     "plain, 943700, none, have no key",
     "wide kafka.key=id, 419400, '', 40 partitions",
     "new dead.letter.topic=small, 117900, lz4, 131072 bytes",
-    "new kafka.key=id topic.creation.default.partitions=300 topic.creation.groups=g topic.creation.g.include=n.*, 55900, '', 300 partitions",
+    "new kafka.key=id topic.creation.default.partitions=300 topic.creation.groups=g topic.creation.g.include=n.*, 65536, '', 300 partitions",
     "new topic.creation.groups=g topic.creation.g.include=new topic.creation.g.max.message.bytes=200000, 180000, lz4, 200000 bytes",
     "small producer.override.batch.size=200000, 200000, '', above max.message.bytes=131072",
     "${header.to}, 65536, '', may choose other topics"

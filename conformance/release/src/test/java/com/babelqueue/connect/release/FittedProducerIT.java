@@ -46,7 +46,7 @@ class FittedProducerIT {
           kafka,
           redis,
           "wide",
-          "55900",
+          "65536",
           "topic.creation.default.partitions=300",
           "kafka.key=body.key");
     }

@@ -143,8 +143,11 @@ public final class ProducerSettings {
   }
 
   private long batch() {
-    long share = Math.max(DEFAULT_BATCH, buffer() / (2 * Math.max(1, partitions)) / 100 * 100);
-    return Math.min(belowLimit(limit()), doubt.isEmpty() ? share : EXAMPLE_BATCH);
+    long ofPartition = buffer() / Math.max(1, partitions);
+    // The examples' batch stays while each partition gets one, since less would slow a busy key.
+    long least = ofPartition >= EXAMPLE_BATCH ? EXAMPLE_BATCH : DEFAULT_BATCH;
+    long wanted = doubt.isEmpty() ? Math.max(least, ofPartition / 200 * 100) : EXAMPLE_BATCH;
+    return Math.min(belowLimit(limit()), wanted);
   }
 
   private long limit() {

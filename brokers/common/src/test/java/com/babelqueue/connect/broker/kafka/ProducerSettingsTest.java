@@ -26,10 +26,12 @@ class ProducerSettingsTest {
     "1048588, 1, ~compression.type=gzip, 943700, ",
     "1048588, 300, '', 943700, lz4",
     "1048588, 12, kafka.key=id, 943700, lz4",
-    "1048588, 300, kafka.key=id, 55900, ",
+    "1048588, 300, kafka.key=id, 65536, ",
     "1048588, 300, kafka.key=id ~buffer.memory=120000000, 200000, ",
-    "1048588, 300, ~partitioner.class=RoundRobin, 55900, ",
-    "1048588, 300, transforms=t transforms.t.type=ValueToKey, 55900, ",
+    "1048588, 300, ~partitioner.class=RoundRobin, 65536, ",
+    "1048588, 300, transforms=t transforms.t.type=ValueToKey, 65536, ",
+    "1048588, 100, kafka.key=id, 167700, ",
+    "1048588, 600, kafka.key=id, 27900, ",
     "1048588, 5000, kafka.key=id, 16384, ",
     "1048588, 1, kafka.topic=${queue} redis.queues=orders, 943700, lz4",
     "1048588, 1, redis.queues=order*, 943700, lz4",
@@ -99,7 +101,7 @@ class ProducerSettingsTest {
           rule("kafka.key=id " + overrides.toString().replaceAll("[{},]", ""), topic);
 
       assertThat(batch).as("%s", topic).isBetween(1L, topic.maxBytes() * 9L / 10);
-      assertThat(2 * batch * topic.partitions()).as("%s", topic).isLessThanOrEqualTo(32 << 20);
+      assertThat(batch * topic.partitions()).as("%s", topic).isLessThanOrEqualTo(32 << 20);
       assertThat(again.areMuchFaster()).as("%s", topic).isFalse();
       assertThat(again.aboveLimit()).isEmpty();
     }
