@@ -14,6 +14,9 @@ import com.babelqueue.connect.envelope.PayloadText.Fragment;
 import com.babelqueue.connect.envelope.PlainData;
 import com.babelqueue.connect.envelope.StructuredEnvelope;
 import java.nio.ByteBuffer;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.connector.ConnectRecord;
+import org.apache.kafka.connect.data.Date;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
@@ -116,7 +120,16 @@ final class ContentVariable {
 
   private static @Nullable Object header(ConnectRecord<?> record, String name) {
     Header header = record.headers().lastWithName(name);
-    return header == null ? null : whole(header.schema(), header.value());
+    if (header == null) {
+      return null;
+    }
+    // Connect's dates are midnight in UTC, but SimpleHeaderConverter parses in the worker's zone.
+    if (header.value() instanceof java.util.Date day
+        && Date.SCHEMA.equals(header.schema())
+        && !day.toInstant().equals(day.toInstant().truncatedTo(ChronoUnit.DAYS))) {
+      return LocalDate.ofInstant(day.toInstant(), ZoneId.systemDefault()).toString();
+    }
+    return whole(header.schema(), header.value());
   }
 
   private static @Nullable Object whole(@Nullable Schema schema, @Nullable Object value) {
