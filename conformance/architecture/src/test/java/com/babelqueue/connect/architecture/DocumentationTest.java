@@ -140,7 +140,8 @@ class DocumentationTest {
       return OF_MAVEN.contains(property) || code.contains(property);
     }
     int slash = word.indexOf('/');
-    return slash < 1
+    // Windows refuses a name such as "http:".
+    return !word.matches("[\\w.-]+/.*")
         || !Files.isDirectory(root.resolve(word.substring(0, slash)))
         || Files.exists(root.resolve(word));
   }
