@@ -34,7 +34,9 @@ public final class ProducerSettings {
   private static final int DEFAULT_BUFFER = 32 << 20;
   private static final int DEFAULT_REQUEST = 1 << 20;
 
+  /** The fastest in the benchmarks, and it needs no native library, unlike zstd and Snappy. */
   private static final String CODEC = "lz4";
+
   private static final String NONE = "none";
 
   /** More partitions fill a request anyway, and their small batches do not repay compression. */

@@ -27,12 +27,18 @@ final class ProducerBenchmark {
   private static final String INIT = "`init`";
   private static final int EXAMPLE_BATCH = 65_536;
 
+  /** Kafka's producer underfills its first 150 batches, while it learns how well they compress. */
+  private static final int LEARNING_BYTES = 300_000_000;
+
+  /** Less in a round trip fits init's batch even then. */
+  private static final int UNHINDERED_BYTES = 700_000;
+
   private final String broker;
   private final Stage stage;
   private final WarmWorker worker;
   private final BenchmarkOptions options;
 
-  private record Setup(String label, int millis, Side side, List<Move> moves) {}
+  private record Setup(String label, int millis, Map<String, String> producer, List<Move> moves) {}
 
   ProducerBenchmark(String broker, Stage stage, WarmWorker worker, BenchmarkOptions options) {
     this.broker = broker;
@@ -57,10 +63,7 @@ final class ProducerBenchmark {
       producers.forEach(
           (label, producer) -> {
             for (int millis : options.kafkaDistances()) {
-              Side side = worker.with("source", load, behindProxy(producer));
-              setups.add(
-                  new Setup(
-                      label, millis, stage.distantKafka().at(millis, side), new ArrayList<>()));
+              setups.add(new Setup(label, millis, producer, new ArrayList<>()));
             }
           });
       int messages = measure(setups, load);
@@ -87,20 +90,43 @@ final class ProducerBenchmark {
     String run = "producer-" + load.bytes();
     Pace pace = new Pace(options.seconds(), options.messages(), load.bytes());
     Setup warmed = nearest(setups, INIT);
-    pace.find(warmed.side(), run + "-warm", options.warmUp());
+    double rate = pace.find(side(warmed, load, 0), run + "-warm", options.warmUp()).rate();
     for (int i = 0; i < options.rounds() * setups.size(); i++) {
       // Every other round runs backwards, so that a worker that still gains favours no set-up.
       int place = i % setups.size();
       Setup setup = setups.get(i / setups.size() % 2 == 0 ? place : setups.size() - 1 - place);
       int messages = pace.messages();
+      int untimed = 0;
       if (setup.label().equals(EXAMPLE) && setup.millis() > 0) {
         int batches = options.seconds() * 1_000 / setup.millis();
         messages = Math.min(messages, batches * Math.max(1, EXAMPLE_BATCH / load.bytes()));
+      } else if (options.messages() == 0
+          && rate * load.bytes() * setup.millis() / 1_000 > UNHINDERED_BYTES) {
+        untimed = LEARNING_BYTES / load.bytes();
       }
       System.out.print(setup.label() + " at " + setup.millis() + " ms, ");
-      setup.moves().add(Alternation.run(setup.side(), run + "-" + i, messages));
+      setup.moves().add(Alternation.run(side(setup, load, untimed), run + "-" + i, messages));
     }
     return pace.messages();
+  }
+
+  /** Moves so many more messages before the clock starts. */
+  private Side side(Setup setup, Load load, int untimed) {
+    Side side =
+        worker.with(
+            "source",
+            load,
+            behindProxy(setup.producer()),
+            all ->
+                Crossing.of(
+                    all.count(),
+                    () -> {
+                      long arrived = all.arrived();
+                      return arrived < untimed ? 0 : arrived;
+                    }));
+    return stage
+        .distantKafka()
+        .at(setup.millis(), (run, messages) -> side.move(run, untimed + messages));
   }
 
   private void report(List<Setup> setups, Load load, Consumer<Result> results) {
