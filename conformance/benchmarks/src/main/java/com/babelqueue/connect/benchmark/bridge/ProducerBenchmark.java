@@ -30,8 +30,8 @@ final class ProducerBenchmark {
   /** Kafka's producer underfills its first 150 batches, while it learns how well they compress. */
   private static final int LEARNING_BYTES = 300_000_000;
 
-  /** Less in a round trip fits init's batch even then. */
-  private static final int UNHINDERED_BYTES = 700_000;
+  /** Half a batch in each round trip is not slowed by that. */
+  private static final int UNHINDERED_BYTES = 450_000;
 
   private final String broker;
   private final Stage stage;
