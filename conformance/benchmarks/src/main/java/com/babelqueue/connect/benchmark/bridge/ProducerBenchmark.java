@@ -66,15 +66,8 @@ final class ProducerBenchmark {
               setups.add(new Setup(label, millis, producer, new ArrayList<>()));
             }
           });
-      int messages = measure(setups, load);
+      measure(setups, load);
       report(setups, load, results);
-      Side heap =
-          worker.withHeap(
-              "source",
-              load,
-              behindProxy(init),
-              mib -> System.out.println("Heap with init's settings: " + Math.round(mib) + " MiB"));
-      stage.distantKafka().at(0, heap).move("producer-heap-" + bytes, messages / 2);
     }
   }
 
@@ -85,8 +78,7 @@ final class ProducerBenchmark {
     return settings;
   }
 
-  /** Returns how many messages a run has moved. */
-  private int measure(List<Setup> setups, Load load) throws Exception {
+  private void measure(List<Setup> setups, Load load) throws Exception {
     String run = "producer-" + load.bytes();
     Pace pace = new Pace(options.seconds(), options.messages(), load.bytes());
     Setup warmed = nearest(setups, INIT);
@@ -107,7 +99,6 @@ final class ProducerBenchmark {
       System.out.print(setup.label() + " at " + setup.millis() + " ms, ");
       setup.moves().add(Alternation.run(side(setup, load, untimed), run + "-" + i, messages));
     }
-    return pace.messages();
   }
 
   /** Moves so many more messages before the clock starts. */

@@ -80,14 +80,10 @@ final class WarmWorker {
    * worker, so the run's clock starts afterwards.
    */
   Side withHeap(String direction, Load load, DoubleConsumer heap) {
-    return withHeap(direction, load, Map.of(), heap);
-  }
-
-  Side withHeap(String direction, Load load, Map<String, String> more, DoubleConsumer heap) {
     return with(
         direction,
         load,
-        more,
+        Map.of(),
         crossing -> {
           boolean[] read = {false};
           return Crossing.of(
