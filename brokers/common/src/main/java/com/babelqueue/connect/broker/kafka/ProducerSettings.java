@@ -39,9 +39,6 @@ public final class ProducerSettings {
 
   private static final String NONE = "none";
 
-  /** More partitions fill a request anyway, and their small batches do not repay compression. */
-  private static final int MOST_COMPRESSED = DEFAULT_REQUEST / EXAMPLE_BATCH;
-
   private static final int MUCH_FASTER = 3;
 
   private final Map<String, String> settings;
@@ -137,7 +134,8 @@ public final class ProducerSettings {
       if (!topics.stream().allMatch(one -> one.keeps(CODEC))) {
         // The worker's own setting may be to compress.
         overrides.put(COMPRESSION, NONE);
-      } else if (partitions <= MOST_COMPRESSED) {
+      } else if (partitions == 1) {
+        // Several partitions get small batches with a nearby Kafka, which compression slows.
         overrides.put(COMPRESSION, CODEC);
       }
     }

@@ -25,7 +25,7 @@ class ProducerSettingsTest {
     "1048588, 1, ~buffer.memory=1000000, 500000, lz4",
     "1048588, 1, ~compression.type=gzip, 943700, ",
     "1048588, 300, '', 943700, lz4",
-    "1048588, 12, kafka.key=id, 943700, lz4",
+    "1048588, 12, kafka.key=id, 943700, ",
     "1048588, 300, kafka.key=id, 65536, ",
     "1048588, 300, kafka.key=id ~buffer.memory=120000000, 200000, ",
     "1048588, 300, ~partitioner.class=RoundRobin, 65536, ",
