@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -70,22 +71,26 @@ final class MarkdownTables {
   }
 
   private String machines() {
-    return questions.findValues("machine").stream()
-        .map(
-            machine ->
-                "%d cores%s with Java %s, %s%s"
-                    .formatted(
-                        machine.path("cores").asInt(),
-                        ifKnown(" of ", machine.path("processor")),
-                        machine.path("java").asText().split("[+-]", 2)[0],
-                        machine.path("os").asText(),
-                        ifKnown(", at commit ", machine.path("commit"))))
-        .distinct()
+    Map<String, Set<String>> commits = new LinkedHashMap<>();
+    for (JsonNode machine : questions.findValues("machine")) {
+      String name =
+          "%d cores%s with Java %s, %s"
+              .formatted(
+                  machine.path("cores").asInt(),
+                  ifKnown(" of ", machine.path("processor").asText()),
+                  machine.path("java").asText().split("[+-]", 2)[0],
+                  machine.path("os").asText());
+      commits
+          .computeIfAbsent(name, any -> new LinkedHashSet<>())
+          .add(machine.path("commit").asText());
+    }
+    return commits.entrySet().stream()
+        .map(one -> one.getKey() + ifKnown(", at commit ", String.join(", ", one.getValue())))
         .collect(Collectors.joining(" and on "));
   }
 
-  private static String ifKnown(String before, JsonNode text) {
-    return text.asText().isEmpty() ? "" : before + text.asText();
+  private static String ifKnown(String before, String text) {
+    return text.isEmpty() ? "" : before + text;
   }
 
   private static void table(StringBuilder page, Question question, List<JsonNode> rows) {

@@ -73,6 +73,8 @@ public enum Question {
       """
       Messages a second into one partition of a default topic, by the round trip to Kafka: with the example's settings, and with
       [those that `init` writes](../../../docs/tuning.md#a-distant-kafka). A proxy adds the delay, and the nearby runs pass it too.
+      The workers are younger than for the first table, so their rates vary more, and a distant run can beat a nearby one. A new task needs
+      [some seconds](../README.md#parts) to reach these rates at 20 ms.
       """,
       column("Body, distance", "condition"),
       column("Example", "referenceValue"),
