@@ -74,7 +74,7 @@ class ProducerSettingsIT {
   @ParameterizedTest
   @CsvSource({
     "new, 943700, lz4, not yet created",
-    "small, 117900, lz4, 131072 bytes",
+    "small, 117900, lz4, max.record.bytes=131072",
     "plain, 943700, none, have no key",
     "wide kafka.key=id, 419400, '', 40 partitions",
     "new dead.letter.topic=small, 117900, lz4, 131072 bytes",

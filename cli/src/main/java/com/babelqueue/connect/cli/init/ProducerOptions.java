@@ -20,6 +20,7 @@ import picocli.CommandLine.Option;
 
 /** The options with which {@code init} fits a source's producer to its topics. */
 final class ProducerOptions {
+  private static final String MAX_RECORD_BYTES = "max.record.bytes";
   private static final String POLICY = "connector.client.config.override.policy";
   private static final String ALLOWLIST = "connector.client.config.override.allowlist";
 
@@ -90,6 +91,10 @@ final class ProducerOptions {
               "The worker's "
                   + POLICY
                   + " forbids faster producer settings. Allow batch.size, linger.ms and compression.type.");
+    }
+    if (!chosen.contains(MAX_RECORD_BYTES) && !config.containsKey(MAX_RECORD_BYTES)) {
+      rule.maxRecordBytes()
+          .ifPresent(bytes -> overrides.put(MAX_RECORD_BYTES, Integer.toString(bytes)));
     }
     Map<String, String> fitted = new LinkedHashMap<>(config);
     fitted.putAll(overrides);

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -50,6 +51,9 @@ public final class ProducerSettings {
   /** How many partitions are being written at once. */
   private final long partitions;
 
+  /** The highest limit among the topics of ordinary records. */
+  private final int largestRecord;
+
   /** Why the examples' values stay; empty if they need not. */
   private final String doubt;
 
@@ -63,11 +67,11 @@ public final class ProducerSettings {
     this.settings = new LinkedHashMap<>(settings);
     this.topics = topics;
     this.spread = !source.areKeyless() || settings.containsKey(PREFIX + "partitioner.class");
-    this.partitions =
-        topics.stream()
-            .filter(one -> !deadLetters.contains(one.topic()))
-            .mapToLong(one -> spread ? one.partitions() : 1)
-            .sum();
+    List<TopicLimits> targets =
+        topics.stream().filter(one -> !deadLetters.contains(one.topic())).toList();
+    this.partitions = targets.stream().mapToLong(one -> spread ? one.partitions() : 1).sum();
+    this.largestRecord =
+        targets.stream().mapToInt(TopicLimits::maxBytes).max().orElse(TopicLimits.UNKNOWN);
     this.doubt = doubt.isEmpty() ? doubtOfTopics() : doubt;
   }
 
@@ -140,6 +144,13 @@ public final class ProducerSettings {
       }
     }
     return overrides;
+  }
+
+  /** A lower {@code max.record.bytes}, if a message within its default would fail the task. */
+  public OptionalInt maxRecordBytes() {
+    return doubt.isEmpty() && largestRecord < DEFAULT_REQUEST
+        ? OptionalInt.of(largestRecord)
+        : OptionalInt.empty();
   }
 
   private long batch() {

@@ -66,6 +66,13 @@ class ProducerSettingsTest {
   }
 
   @Test
+  void onlyASmallTopicOfOrdinaryRecordsLowersTheRecordLimit() {
+    assertThat(rule("", topic("orders", 50_000, 1)).maxRecordBytes()).hasValue(50_000);
+    assertThat(rule("", topic("orders", USUAL, 1), topic("orders.dlq", 50_000, 1)).maxRecordBytes())
+        .isEmpty();
+  }
+
+  @Test
   void theDeadLetterTopicLimitsTheBatchButTakesNoShareOfTheBuffer() {
     assertOverrides(
         rule("kafka.key=id", topic("orders", USUAL, 1), topic("orders.dlq", 200_000, 300)),
