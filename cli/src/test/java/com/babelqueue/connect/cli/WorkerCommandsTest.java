@@ -191,7 +191,7 @@ class WorkerCommandsTest {
             "CONNECTOR  TYPE  STATE   TASKS  LAG  DEAD LETTERS  FLOW",
             "out        sink  FAILED    0/1    -             -  stalled",
             "  task 0 failed: x.password: [hidden] is wrong",
-            "  Fix the cause of the failure, then run babelqueue-connect restart.");
+            "  Fix the cause of the failure, then run babelqueue-connect restart NAME.");
     assertThat(
             InProcess.piped("status", "--json", "--worker", url, "--timeout", "2m")
                 .json()

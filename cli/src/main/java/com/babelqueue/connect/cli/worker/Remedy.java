@@ -57,6 +57,6 @@ final class Remedy {
     return (lacksAcl
             ? "Grant the ACLs that check FILE --acls prints"
             : "Fix the cause of the failure")
-        + ", then run babelqueue-connect restart.";
+        + ", then run babelqueue-connect restart NAME.";
   }
 }
