@@ -127,8 +127,9 @@ final class PulsarProcess {
         StandaloneMain.class.getName(),
         "--config",
         SETTINGS,
-        "--metadata-dir",
-        "metadata",
+        // With --metadata-dir, Pulsar puts the absolute path into a URI, which a space breaks.
+        "--metadata-url",
+        "rocksdb:metadata",
         "--bookkeeper-dir",
         "bookkeeper",
         "--no-functions-worker",
@@ -160,10 +161,13 @@ final class PulsarProcess {
   private static TlsEndpoint listenWithTls(TempDirectory directory, StringBuilder settings) {
     int port = FreePorts.next();
     TlsMaterial material = TlsMaterial.create(directory, TlsListener.FOR_KNOWN_CLIENTS);
+    // Relative, since Pulsar reads its settings as Latin-1.
+    Path certificate = directory.path().relativize(material.certificatePem());
+    Path key = directory.path().relativize(material.privateKeyPem());
     settings.append("brokerServicePortTls=").append(port).append('\n');
-    settings.append("tlsCertificateFilePath=").append(material.certificatePem()).append('\n');
-    settings.append("tlsKeyFilePath=").append(material.privateKeyPem()).append('\n');
-    settings.append("tlsTrustCertsFilePath=").append(material.certificatePem()).append('\n');
+    settings.append("tlsCertificateFilePath=").append(certificate).append('\n');
+    settings.append("tlsKeyFilePath=").append(key).append('\n');
+    settings.append("tlsTrustCertsFilePath=").append(certificate).append('\n');
     settings.append("tlsRequireTrustedClientCertOnConnect=true\n");
     return material.endpoint(port);
   }
