@@ -75,7 +75,10 @@ class ProducerTuningIT {
       worker.stop(LIMIT);
       leader.start();
       kafka.startWorker(plugins, WORKER);
-      assertSurvives("usual", settingsUnder("## A distant Kafka"), leader, admin);
+      Map<String, String> usual = settingsUnder("## A distant Kafka");
+      // The guide adds this against duplicates when a leader dies.
+      usual.put("producer.override.enable.idempotence", "true");
+      assertSurvives("usual", usual, leader, admin);
     }
   }
 
@@ -150,7 +153,8 @@ class ProducerTuningIT {
   private static Map<String, String> settingsUnder(String heading) throws Exception {
     String page =
         Files.readString(Path.of(System.getProperty("babelqueue.root"), "docs/tuning.md"));
-    String members = page.substring(page.indexOf(heading)).split("```(json)?", 3)[1];
+    String members =
+        page.substring(page.indexOf(heading)).split("```json", 2)[1].split("```", 2)[0];
     return new ObjectMapper().readValue("{" + members + "}", new TypeReference<>() {});
   }
 }
