@@ -33,7 +33,7 @@ class BenchmarkOptionsTest {
   void thePageChoosesEachBrokersPartsAndKeepsWhatWasGiven() {
     BenchmarkOptions page = new BenchmarkOptions(List.of("parts=page", "seconds=9"));
 
-    assertThat(page.of("sqs").parts()).containsExactly("sizes", "plan", "sizing");
+    assertThat(page.of("sqs").parts()).containsExactly("sizes", "producer", "plan", "sizing");
     assertThat(page.of("pulsar").parts()).containsExactly("sizes", "plan");
     assertThat(page.of("sqs").seconds()).isEqualTo(9);
     assertThat(new BenchmarkOptions(List.of("parts=page")).of("sqs").seconds()).isEqualTo(5);
