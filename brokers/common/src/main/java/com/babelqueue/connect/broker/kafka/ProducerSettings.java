@@ -45,7 +45,6 @@ public final class ProducerSettings {
   private final Map<String, String> settings;
   private final List<TopicLimits> topics;
 
-  /** Whether records go to all partitions at once. Without a key they fill one after another. */
   private final boolean spread;
 
   /** How many partitions are being written at once. */
@@ -66,7 +65,7 @@ public final class ProducerSettings {
     Collection<String> deadLetters = source.deadLetters(queues);
     this.settings = new LinkedHashMap<>(settings);
     this.topics = topics;
-    this.spread = !source.areKeyless() || settings.containsKey(PREFIX + "partitioner.class");
+    this.spread = source.maySpread();
     List<TopicLimits> targets =
         topics.stream().filter(one -> !deadLetters.contains(one.topic())).toList();
     this.partitions = targets.stream().mapToLong(one -> spread ? one.partitions() : 1).sum();

@@ -80,6 +80,13 @@ public final class SourceTopics {
     return get("kafka.key").matches("(?i)(none)?") && !new TransformChain(settings).maySetKey();
   }
 
+  /**
+   * Whether records may go to all partitions at once. Without a key they fill one after another.
+   */
+  boolean maySpread() {
+    return !areKeyless() || settings.containsKey(ProducerSettings.PREFIX + "partitioner.class");
+  }
+
   /** Whether Connect creates those that are missing. */
   public boolean areCreated() {
     return !get(CREATION + "default.replication.factor").isEmpty();

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.NullMarked;
  * would be created. A number that is unknown is the largest int.
  *
  * @param codec its {@code compression.type}; empty if unknown
+ * @param partitions of an existing topic, looked up only if the source may write several at once
  */
 @NullMarked
 public record TopicLimits(
@@ -28,8 +30,8 @@ public record TopicLimits(
     Map<String, Map<String, String>> existing = kafka.topicSettings(topics);
     Map<String, String> defaults =
         existing.keySet().containsAll(topics) ? Map.of() : kafka.brokerSettings();
-    var descriptions = kafka.describe(existing.keySet());
     SourceTopics creation = new SourceTopics(source);
+    var descriptions = kafka.describe(creation.maySpread() ? existing.keySet() : Set.of());
     List<TopicLimits> limits = new ArrayList<>();
     for (String topic : new TreeSet<>(topics)) {
       Map<String, String> own = existing.get(topic);
