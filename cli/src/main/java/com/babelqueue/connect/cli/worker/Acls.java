@@ -64,7 +64,7 @@ final class Acls {
   private void ofSource() {
     String producer = user("producer.override.", "WORKER");
     Set<String> topics = new LinkedHashSet<>(connector.list("kafka.topic.allowed"));
-    List<String> queues = TopicProblems.queuesOf(connector);
+    List<String> queues = connector.queues();
     (queues.isEmpty() ? List.of(QUEUE) : queues).forEach(queue -> topics.addAll(topicsOf(queue)));
     connector
         .list("transforms")

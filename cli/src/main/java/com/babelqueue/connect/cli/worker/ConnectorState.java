@@ -288,8 +288,13 @@ record ConnectorState(String name, JsonNode status, Map<String, String> config) 
   boolean knowsDeadLetterTopics(boolean tracked) {
     return !isSource()
         || !isOurs()
-        || (new SourceTopics(config).followsAllRouters(TopicProblems.queuesOf(this))
+        || (new SourceTopics(config).followsAllRouters(queues())
             && (tracked || !hasDynamicDeadLetters()));
+  }
+
+  /** A source's queues as {@code ${queue}} gives them. */
+  List<String> queues() {
+    return new SourceTopics(config).queues();
   }
 
   private boolean hasDynamicDeadLetters() {
@@ -301,8 +306,7 @@ record ConnectorState(String name, JsonNode status, Map<String, String> config) 
       return List.of();
     }
     if (isSource()) {
-      return List.copyOf(
-          new SourceTopics(config).deadLetterTemplates(TopicProblems.queuesOf(this)));
+      return List.copyOf(new SourceTopics(config).deadLetterTemplates(queues()));
     }
     return writesToKafka()
         ? topicsRead(existing).stream()

@@ -2,7 +2,6 @@ package com.babelqueue.connect.cli.worker;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
-import com.babelqueue.connect.broker.kafka.SourceTopics;
 import com.babelqueue.connect.broker.kafka.TopicFacts;
 import com.babelqueue.connect.broker.kafka.TopicRules;
 import com.babelqueue.connect.broker.kafka.TopicState;
@@ -95,13 +94,8 @@ final class TopicProblems {
         : connector.namedTopics().keySet();
   }
 
-  /** A source's queues as {@code ${queue}} gives them. */
-  static List<String> queuesOf(ConnectorState source) {
-    return new SourceTopics(source.config()).queues();
-  }
-
   private static TopicRules rulesOf(ConnectorState source) {
-    return TopicRules.ofSource(source.config(), queuesOf(source));
+    return TopicRules.ofSource(source.config(), source.queues());
   }
 
   private List<Problem> ofSource(ConnectorState source, TopicRules.Lookup lookup)
