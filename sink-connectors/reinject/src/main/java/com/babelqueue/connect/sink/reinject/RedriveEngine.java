@@ -57,10 +57,11 @@ final class RedriveEngine implements TaskEngine {
   /** How many dead letters of each partition that has gone are counted towards the maximum. */
   private final Map<TopicPartition, Long> counted = new HashMap<>();
 
-  /** When the last record was seen or held, in ms since the epoch. */
+  /** When a partition was last started, or a record seen or held, in ms since the epoch. */
   private long busyAt;
 
-  private boolean over;
+  /** False until the task has a partition, since joining the group can take any time. */
+  private boolean summaryDue;
 
   /**
    * @param task names the task in the log
@@ -80,7 +81,6 @@ final class RedriveEngine implements TaskEngine {
     this.outages = outages;
     this.metrics = metrics;
     this.clock = clock;
-    this.busyAt = clock.millis();
   }
 
   @Override
@@ -97,6 +97,7 @@ final class RedriveEngine implements TaskEngine {
           new TopicPartition(record.originalTopic(), record.originalKafkaPartition());
       assigned.computeIfAbsent(at, Assigned::new).unread.add(record);
     }
+    boolean hadWork = assigned.values().stream().anyMatch(Assigned::isBehind);
     // The maximum is for all partitions, so all their checkpoints come before any record.
     assigned.values().forEach(partition -> attempt(partition, partition::start));
     long held = 0;
@@ -106,7 +107,7 @@ final class RedriveEngine implements TaskEngine {
       held += partition.size();
     }
     boolean busy = assigned.values().stream().anyMatch(Assigned::isBehind);
-    observeEnd(busy || !records.isEmpty());
+    observeEnd(busy || hadWork);
     metrics.parked(held);
     metrics.show(run);
     context.timeout(busy ? BUSY_MS : IDLE_MS);
@@ -152,9 +153,9 @@ final class RedriveEngine implements TaskEngine {
   private void observeEnd(boolean busy) {
     if (busy) {
       busyAt = clock.millis();
-      over = false;
-    } else if (!over && clock.millis() - busyAt >= IDLE_MS) {
-      over = true;
+      summaryDue = true;
+    } else if (summaryDue && clock.millis() - busyAt >= IDLE_MS) {
+      summaryDue = false;
       LOG.info("{}: {}", task, summary());
       run.recipients().warnings().forEach(warning -> LOG.warn("{}: {}", task, warning));
       if (run.isDryRun()) {

@@ -8,6 +8,7 @@ import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.contract.GoldenFile;
+import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
 import com.babelqueue.connect.sink.reinject.redrive.Ledger;
 import com.babelqueue.connect.sink.reinject.redrive.Recipients;
@@ -25,6 +26,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a task in mode redrive asks of Connect, and what it commits. */
 class RedriveEngineTest {
@@ -40,6 +43,8 @@ class RedriveEngineTest {
 
   /** How many dead letters the stored checkpoint counts. */
   private long earlier;
+
+  private long lookupMs;
 
   @Test
   void whatAnEarlierTaskRedroveCountsOnceTowardsTheMaximum() {
@@ -161,6 +166,29 @@ class RedriveEngineTest {
     assertThat(engine.preCommit(consumed(2))).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"6000, 0, 2", "0, 6000, 2", "3000, 3000, 2", "0, 0, 0"})
+  void isNotOverBeforeItCouldRead(long joinMs, long ledgerMs, int deadLetters) {
+    lookupMs = ledgerMs;
+    RedriveEngine engine = unassigned(0, false);
+    try (LogCapture log = LogCapture.of("The redrive is over")) {
+      clock.now += joinMs;
+      engine.put(List.of());
+      engine.open(List.of(DLQ));
+      engine.put(List.of());
+      assertThat(log.lines()).isEmpty();
+
+      engine.put(List.of(envelope(0), envelope(1)).subList(0, deadLetters));
+      clock.now += 5_000;
+      engine.put(List.of());
+      engine.put(List.of());
+      assertThat(log.lines())
+          .singleElement()
+          .asString()
+          .contains(deadLetters + " dead letters brought back");
+    }
+  }
+
   private static Map<TopicPartition, OffsetAndMetadata> consumed(long offset) {
     return Map.of(DLQ, new OffsetAndMetadata(offset));
   }
@@ -170,6 +198,12 @@ class RedriveEngineTest {
   }
 
   private RedriveEngine open(int max, boolean dryRun) {
+    RedriveEngine engine = unassigned(max, dryRun);
+    engine.open(List.of(DLQ));
+    return engine;
+  }
+
+  private RedriveEngine unassigned(int max, boolean dryRun) {
     Redrive run =
         new Redrive(
             new RedriveSelection(
@@ -183,6 +217,7 @@ class RedriveEngineTest {
             clock);
     RedriveEngine.Lookups ledgers =
         partition -> {
+          clock.now += lookupMs;
           if (failure != null) {
             throw failure;
           }
@@ -191,9 +226,7 @@ class RedriveEngineTest {
     TargetOutages outages =
         new TargetOutages(
             "Task 0", () -> new Backoff(Duration.ofMillis(250), Duration.ofMillis(250), () -> 0));
-    RedriveEngine engine =
-        new RedriveEngine("Task 0", context, run, ledgers, outages, new ReinjectMetrics(), clock);
-    engine.open(List.of(DLQ));
-    return engine;
+    return new RedriveEngine(
+        "Task 0", context, run, ledgers, outages, new ReinjectMetrics(), clock);
   }
 }
