@@ -13,6 +13,7 @@ import com.babelqueue.connect.logging.EscapingLogger;
 import com.rabbitmq.client.Address;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.DefaultSaslConfig;
+import com.rabbitmq.client.SocketConfigurator;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -273,8 +274,10 @@ public final class RabbitMqSettings {
       factory.setVirtualHost(VIRTUAL_HOST.of(config));
     }
     if (tls.isOn()) {
-      // The client's own way to take a context also verifies host names, whatever is asked for.
+      // Given a TLS socket factory, the client verifies host names whatever the setting says.
+      SocketConfigurator unverified = factory.getSocketConfigurator();
       factory.setSocketFactory(tls.context().getSocketFactory());
+      factory.setSocketConfigurator(unverified);
       if (tls.verifiesHostname()) {
         factory.enableHostnameVerification();
       }
