@@ -213,7 +213,9 @@ final class Validations implements AutoCloseable {
     broker.tried = true;
     if (silentFor != null) {
       return Finding.unknown(
-          "its broker did not respond for " + silentFor + ", so it was not tried again.");
+          "a server did not respond for "
+              + silentFor
+              + ", which has the same broker, so this connector was not tried.");
     }
     if (problem.isEmpty() || problem.get().setting().equals(TaskReport.DEPTH_KEY)) {
       long depth = problem.map(found -> Long.parseLong(found.message())).orElse(-1L);

@@ -2,9 +2,11 @@ package com.babelqueue.connect.sink;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
+import com.babelqueue.connect.broker.idempotency.IdempotencySettings;
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.metrics.TaskReport;
+import com.babelqueue.connect.broker.validation.ConnectionCheck.OtherServer;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.sink.SinkConfig.Delivery;
@@ -151,8 +153,13 @@ public abstract class BridgeSinkConnector extends SinkConnector {
     @Override
     public void connect(SinkConfig parsed) throws BrokerException, InterruptedException {
       tryConnection(parsed);
-      KafkaChecks.tryConnection(parsed);
-      parsed.idempotency().tryConnection();
+    }
+
+    @Override
+    public List<OtherServer> otherServers(SinkConfig parsed) {
+      return List.of(
+          new OtherServer(KafkaSettings.BOOTSTRAP_SERVERS, () -> KafkaChecks.tryConnection(parsed)),
+          new OtherServer(IdempotencySettings.STORE.key(), parsed.idempotency()::tryConnection));
     }
 
     @Override

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -248,6 +250,29 @@ class BridgeSinkConnectorTest {
                 "idempotency.store", "redis",
                 "idempotency.redis.host.and.ports", "127.0.0.1:1"))
         .containsOnlyKeys("idempotency.store");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "kafka.bootstrap.servers, none, kafka.bootstrap.servers",
+    "idempotency.redis.host.and.ports, redis, idempotency.store"
+  })
+  void aTimeoutNamesTheServerThatIsSilent(String address, String store, String blamed)
+      throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+      assertThat(
+              errors(
+                  address,
+                  "127.0.0.1:" + silent.getLocalPort(),
+                  "idempotency.store",
+                  store,
+                  "validate.connection.timeout.ms",
+                  "1000"))
+          .containsOnlyKeys(blamed)
+          .extractingByKey(blamed)
+          .asString()
+          .contains("the queue broker answered", "1000 ms");
+    }
   }
 
   @Test

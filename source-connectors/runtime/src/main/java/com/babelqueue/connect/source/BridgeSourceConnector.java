@@ -3,6 +3,7 @@ package com.babelqueue.connect.source;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.idempotency.IdempotencySettings;
 import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RequestsInFlight;
@@ -11,6 +12,7 @@ import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.validation.ConnectionCheck;
+import com.babelqueue.connect.broker.validation.ConnectionCheck.OtherServer;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -338,8 +340,13 @@ public abstract class BridgeSourceConnector extends SourceConnector {
       } else {
         tryConnection(parsed);
       }
-      TopicCheck.run(parsed);
-      parsed.idempotency().tryConnection();
+    }
+
+    @Override
+    public List<OtherServer> otherServers(SourceConfig parsed) {
+      return List.of(
+          new OtherServer(KafkaSettings.BOOTSTRAP_SERVERS, () -> TopicCheck.run(parsed)),
+          new OtherServer(IdempotencySettings.STORE.key(), parsed.idempotency()::tryConnection));
     }
 
     /** New queues are tried before they are read; those that are named have to be there now. */

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.source.offsets.StoredOffset;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -257,6 +259,30 @@ class BridgeSourceConnectorTest {
     assertThat(errors(settings)).containsOnlyKeys("idempotency.store");
     settings.put(ConnectionKeys.VALIDATE_CONNECTION.key(), "false");
     assertThat(errors(settings)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "kafka.bootstrap.servers, none, kafka.bootstrap.servers",
+    "idempotency.redis.host.and.ports, redis, idempotency.store"
+  })
+  void aTimeoutNamesTheServerThatIsSilent(String address, String store, String blamed)
+      throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+      assertThat(
+              errors(
+                  TestSourceConfig.settings(
+                      address,
+                      "127.0.0.1:" + silent.getLocalPort(),
+                      "idempotency.store",
+                      store,
+                      "validate.connection.timeout.ms",
+                      "1000")))
+          .containsOnlyKeys(blamed)
+          .extractingByKey(blamed)
+          .asString()
+          .contains("the queue broker answered", "1000 ms");
+    }
   }
 
   @Test

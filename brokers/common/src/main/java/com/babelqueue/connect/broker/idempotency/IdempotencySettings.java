@@ -133,8 +133,7 @@ public final class IdempotencySettings {
    * Reaches the store and runs each of its commands once, with an id that is no message's; does
    * nothing unless it is in Redis.
    *
-   * @throws BrokerException naming the setting at fault; {@link #STORE} for an outage too, since
-   *     validation would blame that on the broker's address
+   * @throws BrokerException naming the setting at fault; {@link #STORE} for an outage too
    */
   public void tryConnection() throws BrokerException {
     if (store() != StoreKind.REDIS) {

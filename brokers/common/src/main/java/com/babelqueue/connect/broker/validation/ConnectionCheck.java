@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.EnvironmentFault;
 import com.babelqueue.connect.broker.LogContext;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigValue;
@@ -61,6 +63,9 @@ public final class ConnectionCheck {
   /** When many more classes were last seen, or else when the attempt began. */
   private long loadedAt;
 
+  /** The setting of the server at which the last attempt failed. */
+  private String lastTried;
+
   /**
    * Begins one check, for one thread.
    *
@@ -70,6 +75,7 @@ public final class ConnectionCheck {
   ConnectionCheck(
       String addressSetting, Duration limit, LongSupplier loadedClasses, LongSupplier ticker) {
     this.addressSetting = addressSetting;
+    this.lastTried = addressSetting;
     this.limit = limit;
     this.loadedClasses = loadedClasses;
     this.ticker = ticker;
@@ -93,13 +99,21 @@ public final class ConnectionCheck {
    * classes. Loading a client takes seconds of CPU time, which count against the limit and against
    * the client's own timeouts. A flag for the first check would not do: TLS, a credential chain or
    * Kafka's client may be new in a later one.
+   *
+   * @param others tried after the broker, in order and within the same limit
    */
-  static Optional<Failure> runWithWarmUp(Attempt attempt, String addressSetting, Duration limit) {
+  static Optional<Failure> runWithWarmUp(
+      Attempt attempt, List<OtherServer> others, String addressSetting, Duration limit) {
     LongSupplier loaded = ManagementFactory.getClassLoadingMXBean()::getTotalLoadedClassCount;
-    return new ConnectionCheck(addressSetting, limit, loaded, System::nanoTime).check(attempt);
+    return new ConnectionCheck(addressSetting, limit, loaded, System::nanoTime)
+        .check(attempt, others);
   }
 
   Optional<Failure> check(Attempt attempt) {
+    return check(attempt, List.of());
+  }
+
+  private Optional<Failure> check(Attempt attempt, List<OtherServer> others) {
     try {
       Optional<Throwable> failure;
       boolean inDoubt;
@@ -107,7 +121,7 @@ public final class ConnectionCheck {
         long before = loadedClasses.getAsLong();
         classes = before;
         loadedAt = ticker.getAsLong();
-        failure = failureOf(attempt);
+        failure = failureOf(attempt, others);
         inDoubt =
             classes != before && failure.filter(ConnectionCheck::mayBeDueToSlowness).isPresent();
       } while (inDoubt && !isPastDeadline());
@@ -127,11 +141,18 @@ public final class ConnectionCheck {
     }
   }
 
-  private Optional<Throwable> failureOf(Attempt attempt) throws InterruptedException {
+  private Optional<Throwable> failureOf(Attempt attempt, List<OtherServer> others)
+      throws InterruptedException {
+    // Written by the attempt's thread, which may outlive this call.
+    AtomicReference<String> trying = new AtomicReference<>(addressSetting);
     FutureTask<Void> task =
         new FutureTask<>(
             () -> {
               attempt.run();
+              for (OtherServer server : others) {
+                trying.set(server.setting());
+                server.attempt().run();
+              }
               return null;
             });
     LogContext.thread(task, "babelqueue-validate-connection").start();
@@ -139,21 +160,29 @@ public final class ConnectionCheck {
       // An interrupt in a static initializer could leave a client's class unusable for good.
       while (!completes(task)) {
         if (!hasLoadedWithin(limit) || isPastDeadline()) {
-          return Optional.of(
-              BrokerException.timeout(
-                  "the broker did not answer within "
-                      + limit.toMillis()
-                      + " ms ("
-                      + ConnectionKeys.VALIDATE_TIMEOUT
-                      + ")"));
+          lastTried = Objects.requireNonNull(trying.get());
+          return Optional.of(timeout());
         }
       }
       return Optional.empty();
     } catch (ExecutionException e) {
+      lastTried = Objects.requireNonNull(trying.get());
       return Optional.of(Objects.requireNonNull(e.getCause()));
     } finally {
       task.cancel(true);
     }
+  }
+
+  private BrokerException timeout() {
+    String time = limit.toMillis() + " ms (" + ConnectionKeys.VALIDATE_TIMEOUT + ")";
+    return BrokerException.timeout(
+        lastTried.equals(addressSetting)
+            ? "the broker did not answer within " + time
+            : "the queue broker answered, but the server of "
+                + lastTried
+                + " did not answer within the rest of "
+                + time
+                + "; check that server, or allow more time");
   }
 
   private boolean completes(FutureTask<Void> task) throws ExecutionException, InterruptedException {
@@ -191,12 +220,12 @@ public final class ConnectionCheck {
   private Failure describe(Throwable cause) {
     if (cause instanceof BrokerException broker) {
       return new Failure(
-          Objects.requireNonNullElse(broker.setting(), addressSetting),
+          Objects.requireNonNullElse(broker.setting(), lastTried),
           broker.getMessage(),
           broker.isTimeout() ? Code.TIMEOUT : Code.FAILED);
     }
     return new Failure(
-        addressSetting,
+        lastTried,
         "the check failed: " + EnvironmentFault.in(cause).orElse(cause.getClass().getSimpleName()));
   }
 
@@ -211,6 +240,13 @@ public final class ConnectionCheck {
      */
     void run() throws BrokerException, InterruptedException;
   }
+
+  /**
+   * A server that a connector uses beside its broker, such as Kafka.
+   *
+   * @param setting the key to blame when it does not answer
+   */
+  public record OtherServer(String setting, Attempt attempt) {}
 
   /**
    * Why the attempt failed.

@@ -96,6 +96,7 @@ public final class SettingsValidation {
     if (!problems.any() && ConnectionKeys.VALIDATE_CONNECTION.of(parsed)) {
       ConnectionCheck.runWithWarmUp(
               () -> rules.connect(parsed),
+              rules.otherServers(parsed),
               rules.address(parsed),
               ConnectionKeys.validateTimeout(parsed))
           .ifPresent(
@@ -198,6 +199,11 @@ public final class SettingsValidation {
      * @throws InterruptedException when the time is up
      */
     void connect(T parsed) throws BrokerException, InterruptedException;
+
+    /** The servers to try after {@link #connect}, on its thread. */
+    default List<ConnectionCheck.OtherServer> otherServers(T parsed) {
+      return List.of();
+    }
 
     /** The key that holds the broker's address, blamed when the broker cannot be reached. */
     String address();
