@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.babelqueue.connect.contract.SystemTest;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -26,6 +27,7 @@ class SinkNeighboursTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("slow")
+  @SystemTest
   void aMillionRecordsBehindABlockedDestinationStayInKafka(boolean silent) {
     walk =
         SinkWalk.over("message.format", "raw", "send.timeout.ms", "86400000")

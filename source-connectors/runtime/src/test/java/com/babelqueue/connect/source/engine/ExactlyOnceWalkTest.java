@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.ScriptedBroker;
 import com.babelqueue.connect.source.TestEnvelopes;
@@ -36,6 +37,7 @@ class ExactlyOnceWalkTest {
 
   @Test
   @Tag("slow")
+  @SystemTest
   void onABrokerThatNumbersMessages() throws Exception {
     for (int seed = 0; seed < HISTORIES; seed++) {
       new History(seed, true, false).check();
@@ -45,6 +47,7 @@ class ExactlyOnceWalkTest {
   /** Sometimes a message is settled before a crash or an outage, and nobody has heard of it. */
   @Test
   @Tag("slow")
+  @SystemTest
   void whereSettlementsAreAnsweredLater() throws Exception {
     for (int seed = 0; seed < HISTORIES; seed++) {
       History history = new History(seed, seed % 2 == 0, seed % 4 == 0);
@@ -56,6 +59,7 @@ class ExactlyOnceWalkTest {
   /** As on SQS, where what was received becomes visible again while its handle is in use. */
   @Test
   @Tag("slow")
+  @SystemTest
   void whereHandlesOutliveSessions() throws Exception {
     for (int seed = 0; seed < HISTORIES; seed++) {
       new History(seed, true, true).check();
@@ -68,6 +72,7 @@ class ExactlyOnceWalkTest {
    */
   @Test
   @Tag("slow")
+  @SystemTest
   void onABrokerThatNumbersNothing() throws Exception {
     for (int seed = 0; seed < HISTORIES; seed++) {
       new History(seed, false, false).check();
@@ -77,6 +82,7 @@ class ExactlyOnceWalkTest {
   /** As on Redis, where only what stays in the task's hand is known to come again. */
   @Test
   @Tag("slow")
+  @SystemTest
   void whereOnlyWhatIsNotHandedBackIsMarked() throws Exception {
     for (int seed = 0; seed < HISTORIES; seed++) {
       History history = new History(seed, false, false);

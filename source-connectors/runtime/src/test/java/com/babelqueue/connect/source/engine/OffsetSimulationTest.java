@@ -9,6 +9,7 @@ import static com.babelqueue.connect.source.engine.OffsetSimulation.Fault.WORKER
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.OrdinaryTraffic;
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.source.engine.OffsetSimulation.Broker;
 import com.babelqueue.connect.source.engine.OffsetSimulation.Fault;
 import com.babelqueue.connect.source.engine.OffsetSimulation.Ids;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * SOURCE-10 for messages that repeat, over seeded histories; {@code -Doffsets.histories} makes them
  * more.
  */
+@SystemTest
 class OffsetSimulationTest {
   private static final int HISTORIES = Integer.getInteger("offsets.histories", 25);
 

@@ -9,6 +9,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.LogCapture;
 import java.time.Duration;
 import java.util.SplittableRandom;
@@ -32,6 +33,7 @@ class RefusalCostTest {
   @Tag("slow")
   @ParameterizedTest
   @MethodSource("com.babelqueue.connect.source.engine.RefusalSimulation#seeds")
+  @SystemTest
   void aDrawnIncidentCostsInProportionToItsSize(int seed) throws Exception {
     SplittableRandom random = new SplittableRandom(seed);
     int run = any(random, 1, 3, 12, 33);

@@ -10,6 +10,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.source.engine.LimitedQueues.Message;
 import com.babelqueue.connect.source.engine.RefusalSimulation.Attempt;
 import java.time.Duration;
@@ -38,6 +39,7 @@ class RefusalSimulationTest {
   @ParameterizedTest
   @MethodSource("com.babelqueue.connect.source.engine.RefusalSimulation#seeds")
   @Tag("slow")
+  @SystemTest
   void drawnRefusalsLoseNothingAndLeaveTheLastValueOfEachKey(int seed) throws Exception {
     SplittableRandom random = new SplittableRandom(seed);
     drawTask(random);

@@ -4,6 +4,7 @@ import static com.babelqueue.connect.source.flow.FlowSimulation.MILLI;
 import static com.babelqueue.connect.source.flow.FlowSimulation.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.source.flow.CreditTerms.Refill;
 import com.babelqueue.connect.source.flow.FlowSimulation.Kafka;
 import com.babelqueue.connect.source.flow.FlowSimulation.Queue;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Flow control under random workloads, for each way of granting credit (SOURCE-3, SOURCE-14). A
  * failure names its seed; {@code -Dflow.workloads=100000} tries more.
  */
+@SystemTest
 class FlowSimulationTest {
   private static final int WORKLOADS = Integer.getInteger("flow.workloads", 1_000);
   private static final int MIB = 1 << 20;
