@@ -268,7 +268,7 @@ class BridgeSourceConnectorTest {
   })
   void aTimeoutNamesTheServerThatIsSilent(String address, String store, String blamed)
       throws Exception {
-    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       assertThat(
               errors(
                   TestSourceConfig.settings(
