@@ -1,15 +1,15 @@
 package com.babelqueue.connect.cli;
 
 import com.babelqueue.connect.broker.Causes;
+import com.babelqueue.connect.cli.check.ApplyCommand;
+import com.babelqueue.connect.cli.check.CheckCommand;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.dlq.DlqCommand;
 import com.babelqueue.connect.cli.init.InitCommand;
-import com.babelqueue.connect.cli.worker.ApplyCommand;
-import com.babelqueue.connect.cli.worker.CheckCommand;
-import com.babelqueue.connect.cli.worker.RestartCommand;
-import com.babelqueue.connect.cli.worker.StatusCommand;
+import com.babelqueue.connect.cli.status.RestartCommand;
+import com.babelqueue.connect.cli.status.StatusCommand;
 import com.babelqueue.connect.config.NearestName;
 import com.babelqueue.connect.config.PluginVersion;
 import java.time.Clock;

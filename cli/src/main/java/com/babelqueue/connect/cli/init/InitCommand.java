@@ -2,7 +2,8 @@ package com.babelqueue.connect.cli.init;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.babelqueue.connect.broker.kafka.SourceWarnings;
+import com.babelqueue.connect.broker.rules.SourceWarnings;
+import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Secrets;
@@ -11,7 +12,6 @@ import com.babelqueue.connect.cli.console.TextFile;
 import com.babelqueue.connect.cli.migration.Difference;
 import com.babelqueue.connect.cli.migration.Migration;
 import com.babelqueue.connect.cli.migration.Redirection;
-import com.babelqueue.connect.cli.worker.ConnectorFile;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.cli.init;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.kafka.ProducerSettings;
+import com.babelqueue.connect.broker.rules.ProducerSettings;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Times;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.cli.migration;
 
-import com.babelqueue.connect.broker.kafka.TransformChain;
+import com.babelqueue.connect.broker.rules.TransformChain;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;

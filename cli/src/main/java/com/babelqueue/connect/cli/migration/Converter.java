@@ -1,6 +1,6 @@
 package com.babelqueue.connect.cli.migration;
 
-import com.babelqueue.connect.broker.kafka.ConverterCheck;
+import com.babelqueue.connect.broker.rules.ConverterCheck;
 import java.util.List;
 import java.util.Map;
 

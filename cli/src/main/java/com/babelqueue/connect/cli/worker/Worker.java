@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * The REST API of a Connect worker. Every call ends within its time, or with one clear line. For
  * any thread.
  */
-final class Worker {
+public final class Worker {
   /** Validation connects to the broker; a worker gives up on it after 90 s. */
   private static final Duration VALIDATION = Duration.ofSeconds(100);
 
@@ -46,13 +46,13 @@ final class Worker {
   private final Duration timeout;
 
   /** What the worker said. */
-  record Response(int status, JsonNode body) {
-    boolean isOk() {
+  public record Response(int status, JsonNode body) {
+    public boolean isOk() {
       return status / 100 == 2;
     }
 
     /** The worker's own words about a failure. */
-    String message() {
+    public String message() {
       return body.path("message").asText("HTTP status " + status);
     }
   }
@@ -64,7 +64,7 @@ final class Worker {
     this.timeout = timeout;
   }
 
-  String address() {
+  public String address() {
     return base;
   }
 
@@ -74,12 +74,12 @@ final class Worker {
   }
 
   /** The path of a connector. */
-  static String connector(String name) {
+  public static String connector(String name) {
     return "/connectors/" + segment(name);
   }
 
   /** Makes sure that a worker is there, and returns the id of its Kafka cluster. */
-  String greet() throws InterruptedException {
+  public String greet() throws InterruptedException {
     Response response = send(request("/").GET(), timeout);
     if (!response.isOk() || !response.body().has("version")) {
       throw new CommandFailure(
@@ -94,7 +94,7 @@ final class Worker {
    * lists its connectors as running. Completes normally within the timeout, and with false on a
    * worker before Kafka 3.9, which has no such check.
    */
-  CompletableFuture<Boolean> failsHealthCheck() {
+  public CompletableFuture<Boolean> failsHealthCheck() {
     return http.sendAsync(request("/health").GET().build(), HttpResponse.BodyHandlers.ofString())
         .thenApply(
             response -> response.statusCode() == 500 && response.body().contains("unhealthy"))
@@ -102,11 +102,11 @@ final class Worker {
         .completeOnTimeout(true, timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  Response find(String path) throws InterruptedException {
+  public Response find(String path) throws InterruptedException {
     return send(request(path).GET(), timeout);
   }
 
-  JsonNode get(String path) throws InterruptedException {
+  public JsonNode get(String path) throws InterruptedException {
     Response response = find(path);
     if (!response.isOk()) {
       throw failed(response);
@@ -114,7 +114,8 @@ final class Worker {
     return response.body();
   }
 
-  Response validate(String connectorClass, Map<String, String> config) throws InterruptedException {
+  public Response validate(String connectorClass, Map<String, String> config)
+      throws InterruptedException {
     return send(
         request("/connector-plugins/" + segment(connectorClass) + "/config/validate")
             .header("Content-Type", "application/json")
@@ -127,7 +128,8 @@ final class Worker {
    *
    * @param body written as JSON; null for none
    */
-  Response change(String method, String path, @Nullable Object body) throws InterruptedException {
+  public Response change(String method, String path, @Nullable Object body)
+      throws InterruptedException {
     HttpRequest.Builder request =
         request(path)
             .header("Content-Type", "application/json")
@@ -154,7 +156,7 @@ final class Worker {
     return response;
   }
 
-  CommandFailure failed(Response response) {
+  public CommandFailure failed(Response response) {
     return new CommandFailure(
         "The worker at %s failed: %s. See its log."
             .formatted(
@@ -224,7 +226,7 @@ final class Worker {
    * Another worker of this cluster, by its id. It gets the same scheme, so credentials travel no
    * less protected.
    */
-  Worker peer(String id, Duration limit) {
+  public Worker peer(String id, Duration limit) {
     int colon = id.lastIndexOf(':');
     try {
       URI address =

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Where the worker is, and how to log in. */
-final class WorkerOptions {
+public final class WorkerOptions {
   private static final String TLS = "worker.";
 
   @Option(
@@ -60,11 +60,11 @@ final class WorkerOptions {
   @Nullable Path keyStore;
 
   /** Whether the worker is the default one on this machine. */
-  boolean isDefault(Context context) {
+  public boolean isDefault(Context context) {
     return url == null && context.variable("BABELQUEUE_WORKER") == null;
   }
 
-  Worker client(Context context, Duration timeout) {
+  public Worker client(Context context, Duration timeout) {
     String given = url != null ? url : context.variable("BABELQUEUE_WORKER");
     String address = Objects.requireNonNullElse(given, "http://localhost:8083");
     URI uri = parse(address.contains("://") ? address : "http://" + address);

@@ -1,8 +1,4 @@
-/**
- * The commands that ask a Connect worker: {@link com.babelqueue.connect.cli.worker.CheckCommand}
- * and {@link com.babelqueue.connect.cli.worker.StatusCommand}. Start with either; {@link
- * com.babelqueue.connect.cli.worker.Worker} is the REST client.
- */
+/** The client of a Connect worker's REST API: {@link com.babelqueue.connect.cli.worker.Worker}. */
 @NullMarked
 package com.babelqueue.connect.cli.worker;
 

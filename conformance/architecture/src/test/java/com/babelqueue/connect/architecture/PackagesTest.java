@@ -52,7 +52,7 @@ class PackagesTest {
   private static final List<String> SOURCE =
       List.of("flow", "mapping", "offsets", "assignment", "engine");
   private static final List<String> COMMON =
-      List.of("tls", "metrics", "retry", "kafka", "idempotency", "validation");
+      List.of("tls", "metrics", "retry", "kafka", "rules", "idempotency", "validation");
 
   @ParameterizedTest
   @ValueSource(strings = {"flow", "mapping", "offsets", "assignment"})
@@ -72,7 +72,8 @@ class PackagesTest {
     "retry,metrics tls",
     "kafka,retry tls",
     "idempotency,''",
-    "validation,kafka tls"
+    "rules,kafka",
+    "validation,kafka rules tls"
   })
   void theConcernsThatBrokersShareHaveNoCycle(String concern, String allowed) {
     usesOnly("broker.", concern, COMMON, allowed);

@@ -2,11 +2,11 @@ package com.babelqueue.connect.sink;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.LogContext;
-import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.kafka.KafkaWriter;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
 import com.babelqueue.connect.broker.metrics.WorkerMetrics;
+import com.babelqueue.connect.broker.rules.ConverterCheck;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;

@@ -185,7 +185,7 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /** Empty if the brokers do not tell this user. */
-  Map<String, String> brokerSettings() throws BrokerException, InterruptedException {
+  public Map<String, String> brokerSettings() throws BrokerException, InterruptedException {
     return brokerSettings(Map.of());
   }
 
@@ -210,7 +210,7 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /** Leaves out missing topics. A topic's settings are empty without {@code DescribeConfigs}. */
-  Map<String, Map<String, String>> topicSettings(Collection<String> topics)
+  public Map<String, Map<String, String>> topicSettings(Collection<String> topics)
       throws BrokerException, InterruptedException {
     Map<String, Map<String, String>> found = new TreeMap<>();
     for (var topic : settingsOf(topics).entrySet()) {
@@ -414,7 +414,8 @@ public final class KafkaAdmin implements AutoCloseable {
     return responses;
   }
 
-  List<MemberDescription> members(String group) throws BrokerException, InterruptedException {
+  public List<MemberDescription> members(String group)
+      throws BrokerException, InterruptedException {
     return only(members(List.of(group))).get();
   }
 

@@ -1,5 +1,7 @@
 package com.babelqueue.connect.broker.kafka;
 
+import com.babelqueue.connect.broker.BrokerException;
+
 /**
  * What Kafka has said of a topic.
  *
@@ -12,6 +14,12 @@ public record TopicFacts(TopicState state, boolean exists, int maxBytes) {
   /** Exists, with settings that are unknown. */
   public static final TopicFacts EXISTING =
       new TopicFacts(TopicState.OPEN, true, Integer.MAX_VALUE);
+
+  /** Says what Kafka would do with a connector's records. */
+  @FunctionalInterface
+  public interface Lookup {
+    TopicFacts of(String topic) throws BrokerException, InterruptedException;
+  }
 
   /** Of a topic that is not known to exist. */
   public static TopicFacts unseen(TopicState state) {

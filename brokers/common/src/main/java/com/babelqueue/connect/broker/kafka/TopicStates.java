@@ -23,7 +23,7 @@ public final class TopicStates implements AutoCloseable {
   /** Messages may name topics without end; memory has one. */
   private static final int MOST_TOPICS = 1_000;
 
-  private final TopicRules.Lookup lookup;
+  private final TopicFacts.Lookup lookup;
   private final Runnable disconnect;
   private final OutageLog outage = new OutageLog(LOG, "Still cannot check topics");
   private final Runnable refused;
@@ -56,7 +56,7 @@ public final class TopicStates implements AutoCloseable {
    * @param ticker nanoseconds that only grow
    */
   public TopicStates(
-      TopicRules.Lookup lookup, Runnable disconnect, Runnable refused, LongSupplier ticker) {
+      TopicFacts.Lookup lookup, Runnable disconnect, Runnable refused, LongSupplier ticker) {
     this.lookup = lookup;
     this.disconnect = disconnect;
     this.refused = refused;

@@ -4,7 +4,6 @@
  * com.babelqueue.connect.broker.kafka.RetryTiers}, which names the topics; {@link
  * com.babelqueue.connect.broker.kafka.KafkaWriter} writes to them, {@link
  * com.babelqueue.connect.broker.kafka.KafkaAdmin} creates and describes them, {@link
- * com.babelqueue.connect.broker.kafka.TopicRules} judges them, {@link
  * com.babelqueue.connect.broker.kafka.CarriedRecord} holds a record byte for byte, and {@link
  * com.babelqueue.connect.broker.kafka.KafkaSettings} says where the cluster is.
  */

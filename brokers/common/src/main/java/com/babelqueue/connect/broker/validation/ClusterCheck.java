@@ -4,7 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
-import com.babelqueue.connect.broker.kafka.SourceTopics;
+import com.babelqueue.connect.broker.rules.SourceTopics;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;

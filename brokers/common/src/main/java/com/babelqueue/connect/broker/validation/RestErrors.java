@@ -1,8 +1,8 @@
 package com.babelqueue.connect.broker.validation;
 
-import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
-import com.babelqueue.connect.broker.kafka.SourceTopics;
+import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.SourceTopics;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;

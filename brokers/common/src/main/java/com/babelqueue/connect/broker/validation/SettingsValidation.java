@@ -4,7 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.ConnectionKeys;
-import com.babelqueue.connect.broker.kafka.ConverterCheck;
+import com.babelqueue.connect.broker.rules.ConverterCheck;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.broker.validation;
 
 import com.babelqueue.connect.broker.ConfigErrors;
-import com.babelqueue.connect.broker.kafka.TransformChain;
+import com.babelqueue.connect.broker.rules.TransformChain;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;

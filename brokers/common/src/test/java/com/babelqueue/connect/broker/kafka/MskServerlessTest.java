@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.rules.RequestsInFlight;
+import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.KafkaServer;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.redis.LaravelQueue;
 import com.babelqueue.connect.broker.redis.ListEnd;
-import com.babelqueue.connect.broker.validation.JobIdLists;
+import com.babelqueue.connect.broker.rules.JobIdLists;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
 import com.babelqueue.connect.logging.EscapingLogger;

@@ -158,7 +158,7 @@ ValueToKey ReplaceField$Key HeaderFrom$Key MaskField$Key TimestampConverter$Key 
     Map<?, ?> warnings =
         (Map<?, ?>)
             plugin
-                .loadClass("com.babelqueue.connect.broker.kafka.ConverterCheck")
+                .loadClass("com.babelqueue.connect.broker.rules.ConverterCheck")
                 .getMethod("warnings", Map.class)
                 .invoke(null, settings);
     warnings.values().forEach(text -> advice.add(text.toString()));

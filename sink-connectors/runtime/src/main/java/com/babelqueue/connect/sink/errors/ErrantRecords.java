@@ -1,8 +1,8 @@
 package com.babelqueue.connect.sink.errors;
 
-import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.retry.RepeatedWarnings;
+import com.babelqueue.connect.broker.rules.ConverterCheck;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.OffsetTracker;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink.errors;
 
-import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
+import com.babelqueue.connect.broker.rules.ConverterCheck;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.sink.SinkConfig;
 import java.util.Collection;

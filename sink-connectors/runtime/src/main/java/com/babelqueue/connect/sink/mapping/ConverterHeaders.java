@@ -1,6 +1,6 @@
 package com.babelqueue.connect.sink.mapping;
 
-import com.babelqueue.connect.broker.kafka.ConverterCheck;
+import com.babelqueue.connect.broker.rules.ConverterCheck;
 import com.babelqueue.connect.sink.SinkConfig;
 import java.util.List;
 import org.apache.kafka.connect.sink.SinkRecord;

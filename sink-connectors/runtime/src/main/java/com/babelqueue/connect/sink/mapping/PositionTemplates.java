@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink.mapping;
 
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
-import com.babelqueue.connect.broker.kafka.TransformChain;
+import com.babelqueue.connect.broker.rules.TransformChain;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.settings.TemplateVariables;

@@ -3,7 +3,7 @@ package com.babelqueue.connect.source.redis;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.babelqueue.connect.broker.redis.ListEnd;
-import com.babelqueue.connect.broker.validation.JobIdLists;
+import com.babelqueue.connect.broker.rules.JobIdLists;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.util.Optional;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.source.engine;
 
-import com.babelqueue.connect.broker.kafka.ProducerSettings;
-import com.babelqueue.connect.broker.kafka.RequestsInFlight;
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
+import com.babelqueue.connect.broker.rules.ProducerSettings;
+import com.babelqueue.connect.broker.rules.RequestsInFlight;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.time.Duration;
 import java.util.ArrayList;

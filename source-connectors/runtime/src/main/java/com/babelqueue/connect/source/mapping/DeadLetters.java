@@ -1,8 +1,8 @@
 package com.babelqueue.connect.source.mapping;
 
 import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.kafka.SourceTopics;
-import com.babelqueue.connect.broker.kafka.TransformChain;
+import com.babelqueue.connect.broker.rules.SourceTopics;
+import com.babelqueue.connect.broker.rules.TransformChain;
 import com.babelqueue.connect.envelope.DeadLetter;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.envelope.HeaderText;

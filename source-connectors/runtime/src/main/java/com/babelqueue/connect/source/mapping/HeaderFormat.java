@@ -2,8 +2,8 @@ package com.babelqueue.connect.source.mapping;
 
 import com.babelqueue.connect.broker.ExactText;
 import com.babelqueue.connect.broker.NativeText;
-import com.babelqueue.connect.broker.kafka.ConverterCheck;
 import com.babelqueue.connect.broker.message.LabeledValue;
+import com.babelqueue.connect.broker.rules.ConverterCheck;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Date;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.source.mapping;
 
-import com.babelqueue.connect.broker.kafka.ConverterCheck;
+import com.babelqueue.connect.broker.rules.ConverterCheck;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.Refusal;
 import com.babelqueue.connect.logging.ConnectErrors;

@@ -1,11 +1,11 @@
 package com.babelqueue.connect.source.mapping;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.kafka.SourceTopics;
-import com.babelqueue.connect.broker.kafka.SourceWarnings;
 import com.babelqueue.connect.broker.kafka.TopicFacts;
-import com.babelqueue.connect.broker.kafka.TopicRules;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
+import com.babelqueue.connect.broker.rules.SourceTopics;
+import com.babelqueue.connect.broker.rules.SourceWarnings;
+import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.SourceConfig;
 import java.util.List;
@@ -57,7 +57,7 @@ public final class StartWarnings {
   }
 
   /** Those of the topics, by what Kafka says of each. */
-  public void ofTopics(TopicRules.Lookup kafka) {
+  public void ofTopics(TopicFacts.Lookup kafka) {
     try {
       TopicRules.ofSource(settings, queues).findings(kafka).forEach(found -> warn(found.line()));
     } catch (BrokerException e) {

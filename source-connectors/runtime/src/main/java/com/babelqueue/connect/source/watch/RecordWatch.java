@@ -1,9 +1,9 @@
 package com.babelqueue.connect.source.watch;
 
-import com.babelqueue.connect.broker.kafka.ConverterCheck;
-import com.babelqueue.connect.broker.kafka.TransformChain;
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
+import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.TransformChain;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.SourceConfig.DroppedRecords;

@@ -1,0 +1,106 @@
+package com.babelqueue.connect.broker.rules;
+
+import com.babelqueue.connect.broker.rules.TransformChain.Step;
+import com.babelqueue.connect.broker.rules.TransformChain.Value;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/**
+ * Says what to add where one of Kafka's transforms, or Debezium's router, gets a key or value that
+ * it fails on or turns into Base64. Stateless.
+ */
+final class OperandCheck {
+  private static final Set<String> NEED_FIELDS =
+      Set.of(
+          "ExtractField",
+          "InsertField",
+          "MaskField",
+          "ReplaceField",
+          "Flatten",
+          "HeaderFrom",
+          "SetSchemaMetadata");
+  private static final Set<String> FAIL_ON_NULL = Set.of("MaskField", "HeaderFrom");
+
+  private OperandCheck() {}
+
+  /** Follows the key and the value from what they are before the chain. */
+  static void run(
+      TransformChain chain,
+      Value firstKey,
+      Value firstValue,
+      boolean sink,
+      BiConsumer<String, String> warnings) {
+    Value key = firstKey;
+    Value value = firstValue;
+    for (Step step : chain.steps()) {
+      String fault = step.name().endsWith("$Value") ? ofValue(step, value, sink) : ofKey(step, key);
+      if (!fault.isEmpty()) {
+        warnings.accept(step.prefix() + "type", step.name() + " " + fault);
+      }
+      key = step.name().equals("ValueToKey") && value == Value.MAP ? value : keyBehind(step, key);
+      value = step.apply(value);
+    }
+  }
+
+  private static String ofValue(Step step, Value value, boolean sink) {
+    if (isPlain(value) && namesFields(step)) {
+      return "names a field, and the body has none; put ParseJson before it";
+    }
+    if (value == Value.BYTES && needsText(step)) {
+      return "gets bytes, which fail or become Base64; "
+          + (sink
+              ? "set value.converter to StringConverter"
+              : "put ParseJson before it, or use ToStruct");
+    }
+    return (isPlain(value) || value == Value.MAP) && kind(step).equals("SetSchemaMetadata")
+        ? "needs a Struct; put ParseJson with schema.file or schema.json before it"
+        : "";
+  }
+
+  private static String ofKey(Step step, Value key) {
+    if (step.name().equals("io.debezium.transforms.outbox.EventRouter")) {
+      return "works only in Debezium's own source connector: it ignores other records, and gives a sink's no partition; put it there";
+    }
+    boolean debezium = step.isDebeziumsRouter();
+    if (debezium && key == Value.MAP) {
+      return "needs a Struct as the key; set schema.file or schema.json of ParseJson";
+    }
+    if (!debezium && !step.name().endsWith("$Key")) {
+      return "";
+    }
+    if (key == Value.NONE && FAIL_ON_NULL.contains(kind(step))) {
+      return "fails on a record without a key; put ParseJson and ValueToKey before it";
+    }
+    if (isPlain(key) && (debezium || NEED_FIELDS.contains(kind(step)) || namesFields(step))) {
+      return "fails on a key without fields; put HoistField$Key or ValueToKey before it";
+    }
+    return key == Value.BYTES && needsText(step)
+        ? "gets bytes, which fail or become Base64; set key.converter to StringConverter, or in a source to JsonConverter"
+        : "";
+  }
+
+  private static Value keyBehind(Step step, Value key) {
+    return step.name().contains(".")
+            || (step.name().equals("ToStruct") && !step.get("key.fields", "").isEmpty())
+            || step.name().matches("ValueToKey|(HoistField|Cast|TimestampConverter)\\$Key")
+        ? Value.UNKNOWN
+        : key;
+  }
+
+  private static boolean isPlain(Value operand) {
+    return operand == Value.BYTES || operand == Value.TEXT;
+  }
+
+  private static boolean namesFields(Step step) {
+    return (kind(step).equals("Cast") && step.get("spec", "").contains(":"))
+        || (kind(step).equals("TimestampConverter") && !step.get("field", "").isEmpty());
+  }
+
+  private static boolean needsText(Step step) {
+    return kind(step).matches("Cast|HoistField|TimestampConverter");
+  }
+
+  private static String kind(Step step) {
+    return step.name().replaceFirst("\\$(Key|Value)$", "");
+  }
+}

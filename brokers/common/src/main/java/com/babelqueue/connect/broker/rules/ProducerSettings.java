@@ -1,0 +1,256 @@
+package com.babelqueue.connect.broker.rules;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The largest safe settings of Connect's producer for a source. That producer sends one batch for
+ * each partition and round trip, so the batch decides the rate with a distant Kafka. The command
+ * line, validation and the log share this rule. Immutable.
+ *
+ * <p>A batch must fit every topic, or a producer before Kafka 4.2 resends it for ever (KAFKA-8350).
+ * And each partition that is being written takes two whole batches from the producer's buffer,
+ * however little they hold: one in flight, and one that fills.
+ */
+@NullMarked
+public final class ProducerSettings {
+  public static final String PREFIX = "producer.override.";
+  public static final String BATCH_SIZE = PREFIX + "batch.size";
+  public static final String COMPRESSION = PREFIX + "compression.type";
+  private static final String LINGER = PREFIX + "linger.ms";
+
+  /** It fits a topic that is limited to 128 KB, and 512 of them fit the producer's buffer. */
+  public static final int EXAMPLE_BATCH = 65_536;
+
+  /** Kafka's defaults. A connector cannot see whether its worker has changed them. */
+  private static final int DEFAULT_BATCH = 16_384;
+
+  private static final int DEFAULT_BUFFER = 32 << 20;
+  private static final int DEFAULT_REQUEST = 1 << 20;
+
+  /** The fastest in the benchmarks, and it needs no native library, unlike zstd and Snappy. */
+  private static final String CODEC = "lz4";
+
+  private static final String NONE = "none";
+
+  private static final int MUCH_FASTER = 3;
+
+  private final Map<String, String> settings;
+  private final List<TopicLimits> topics;
+
+  private final boolean spread;
+
+  /** How many partitions are being written at once. */
+  private final long partitions;
+
+  /** The highest limit among the topics of ordinary records. */
+  private final int largestRecord;
+
+  /** Why the examples' values stay; empty if they need not. */
+  private final String doubt;
+
+  private ProducerSettings(
+      Map<String, String> settings,
+      Collection<String> queues,
+      List<TopicLimits> topics,
+      String doubt) {
+    SourceTopics source = new SourceTopics(settings);
+    Collection<String> deadLetters = source.deadLetters(queues);
+    this.settings = new LinkedHashMap<>(settings);
+    this.topics = topics;
+    this.spread = source.maySpread();
+    List<TopicLimits> targets =
+        topics.stream().filter(one -> !deadLetters.contains(one.topic())).toList();
+    this.partitions = targets.stream().mapToLong(one -> spread ? one.partitions() : 1).sum();
+    this.largestRecord =
+        targets.stream().mapToInt(TopicLimits::maxBytes).max().orElse(TopicLimits.UNKNOWN);
+    this.doubt = doubt.isEmpty() ? doubtOfTopics() : doubt;
+  }
+
+  /** Looks up the topics of a source. */
+  public static ProducerSettings read(Map<String, String> settings, KafkaAdmin kafka)
+      throws BrokerException, InterruptedException {
+    SourceTopics source = new SourceTopics(settings);
+    List<String> queues = source.queues();
+    return kafka.isEventHubs()
+        ? unknown(settings, "Event Hubs does not tell its limits")
+        : of(settings, queues, TopicLimits.read(kafka, settings, source.named(queues).keySet()));
+  }
+
+  /** For topics that have been looked up. */
+  public static ProducerSettings of(
+      Map<String, String> settings, Collection<String> queues, List<TopicLimits> topics) {
+    return new ProducerSettings(
+        settings,
+        queues,
+        topics,
+        new SourceTopics(settings).areAllNamed(queues)
+            ? ""
+            : "messages, wildcards, config providers or transforms may choose other topics");
+  }
+
+  /**
+   * For topics that cannot be looked up.
+   *
+   * @param reason follows "since"
+   */
+  public static ProducerSettings unknown(Map<String, String> settings, String reason) {
+    return new ProducerSettings(settings, List.of(), List.of(), reason);
+  }
+
+  private String doubtOfTopics() {
+    for (TopicLimits one : topics) {
+      if (one.maxBytes() == TopicLimits.UNKNOWN
+          || (spread && one.partitions() == TopicLimits.UNKNOWN)) {
+        return one.exists()
+            ? "Kafka does not describe topic "
+                + one.topic()
+                + "; grant Describe and DescribeConfigs on it"
+            : "topic "
+                + one.topic()
+                + " is missing, and its future limits are unknown; create it, or grant DescribeConfigs on the cluster";
+      }
+      if (!ownCodec().equals(NONE) && !one.keeps(ownCodec())) {
+        return "the compression.type or segment.bytes of topic "
+            + one.topic()
+            + " may refuse large compressed batches";
+      }
+    }
+    return "";
+  }
+
+  /** The settings to write. A compression or linger that the source has chosen stays. */
+  public Map<String, String> overrides() {
+    Map<String, String> overrides = new LinkedHashMap<>();
+    overrides.put(BATCH_SIZE, Long.toString(batch()));
+    if (!settings.containsKey(LINGER)) {
+      overrides.put(LINGER, "0");
+    }
+    if (doubt.isEmpty() && !settings.containsKey(COMPRESSION)) {
+      if (!topics.stream().allMatch(one -> one.keeps(CODEC))) {
+        // The worker's own setting may be to compress.
+        overrides.put(COMPRESSION, NONE);
+      } else if (partitions == 1) {
+        // Several partitions get small batches with a nearby Kafka, which compression slows.
+        overrides.put(COMPRESSION, CODEC);
+      }
+    }
+    return overrides;
+  }
+
+  /** A lower {@code max.record.bytes}, if a message within its default would fail the task. */
+  public OptionalInt maxRecordBytes() {
+    return doubt.isEmpty() && largestRecord < DEFAULT_REQUEST
+        ? OptionalInt.of(largestRecord)
+        : OptionalInt.empty();
+  }
+
+  private long batch() {
+    long ofPartition = buffer() / Math.max(1, partitions);
+    // The examples' batch stays while each partition gets one, since less would slow a busy key.
+    long least = ofPartition >= EXAMPLE_BATCH ? EXAMPLE_BATCH : DEFAULT_BATCH;
+    long wanted = doubt.isEmpty() ? Math.max(least, ofPartition / 200 * 100) : EXAMPLE_BATCH;
+    return Math.min(belowLimit(limit()), wanted);
+  }
+
+  private long limit() {
+    // A larger request is meant for single large messages, and every reader would need the memory.
+    long request = Math.min(DEFAULT_REQUEST, number(PREFIX + "max.request.size", DEFAULT_REQUEST));
+    return topics.stream()
+        .mapToLong(one -> Math.min(one.maxBytes(), one.segmentBytes()))
+        .reduce(Math.min(buffer(), request), Math::min);
+  }
+
+  /** A tenth below, since compression makes random bytes a little larger. */
+  private static long belowLimit(long limit) {
+    return limit * 9 / 1_000 * 100;
+  }
+
+  /** Why the {@link #overrides} do not go beyond the examples', if so. Follows "since". */
+  public Optional<String> doubt() {
+    return doubt.isEmpty() ? Optional.empty() : Optional.of(doubt);
+  }
+
+  /** What the {@link #overrides} assume, in sentences. */
+  public String assumptions() {
+    if (!doubt.isEmpty()) {
+      return "These are at most the examples' values, since " + doubt + ".";
+    }
+    return "These assume that every topic of the source takes batches of "
+        + limit()
+        + " bytes"
+        + (topics.stream().allMatch(TopicLimits::exists) ? "" : " (also those not yet created)")
+        + (spread
+            ? ", that records spread over " + partitions + " partitions"
+            : ", that records have no key")
+        + (CODEC.equals(overrides().get(COMPRESSION))
+            ? ", that all consumers can read " + CODEC
+            : "")
+        + ", and that the producer's buffer.memory is "
+        + buffer()
+        + " bytes. Run check again when any of that changes.";
+  }
+
+  /**
+   * Whether the source's own settings are much slower with a distant Kafka, or exhaust the buffer.
+   */
+  public boolean areMuchFaster() {
+    // A config provider may hide the size.
+    long own = number(BATCH_SIZE, settings.containsKey(BATCH_SIZE) ? batch() : DEFAULT_BATCH);
+    // Compression at least halves usual text.
+    long carried = batch() * (CODEC.equals(overrides().get(COMPRESSION)) ? 2 : 1);
+    return carried >= own * MUCH_FASTER
+        || (doubt.isEmpty() && own > batch() && own * partitions > buffer());
+  }
+
+  /** What is wrong with the source's own batch size, if a topic would refuse such a batch. */
+  public Optional<TopicRules.Finding> aboveLimit() {
+    long own = number(BATCH_SIZE, 0);
+    return topics.stream()
+        .min(Comparator.comparingInt(TopicLimits::maxBytes))
+        .filter(one -> own > (ownCodec().equals(NONE) ? one.maxBytes() : one.maxBytes() * 9L / 10))
+        .map(
+            one ->
+                new TopicRules.Finding(
+                    BATCH_SIZE,
+                    (own > one.maxBytes() ? "A full batch is" : "A compressed batch can be")
+                        + " above max.message.bytes="
+                        + one.maxBytes()
+                        + " of topic "
+                        + one.topic()
+                        + ", which stalls a worker before Kafka 4.2 and slows a later one",
+                    "Set "
+                        + BATCH_SIZE
+                        + "="
+                        + batch()
+                        + ", or raise the topic's max.message.bytes.",
+                    TopicRules.Severity.WARNING));
+  }
+
+  /** Whether this topic refuses every full batch of the source's own size. */
+  public boolean exceeds(TopicLimits topic) {
+    return number(BATCH_SIZE, 0) > topic.maxBytes();
+  }
+
+  private String ownCodec() {
+    return settings.getOrDefault(COMPRESSION, NONE).strip();
+  }
+
+  private long buffer() {
+    return number(PREFIX + "buffer.memory", DEFAULT_BUFFER);
+  }
+
+  /** Connect itself reports what is no number. */
+  private long number(String key, long otherwise) {
+    String text = settings.getOrDefault(key, "").strip();
+    return text.matches("\\d{1,12}") ? Long.parseLong(text) : otherwise;
+  }
+}

@@ -1,0 +1,284 @@
+package com.babelqueue.connect.broker.rules;
+
+import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.rules.TransformChain.Step;
+import com.babelqueue.connect.config.TopicTemplate;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What the settings of a source say about the topics of its records and dead letters. Immutable.
+ */
+@NullMarked
+public final class SourceTopics {
+  /** The setting that names the topic of ordinary records. */
+  public static final String TARGET = "kafka.topic";
+
+  public static final String DEAD_LETTERS = "dead.letter.topic";
+  private static final String CREATION = "topic.creation.";
+
+  /** A name in which a variable remains is not known beforehand. */
+  private static final String QUEUE = "${queue}";
+
+  private static final String TOPIC = "${topic}";
+
+  private final Map<String, String> settings;
+
+  public SourceTopics(Map<String, String> settings) {
+    this.settings = settings;
+  }
+
+  /**
+   * Whether {@code poison.policy} has the source write dead letters; a transform may do so anyway.
+   */
+  private boolean takePoison() {
+    return !get("poison.policy").matches("(?i)reject|fail");
+  }
+
+  /**
+   * Also true for {@code poison.policy=fail}, which writes a dead letter rather than lose a message
+   * at its delivery limit.
+   */
+  public boolean mayTakeDeadLetters() {
+    return !get("poison.policy").equalsIgnoreCase("reject");
+  }
+
+  /**
+   * Whether a task can ask Kafka about a topic by the name that a record has before the transforms.
+   */
+  public boolean canBeLookedUp() {
+    return !get(KafkaSettings.BOOTSTRAP_SERVERS).isEmpty()
+        && !new TransformChain(settings).renames();
+  }
+
+  /** The queues that the settings name, as {@code ${queue}} gives them. */
+  public List<String> queues() {
+    return settings.keySet().stream()
+        .filter(key -> key.matches("\\w+\\.queues|pulsar\\.topics"))
+        .flatMap(
+            key ->
+                list(key).stream()
+                    .filter(queue -> !queue.isEmpty())
+                    .map(
+                        queue ->
+                            // There a URL, an ARN or a namespace may come before the name.
+                            key.matches("(sqs|pulsar)\\..*")
+                                ? queue.replaceFirst("^[^$]*[/:]", "")
+                                : queue))
+        .toList();
+  }
+
+  /** Whether no record has a key, for certain. */
+  boolean areKeyless() {
+    return get("kafka.key").matches("(?i)(none)?") && !new TransformChain(settings).maySetKey();
+  }
+
+  /**
+   * Whether records may go to all partitions at once. Without a key they fill one after another.
+   */
+  boolean maySpread() {
+    return !areKeyless() || settings.containsKey(ProducerSettings.PREFIX + "partitioner.class");
+  }
+
+  /** Whether Connect creates those that are missing. */
+  public boolean areCreated() {
+    return !get(CREATION + "default.replication.factor").isEmpty();
+  }
+
+  /**
+   * The topics whose names are certain, as the routers leave them, each with the setting that names
+   * it.
+   *
+   * @param queues those of the source's queues that are known
+   */
+  public Map<String, String> named(Collection<String> queues) {
+    Map<String, String> topics = new TreeMap<>(ofQueue(QUEUE, false));
+    queues.forEach(queue -> topics.putAll(ofQueue(queue, false)));
+    return topics;
+  }
+
+  /** Whether the {@link #named} topics are all that the source writes. */
+  boolean areAllNamed(Collection<String> queues) {
+    // Another project's transform may choose any topic or partition.
+    return new TransformChain(settings)
+            .steps().stream().noneMatch(step -> step.name().contains("."))
+        && (queues.isEmpty() ? Stream.of(QUEUE) : queues.stream())
+            .map(queue -> ofQueue(queue, false))
+            .allMatch(
+                topics ->
+                    topics.containsValue(TARGET)
+                        && (!takePoison() || topics.containsValue(DEAD_LETTERS)));
+  }
+
+  /** The {@link #named} topics without those of ordinary records. */
+  public Set<String> deadLetters(Collection<String> queues) {
+    return withoutTarget(named(queues));
+  }
+
+  /**
+   * The names that its dead-letter topics can have, with variables such as {@code ${timestamp}}.
+   * They are complete only if {@link #followsAllRouters}.
+   */
+  public Set<String> deadLetterTemplates(Collection<String> queues) {
+    String topic = get(TARGET).isEmpty() ? TOPIC : get(TARGET);
+    Set<String> templates = new TreeSet<>(deadLetters(queues));
+    templates.add(template(DEAD_LETTERS, topic));
+    for (Step step : new TransformChain(settings).steps()) {
+      if (step.makesDeadLetters()) {
+        templates.add(template(step.prefix() + "route.topic", topic));
+      }
+      String format = step.get("topic.format", "${topic}-${timestamp}");
+      if (step.name().equals("TimestampRouter") && format.contains(TOPIC)) {
+        templates.addAll(templates.stream().map(name -> format.replace(TOPIC, name)).toList());
+      }
+      topic = step.mayRoute() ? TOPIC : topic;
+    }
+    return templates;
+  }
+
+  /** Whether it is known what each router makes of a dead letter's topic. */
+  public boolean followsAllRouters(Collection<String> queues) {
+    return named(List.of()).containsValue(TARGET)
+        || (!queues.isEmpty()
+            && queues.stream().allMatch(queue -> ofQueue(queue, false).containsValue(TARGET)))
+        || new TransformChain(settings)
+            .steps().stream()
+                .filter(Step::mayRoute)
+                .allMatch(step -> step.name().matches("TimestampRouter|RouteByUrn"));
+  }
+
+  private String template(String setting, String topic) {
+    return settings
+        .getOrDefault(setting, TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC)
+        .strip()
+        .replace(TOPIC, topic);
+  }
+
+  private static Set<String> withoutTarget(Map<String, String> topics) {
+    topics.values().removeIf(TARGET::equals);
+    return topics.keySet();
+  }
+
+  /**
+   * @param dated whether to follow a TimestampRouter too, as for a record of 1970
+   */
+  private Map<String, String> ofQueue(String name, boolean dated) {
+    boolean sanitized =
+        get("kafka.topic.sanitize").equalsIgnoreCase("true") && !name.matches(".*(\\*|\\$\\{).*");
+    String queue = sanitized ? TopicTemplate.legalized(name) : name;
+    String topic = get(TARGET).replace(QUEUE, queue);
+    Map<String, String> topics = new TreeMap<>();
+    if (takePoison()) {
+      boolean chosenByMessage = topic.matches(".*\\$\\{[^:}]*}.*");
+      add(topics, DEAD_LETTERS, chosenByMessage ? queue : topic, queue);
+    }
+    for (Step step : new TransformChain(settings).steps()) {
+      if (step.makesDeadLetters()) {
+        add(topics, step.prefix() + "route.topic", topic, queue);
+      }
+      boolean known =
+          step.alwaysRuns("RegexRouter") || (dated && step.alwaysRuns("TimestampRouter"));
+      if (step.name().equals("RouteByUrn")) {
+        topic = TOPIC;
+      } else if (known && TopicTemplate.isLegal(topic)) {
+        try {
+          topic = step.renamed(topic, 0).orElse(topic);
+          topics = renamed(topics, step, topic);
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+          // The router's expression is a placeholder, or a mistake that Connect reports.
+          return new TreeMap<>();
+        }
+      } else if (step.mayRoute()) {
+        topic = TOPIC;
+        topics.clear();
+      }
+    }
+    if (TopicTemplate.isLegal(topic)) {
+      topics.put(topic, TARGET);
+    }
+    return topics;
+  }
+
+  private void add(Map<String, String> letters, String setting, String topic, String queue) {
+    String name = template(setting, topic).replace(QUEUE, queue);
+    if (!topic.isEmpty() && TopicTemplate.isLegal(name)) {
+      letters.putIfAbsent(name, setting);
+    }
+  }
+
+  /** A source lets no router give a dead letter the topic of ordinary records. */
+  private static Map<String, String> renamed(
+      Map<String, String> letters, Step router, String ordinary) {
+    Map<String, String> renamed = new TreeMap<>();
+    letters.forEach(
+        (name, setting) ->
+            renamed.put(
+                router.renamed(name, 0).filter(next -> !next.equals(ordinary)).orElse(name),
+                setting));
+    return renamed;
+  }
+
+  /** Whether Connect would create the topic compacted. */
+  public boolean isCreatedCompacted(String topic) {
+    return createdWith(topic, "cleanup.policy").contains("compact");
+  }
+
+  /**
+   * A dead-letter topic, as the routers would name it at the epoch, that Connect would create
+   * compacted. Only for topics that are not among the {@link #named} ones, such as those of a
+   * TimestampRouter.
+   */
+  Optional<String> compactedBehindRouters() {
+    Set<String> certain = deadLetters(List.of("QUEUE"));
+    return withoutTarget(ofQueue("QUEUE", true)).stream()
+        .filter(topic -> !certain.contains(topic) && isCreatedCompacted(topic))
+        .findFirst();
+  }
+
+  /** The size limit with which Connect would create the topic; the largest int without one. */
+  public int createdMaxBytes(String topic) {
+    String bytes = createdWith(topic, "max.message.bytes");
+    return bytes.matches("\\d{1,9}") ? Integer.parseInt(bytes) : Integer.MAX_VALUE;
+  }
+
+  /** A setting with which Connect would create the topic; empty if the brokers' default applies. */
+  String createdWith(String topic, String key) {
+    String group =
+        list(CREATION + "groups").stream()
+            .filter(
+                name ->
+                    !name.equals("default")
+                        && matches(topic, name + ".include")
+                        && !matches(topic, name + ".exclude"))
+            .findFirst()
+            .orElse("default");
+    String value = get(CREATION + group + "." + key);
+    // A group inherits the partitions, but no topic setting.
+    return value.isEmpty() && key.equals("partitions") ? get(CREATION + "default." + key) : value;
+  }
+
+  private boolean matches(String topic, String key) {
+    try {
+      return list(CREATION + key).stream().anyMatch(topic::matches);
+    } catch (PatternSyntaxException e) {
+      // A placeholder, or a mistake that Connect reports.
+      return false;
+    }
+  }
+
+  private List<String> list(String key) {
+    return Stream.of(get(key).split(",", -1)).map(String::strip).toList();
+  }
+
+  private String get(String key) {
+    return settings.getOrDefault(key, "").strip();
+  }
+}

@@ -1,0 +1,88 @@
+package com.babelqueue.connect.broker.rules;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The settings of a topic that limit a producer's batches. A missing topic has those with which it
+ * would be created. A number that is unknown is the largest int.
+ *
+ * @param codec its {@code compression.type}; empty if unknown
+ * @param partitions of an existing topic, looked up only if the source may write several at once
+ */
+@NullMarked
+public record TopicLimits(
+    String topic, boolean exists, int maxBytes, int segmentBytes, String codec, int partitions) {
+  static final int UNKNOWN = Integer.MAX_VALUE;
+
+  /** Of these topics of a source, in alphabetical order. */
+  public static List<TopicLimits> read(
+      KafkaAdmin kafka, Map<String, String> source, Collection<String> topics)
+      throws BrokerException, InterruptedException {
+    Map<String, Map<String, String>> existing = kafka.topicSettings(topics);
+    Map<String, String> defaults =
+        existing.keySet().containsAll(topics) ? Map.of() : kafka.brokerSettings();
+    SourceTopics creation = new SourceTopics(source);
+    var descriptions = kafka.describe(creation.maySpread() ? existing.keySet() : Set.of());
+    List<TopicLimits> limits = new ArrayList<>();
+    for (String topic : new TreeSet<>(topics)) {
+      Map<String, String> own = existing.get(topic);
+      BinaryOperator<String> setting =
+          (key, brokerKey) -> {
+            if (own != null) {
+              return own.getOrDefault(key, "");
+            }
+            String given = creation.createdWith(topic, key);
+            return given.matches("(-1)?") ? defaults.getOrDefault(brokerKey, "") : given;
+          };
+      var description = descriptions.get(topic);
+      limits.add(
+          new TopicLimits(
+              topic,
+              own != null,
+              number(setting.apply("max.message.bytes", "message.max.bytes")),
+              number(setting.apply("segment.bytes", "log.segment.bytes")),
+              setting.apply("compression.type", "compression.type"),
+              description == null
+                  ? number(setting.apply("partitions", "num.partitions"))
+                  : partitions(description)));
+    }
+    return limits;
+  }
+
+  private static int partitions(KafkaAdmin.Response<TopicDescription> description)
+      throws BrokerException, InterruptedException {
+    try {
+      return description.get().partitions().size();
+    } catch (BrokerException e) {
+      if (e.isRetriable()) {
+        throw e;
+      }
+      return UNKNOWN;
+    }
+  }
+
+  private static int number(String text) {
+    return text.matches("[1-9]\\d{0,9}")
+        ? (int) Math.min(Long.parseLong(text), UNKNOWN - 1)
+        : UNKNOWN;
+  }
+
+  /**
+   * Whether Kafka stores a batch of this codec as it is. Otherwise the limit applies after Kafka
+   * has recompressed it. A compressed batch can also exceed the producer's estimate, and the
+   * producer splits one above {@code max.message.bytes}, but not one above {@code segment.bytes}.
+   */
+  boolean keeps(String compression) {
+    return (codec.equals("producer") || codec.equals(compression)) && segmentBytes >= maxBytes;
+  }
+}

@@ -1,0 +1,103 @@
+package com.babelqueue.connect.broker.rules;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.kafka.TopicState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/** Asks Kafka who reads a topic, and so who would get a record that returns to it. Stateless. */
+public final class TopicReaders {
+  private TopicReaders() {}
+
+  /** The topics that a group's members are assigned now. */
+  public static Set<String> topicsOf(KafkaAdmin kafka, String group)
+      throws BrokerException, InterruptedException {
+    return kafka.members(group).stream()
+        .flatMap(member -> member.assignment().topicPartitions().stream())
+        .map(TopicPartition::topic)
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * The groups in which a sink's tasks run now, among those that this user may see. Connect puts
+   * the connector's name into their client ids, whatever the group.
+   */
+  public static Set<String> groupsOf(KafkaAdmin kafka, String connector)
+      throws BrokerException, InterruptedException {
+    Predicate<String> isTask =
+        Pattern.compile(Pattern.quote("connector-consumer-" + connector) + "-\\d+")
+            .asMatchPredicate();
+
+    Set<String> found = new TreeSet<>();
+    for (var group : kafka.members(kafka.groups()).entrySet()) {
+      try {
+        if (group.getValue().get().stream().anyMatch(member -> isTask.test(member.clientId()))) {
+          found.add(group.getKey());
+        }
+      } catch (BrokerException e) {
+        if (e.isRetriable()) {
+          throw e;
+        }
+      }
+    }
+    return found;
+  }
+
+  /**
+   * What a sink's retry or redrive does to others when it returns to a topic, and the remedy.
+   *
+   * @param own the groups that it is meant for
+   * @return empty if it does nothing, as far as this user may see
+   */
+  public static Optional<String> warning(KafkaAdmin kafka, String topic, Set<String> own)
+      throws BrokerException, InterruptedException {
+    List<String> effects = new ArrayList<>();
+    Set<String> others = groups(kafka, topic);
+    others.removeAll(own);
+    if (!others.isEmpty()) {
+      effects.add(
+          "is also read by the consumer groups "
+              + String.join(", ", others)
+              + ", which get a returned record again unless they are BabelQueue sinks");
+    }
+    if (kafka.facts(topic).state() == TopicState.COMPACTED) {
+      effects.add(
+          "is compacted, so a returned record replaces the newer value of its key and reaches every sink");
+    }
+    return effects.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Topic %1$s %2$s. Create %1$s%3$sNAME and add it to the sink's topics; see docs/dead-letters.md"
+                .formatted(topic, String.join(", and ", effects), ReturnAddress.INFIX));
+  }
+
+  private static Set<String> groups(KafkaAdmin kafka, String topic)
+      throws BrokerException, InterruptedException {
+    Set<String> readers = new TreeSet<>();
+    for (var offsets : kafka.committed(kafka.groups()).entrySet()) {
+      String group = offsets.getKey();
+      try {
+        Set<TopicPartition> committed = offsets.getValue().get().keySet();
+        if (committed.isEmpty()
+            ? topicsOf(kafka, group).contains(topic)
+            : committed.stream().anyMatch(partition -> partition.topic().equals(topic))) {
+          readers.add(group);
+        }
+      } catch (BrokerException e) {
+        if (e.isRetriable()) {
+          throw e;
+        }
+      }
+    }
+    return readers;
+  }
+}

@@ -1,0 +1,320 @@
+package com.babelqueue.connect.broker.rules;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
+import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.kafka.RetryTopic;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.kafka.TopicFacts;
+import com.babelqueue.connect.broker.kafka.TopicFacts.Lookup;
+import com.babelqueue.connect.broker.kafka.TopicState;
+import com.babelqueue.connect.config.NearestName;
+import com.babelqueue.connect.config.TopicTemplate;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a connector needs of its topics. Validation refuses by these rules, a starting connector
+ * logs them, and the command line prints them. Each brings its own {@link Lookup}, since each may
+ * see other things. Immutable.
+ */
+public final class TopicRules {
+  private static final String TOPICS = "topics";
+  private static final String TIERS = "retry.tiers";
+  private static final String MAX_RECORD_BYTES = "max.record.bytes";
+  private static final int DEFAULT_MAX_RECORD_BYTES = 1_048_576;
+
+  /** Who refuses a connector for a finding. */
+  public enum Severity {
+    /** Nobody: the connector may work. */
+    WARNING,
+    /** The command line. A worker must accept what ran before. */
+    PROBLEM,
+    /** A worker's validation too. */
+    REFUSAL
+  }
+
+  /**
+   * What is wrong with a topic.
+   *
+   * @param remedy a sentence; empty where the message has it
+   */
+  public record Finding(String setting, String message, String remedy, Severity severity) {
+    public String line() {
+      return remedy.isEmpty() ? message : message + ". " + remedy;
+    }
+  }
+
+  /**
+   * @param severity if the topic takes no record at all
+   */
+  private record Written(String topic, String setting, Severity severity) {}
+
+  private final Map<String, String> settings;
+  private final List<Written> written;
+
+  /** Null for a sink. */
+  private final @Nullable SourceTopics source;
+
+  private TopicRules(
+      Map<String, String> settings, List<Written> written, @Nullable SourceTopics source) {
+    this.settings = settings;
+    this.written = written.stream().distinct().toList();
+    this.source = source;
+  }
+
+  /**
+   * For the topics of a source's records and dead letters.
+   *
+   * @param queues those that are known. One queue's topic is only warned of, since others may work.
+   */
+  public static TopicRules ofSource(Map<String, String> settings, Collection<String> queues) {
+    SourceTopics source = new SourceTopics(settings);
+    Map<String, String> fixed =
+        new TransformChain(settings).mayRoute() ? Map.of() : source.named(List.of());
+    Severity ofFixed =
+        fixed.containsValue(SourceTopics.TARGET) ? Severity.REFUSAL : Severity.PROBLEM;
+    List<Written> written = new ArrayList<>();
+    source
+        .named(queues)
+        .forEach(
+            (topic, setting) -> {
+              boolean needed = fixed.containsKey(topic) && !setting.startsWith("transforms.");
+              written.add(new Written(topic, setting, needed ? ofFixed : Severity.WARNING));
+            });
+    return new TopicRules(settings, written, source);
+  }
+
+  /** For the dead-letter and retry topics of a sink that reads these topics. */
+  public static TopicRules ofSink(Map<String, String> settings, Collection<String> read) {
+    return new TopicRules(
+        settings, read.stream().flatMap(topic -> besides(settings, topic).stream()).toList(), null);
+  }
+
+  /** For the topics to which a re-injector returns retries. */
+  public static TopicRules ofReinjector(Map<String, String> settings, Collection<String> work) {
+    return new TopicRules(
+        settings,
+        work.stream().map(topic -> new Written(topic, TOPICS, Severity.PROBLEM)).toList(),
+        null);
+  }
+
+  private static List<Written> besides(Map<String, String> sink, String topic) {
+    List<Written> written = new ArrayList<>();
+    if (!list(sink, KafkaSettings.BOOTSTRAP_SERVERS).isEmpty()
+        && ConverterCheck.firstDecoding(sink).isEmpty()) {
+      String work = RetryTopic.workTopicOf(topic);
+      String template =
+          sink.getOrDefault(SourceTopics.DEAD_LETTERS, TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC)
+              .strip();
+      String usual = template.replace("${topic}", work);
+      // A sink never writes a dead letter to the topic that it came from.
+      String letters = usual.equals(topic) ? template.replace("${topic}", topic) : usual;
+      written.add(new Written(letters, SourceTopics.DEAD_LETTERS, Severity.REFUSAL));
+      for (int tier = 1; tier <= list(sink, TIERS).size(); tier++) {
+        written.add(new Written(new RetryTopic(work, tier).name(), TIERS, Severity.PROBLEM));
+      }
+    }
+    return written;
+  }
+
+  /** The topics that the connector writes. */
+  public List<String> topics() {
+    return written.stream().map(Written::topic).toList();
+  }
+
+  /** All that is wrong with them. */
+  public List<Finding> findings(Lookup kafka) throws BrokerException, InterruptedException {
+    return atLeast(Severity.WARNING, kafka);
+  }
+
+  /**
+   * Applies the rules in a worker's validation, with the problems if the command line has asked for
+   * it.
+   *
+   * @throws BrokerException naming the setting of the first finding
+   */
+  public void validate(Lookup kafka) throws BrokerException, InterruptedException {
+    List<Finding> found =
+        atLeast(
+            settings.containsKey(KafkaSettings.CHECK_TOPICS) ? Severity.PROBLEM : Severity.REFUSAL,
+            kafka);
+    if (!found.isEmpty()) {
+      throw BrokerException.misconfigured(found.get(0).setting(), found.get(0).line(), null);
+    }
+  }
+
+  private List<Finding> atLeast(Severity least, Lookup kafka)
+      throws BrokerException, InterruptedException {
+    List<Finding> found = new ArrayList<>();
+    for (Written one : written) {
+      if (one.severity().compareTo(least) >= 0) {
+        TopicFacts facts = kafka.of(one.topic());
+        unwritable(one, facts.state()).ifPresent(found::add);
+        if (source != null) {
+          compacted(source, one, facts).ifPresent(found::add);
+          tooSmall(source, one, facts).ifPresent(found::add);
+        }
+      }
+    }
+    found.removeIf(finding -> finding.severity().compareTo(least) < 0);
+    return found;
+  }
+
+  private Optional<Finding> unwritable(Written one, TopicState state) {
+    // Workers have always accepted a sink that may not write its dead letters.
+    Severity severity =
+        source == null && state != TopicState.MISSING ? Severity.PROBLEM : one.severity();
+    BiFunction<String, String, Optional<Finding>> finding =
+        (message, remedy) -> Optional.of(new Finding(one.setting(), message, remedy, severity));
+    return switch (state) {
+      case MISSING ->
+          finding.apply(
+              "Kafka has no topic "
+                  + one.topic()
+                  + ", so the first record for it can hold up all others",
+              source == null
+                  ? "Create it."
+                  : "Create it, or set topic.creation.default.partitions and topic.creation.default.replication.factor.");
+      case ILLEGAL ->
+          finding.apply("Kafka refuses the name of topic " + one.topic(), "Choose another.");
+      case FORBIDDEN ->
+          finding.apply(
+              "The user of kafka.client.* may not write topic " + one.topic(),
+              "Grant Write on it, and create it if it is missing.");
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<Finding> compacted(SourceTopics source, Written one, TopicFacts facts) {
+    boolean created = source.isCreatedCompacted(one.topic());
+    if (facts.exists() ? facts.state() != TopicState.COMPACTED : !created) {
+      return Optional.empty();
+    }
+    String fact = subject(one, facts) + " is compacted, so it ";
+    if (one.setting().equals(SourceTopics.TARGET)) {
+      Severity severity = facts.exists() ? one.severity() : Severity.WARNING;
+      return source.areKeyless()
+          ? Optional.of(
+              new Finding(
+                  "kafka.key", fact + "refuses records without a key", "Set kafka.key.", severity))
+          : Optional.empty();
+    }
+    return Optional.of(
+        warning(
+            one.setting(),
+            fact
+                + "keeps only the last dead letter of each key"
+                + (created || source.canBeLookedUp() ? "" : ", and refuses those without a key"),
+            "Give it cleanup.policy=delete."));
+  }
+
+  private Optional<Finding> tooSmall(SourceTopics source, Written one, TopicFacts facts) {
+    int largest = number(MAX_RECORD_BYTES, DEFAULT_MAX_RECORD_BYTES);
+    int created = source.createdMaxBytes(one.topic());
+    int limit = facts.exists() ? facts.maxBytes() : created;
+    boolean ofLetters = !one.setting().equals(SourceTopics.TARGET);
+    // A task splits a dead letter by any limit that it knows.
+    if (limit >= largest || (ofLetters && (created <= limit || source.canBeLookedUp()))) {
+      return Optional.empty();
+    }
+    String outcome =
+        !ConverterCheck.toleratesErrors(settings)
+            ? "fails the task"
+            : ofLetters ? "stays on its queue" : "holds up its queue";
+    return Optional.of(
+        warning(
+            MAX_RECORD_BYTES,
+            "%s takes %d bytes, so a message between that and %d %s"
+                .formatted(subject(one, facts), limit, largest, outcome),
+            "Set %s=%d, or raise the topic's max.message.bytes."
+                .formatted(MAX_RECORD_BYTES, limit)));
+  }
+
+  private int number(String key, int otherwise) {
+    String text = settings.getOrDefault(key, "").strip();
+    return text.matches("\\d{1,9}") ? Integer.parseInt(text) : otherwise;
+  }
+
+  private static String subject(Written one, TopicFacts facts) {
+    return "Topic " + one.topic() + (facts.exists() ? "" : ", if Connect creates it,");
+  }
+
+  /** What the retries and dead letters of a topic that a sink reads would run into. */
+  public static List<Finding> ofInput(Map<String, String> sink, String topic, KafkaAdmin kafka)
+      throws BrokerException, InterruptedException {
+    List<Finding> found = new ArrayList<>();
+    ReturnAddress back = ReturnAddress.of(topic, list(sink, TOPICS), ReturnAddress.groupOf(sink));
+    if (!list(sink, TIERS).isEmpty() && !back.topic().contains(ReturnAddress.INFIX)) {
+      TopicReaders.warning(kafka, topic, Set.of(back.group()))
+          .ifPresent(text -> found.add(warning(TIERS, text, "")));
+    }
+    TopicFacts input = kafka.facts(topic);
+    for (var side : kafka.facts(ofSink(sink, List.of(topic)).topics()).entrySet()) {
+      int limit = side.getValue().maxBytes();
+      if (input.hasKnownLimit() && limit < input.maxBytes()) {
+        found.add(
+            warning(
+                TOPICS,
+                "Topic %s takes %d bytes, but a record of %s may have %d"
+                    .formatted(side.getKey(), limit, topic, input.maxBytes()),
+                "Raise max.message.bytes of " + side.getKey() + "."));
+      }
+    }
+    return found;
+  }
+
+  /**
+   * For a topic that a sink names and Kafka lacks.
+   *
+   * @param others the existing topics that the sink does not name
+   */
+  public static Finding ofMissingInput(String topic, Set<String> others) {
+    return new Finding(
+        TOPICS,
+        "Kafka has no topic " + topic,
+        misspelt(topic, others).orElse("Create it, or correct topics."),
+        Severity.PROBLEM);
+  }
+
+  /** The question to ask if a name looks like a typing mistake for one of these. */
+  public static Optional<String> misspelt(String topic, Set<String> others) {
+    return Optional.ofNullable(NearestName.of(topic, others))
+        .filter(
+            nearest -> !topic.contains(ReturnAddress.INFIX) && NearestName.isTypoOf(topic, nearest))
+        // Topics are often numbered.
+        .filter(nearest -> !topic.replaceAll("\\d", "").equals(nearest.replaceAll("\\d", "")))
+        .map(nearest -> "Did you mean " + nearest + "?");
+  }
+
+  /** The warnings for the topics to which a redrive would write records without a key. */
+  public static List<String> ofKeylessRedrive(Set<String> targets, KafkaAdmin kafka)
+      throws BrokerException, InterruptedException {
+    return kafka.facts(targets).entrySet().stream()
+        .filter(topic -> topic.getValue().state() == TopicState.COMPACTED)
+        .map(
+            topic ->
+                "Topic "
+                    + topic.getKey()
+                    + " is compacted, so the redrive would stop at the first dead letter without a key. Leave those out with a filter, or send them to another topic.")
+        .toList();
+  }
+
+  private static Finding warning(String setting, String message, String remedy) {
+    return new Finding(setting, message, remedy, Severity.WARNING);
+  }
+
+  private static List<String> list(Map<String, String> settings, String key) {
+    return Stream.of(settings.getOrDefault(key, "").split(",", -1))
+        .map(String::strip)
+        .filter(entry -> !entry.isEmpty())
+        .toList();
+  }
+}

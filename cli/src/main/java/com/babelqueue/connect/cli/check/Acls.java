@@ -1,0 +1,245 @@
+package com.babelqueue.connect.cli.check;
+
+import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.kafka.RetryTopic;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.rules.SourceTopics;
+import com.babelqueue.connect.broker.rules.TopicRules;
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.sink.reinject.redrive.Recipients;
+import com.babelqueue.connect.sink.reinject.redrive.RedriveTarget;
+import com.babelqueue.connect.sink.reinject.redrive.TopicLedger;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The Kafka ACLs that one connector needs, as docs/permissions.md lists them. */
+final class Acls {
+  private static final Pattern USER = Pattern.compile("\\busername\\s*=\\s*\"([^\"$]+)\"");
+  private static final String TOPIC = "--topic";
+  private static final String GROUP = "--group";
+  private static final String CONFIGS = "DescribeConfigs";
+  private static final String QUEUE = "${queue}";
+
+  /** A config provider's or a deployment's variable. It has one value, which the file lacks. */
+  private static final Pattern PLACEHOLDER =
+      Pattern.compile("\\$\\{([^}]*:[^}]*|[A-Z][A-Z\\d_]*)}");
+
+  private final ConnectorState connector;
+  private final Set<List<String>> grants = new LinkedHashSet<>();
+  private final Set<String> notes = new LinkedHashSet<>();
+
+  Acls(ConnectorState connector) {
+    this.connector = connector;
+    if (!connector.isOurs()) {
+      notes.add("Only the needs of BabelQueue's connectors are known.");
+    } else if (connector.isSource()) {
+      ofSource();
+    } else {
+      ofSink();
+    }
+  }
+
+  /** The arguments of one call of {@code kafka-acls} each. */
+  List<List<String>> grants() {
+    return List.copyOf(grants);
+  }
+
+  /** What cannot be told from the file. */
+  List<String> notes() {
+    return new ArrayList<>(notes);
+  }
+
+  /** Arguments as a shell takes them. */
+  static String quoted(List<String> arguments) {
+    return arguments.stream()
+        .map(word -> word.matches("[\\w.:=@/-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+        .collect(Collectors.joining(" "));
+  }
+
+  private void ofSource() {
+    String producer = user("producer.override.", "WORKER");
+    Set<String> topics = new LinkedHashSet<>(connector.list("kafka.topic.allowed"));
+    List<String> queues = connector.queues();
+    (queues.isEmpty() ? List.of(QUEUE) : queues).forEach(queue -> topics.addAll(topicsOf(queue)));
+    connector
+        .list("transforms")
+        .forEach(alias -> topics.addAll(connector.list("transforms." + alias + ".topics.allowed")));
+    for (String name : topics) {
+      allow(producer, TOPIC, name, "Write");
+      if (connector.createsTopics()) {
+        allow(user("admin.override.", "WORKER"), TOPIC, name, "Create", "Describe");
+      }
+      if (connector.hasOwnClients()) {
+        // The source asks whether this user could write, and what the topic takes.
+        allow(ownUser(), TOPIC, name, "Write", CONFIGS);
+        if (connector.createsTopics()) {
+          allow(ownUser(), TOPIC, name, "Create");
+        }
+      }
+    }
+    if (connector.mayRoute()) {
+      notes.add("A transform may choose other topics. Grant the same on those.");
+    }
+    if (connector.setting("exactly.once.support").equalsIgnoreCase("required")) {
+      notes.add(
+          "Exactly-once also needs the worker's offsets topic, and the transactional ids that begin"
+              + " with its group.id. See Kafka's documentation of Connect.");
+    }
+  }
+
+  /** With a template in place of each name that is not certain. */
+  private List<String> topicsOf(String queue) {
+    Map<String, String> named = new SourceTopics(connector.config()).named(List.of(queue));
+    List<String> topics = new ArrayList<>(named.keySet());
+    String name = queue.matches("[\\w.*-]+") || PLACEHOLDER.matcher(queue).find() ? queue : QUEUE;
+    String topic = connector.setting(SourceTopics.TARGET).replace(QUEUE, name);
+    if (!named.containsValue(SourceTopics.TARGET)
+        && connector.list("kafka.topic.allowed").isEmpty()) {
+      topics.add(topic.isEmpty() ? QUEUE : topic);
+    }
+    if (!named.containsValue(SourceTopics.DEAD_LETTERS) && connector.writesDeadLetters()) {
+      boolean chosenByMessage =
+          topic.isEmpty()
+              || PLACEHOLDER.matcher(topic).replaceAll("").replace(QUEUE, "").contains("${");
+      topics.add(connector.deadLetterTopic(chosenByMessage ? name : topic).replace(QUEUE, name));
+    }
+    return topics;
+  }
+
+  private void ofSink() {
+    String consumer = user("consumer.override.", "WORKER");
+    List<String> topics = new ArrayList<>(connector.list("topics"));
+    if (topics.isEmpty()) {
+      topics.add(nameOrPrefix(connector.setting("topics.regex")));
+    }
+    topics.forEach(topic -> allow(consumer, TOPIC, topic, "Read"));
+    allow(consumer, GROUP, connector.group(), "Read");
+    String errors = connector.setting("errors.deadletterqueue.topic.name");
+    if (!errors.isEmpty()) {
+      allow(user("producer.override.", "WORKER"), TOPIC, errors, "Write");
+      allow(user("admin.override.", "WORKER"), TOPIC, errors, "Create", "Describe");
+    }
+    if (connector.isReinjector()) {
+      topics.forEach(this::ofReinjector);
+      connector.list("work.topics").forEach(this::returnTo);
+    } else if (connector.hasOwnClients()) {
+      ofOwnClients(topics);
+    }
+  }
+
+  /** What all matches of a regular expression begin with, and a wildcard unless that is all. */
+  private static String nameOrPrefix(String regex) {
+    if (PLACEHOLDER.matcher(regex).find()) {
+      return regex;
+    }
+    String text = regex.replace("\\.", "\0");
+    Matcher start = Pattern.compile("\\^?((?:[\\w\0-](?![?*{]))+)\\$?").matcher(text);
+    if (text.contains("|") || !start.lookingAt()) {
+      return "*";
+    }
+    return start.group(1).replace('\0', '.') + (start.end() == text.length() ? "" : "*");
+  }
+
+  private void ofOwnClients(List<String> topics) {
+    List<String> all = new ArrayList<>(topics);
+    all.addAll(connector.list("work.topics"));
+    TopicRules.ofSink(connector.config(), all)
+        .topics()
+        .forEach(side -> allow(ownUser(), TOPIC, side, "Write"));
+    if (!connector.list("retry.tiers").isEmpty()) {
+      all.forEach(topic -> allow(ownUser(), TOPIC, RetryTopic.workTopicOf(topic), CONFIGS));
+    }
+    if (!connector.setting("delivery.guarantee").matches("(?i)(at-least-once)?")) {
+      topics.forEach(topic -> allow(ownUser(), TOPIC, topic, "Describe"));
+      allow(ownUser(), GROUP, connector.group(), "Describe");
+    }
+  }
+
+  private void ofReinjector(String topic) {
+    String user = ownUser();
+    String target = connector.setting("redrive.topic");
+    String work = target.isEmpty() ? RetryTopic.workTopicOf(topic) : target;
+    if (!work.equals(topic) || topic.endsWith("*")) {
+      returnTo(work);
+    }
+    allow(user, TOPIC, topic, "Describe");
+    if (connector.isRedrive()) {
+      if (target.isEmpty() && work.endsWith(RedriveTarget.OF_SINK)) {
+        returnTo(work.substring(0, work.length() - RedriveTarget.OF_SINK.length()));
+      }
+      allow(user, TOPIC, TopicLedger.topicOf(topic), "Create", "Read", "Write");
+      allow(user, GROUP, connector.group(), "Describe");
+      String sink = connector.setting("redrive.sink");
+      if (!sink.equals(Recipients.ALL)) {
+        allow(user, GROUP, ReturnAddress.groupOf(sink.isEmpty() ? "*" : sink), "Describe");
+        notes.add("If a sink sets consumer.override.group.id, grant Describe on that group too.");
+      }
+    } else {
+      allow(user, TOPIC, topic, CONFIGS);
+      if (connector.createsRetryTopics()) {
+        allow(user, TOPIC, topic, "Create");
+      }
+    }
+  }
+
+  private void returnTo(String work) {
+    allow(ownUser(), TOPIC, work, "Write", CONFIGS);
+    if (!work.endsWith("*")) {
+      allow(ownUser(), TOPIC, work + ReturnAddress.INFIX + "*", "Write");
+    }
+  }
+
+  private String ownUser() {
+    return user(KafkaSettings.CLIENT_PREFIX, "CONNECTOR");
+  }
+
+  private String user(String prefix, String placeholder) {
+    String jaas = connector.setting(prefix + "sasl.jaas.config");
+    Matcher name = USER.matcher(jaas);
+    if (name.find()) {
+      return name.group(1);
+    }
+    boolean own = prefix.equals(KafkaSettings.CLIENT_PREFIX);
+    notes.add(
+        "Replace %s with the user of %s."
+            .formatted(placeholder, own || !jaas.isEmpty() ? prefix + "*" : "the worker"));
+    return placeholder;
+  }
+
+  /**
+   * @param name may have a wildcard or a variable, before which it is a prefix
+   */
+  private void allow(String user, String kind, String name, String... operations) {
+    String prefix = name.replaceFirst("(\\*|\\$\\{).*", "");
+    String resource = kind.equals(GROUP) ? "group" : "topic";
+    if (prefix.isEmpty() || PLACEHOLDER.matcher(name).find()) {
+      // A grant on every topic, or on those of every stage, is for a person to decide.
+      notes.add(
+          "Also grant %s to %s on the %ss that %s stands for."
+              .formatted(
+                  String.join(" and ", operations),
+                  user,
+                  resource,
+                  name.equals("*") ? "the pattern" : name));
+      return;
+    }
+    List<String> arguments = new ArrayList<>(List.of("--add", "--allow-principal", "User:" + user));
+    for (String operation : operations) {
+      arguments.addAll(List.of("--operation", operation));
+    }
+    arguments.addAll(List.of(kind, prefix));
+    if (!prefix.equals(name)) {
+      arguments.addAll(List.of("--resource-pattern-type", "prefixed"));
+      notes.add(
+          "The prefixed grant covers every %s that begins with '%s'. Narrow it if you know the names."
+              .formatted(resource, prefix));
+    }
+    grants.add(arguments);
+  }
+}

@@ -1,0 +1,121 @@
+package com.babelqueue.connect.cli.check;
+
+import com.babelqueue.connect.cli.connector.ConnectorFile;
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import java.util.Collections;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Where a connector's queue is, in a form that can be compared with another connector's. It holds
+ * no credentials, and a config provider's placeholder equals only itself.
+ *
+ * @param servers the broker's nodes; on AWS the region
+ * @param scope the virtual host, database or AWS account; empty if there is none, or it is unknown
+ */
+record QueueAddress(String broker, Set<String> servers, String scope, String name) {
+  private static final Pattern AWS_REGION =
+      Pattern.compile("(?:^arn:[\\w-]+:sqs:|\\bsqs(?:-fips)?\\.)([a-z]+(?:-[a-z]+)+-\\d)");
+  private static final Pattern AWS_ACCOUNT = Pattern.compile("[:/](\\d{12})[:/]");
+  private static final Pattern AZURE_ENDPOINT = Pattern.compile("(?i)Endpoint=([^;]+)");
+  private static final Pattern PATH = Pattern.compile("^[^/$]*/(.+)");
+
+  /** The prefix of the settings of one of our connectors, such as {@code sqs}. */
+  static String brokerOf(ConnectorState connector) {
+    return connector
+        .setting(ConnectorFile.CLASS)
+        .replaceAll(".*\\.|(Source|Sink)(Connector)?$", "")
+        .toLowerCase(Locale.ROOT);
+  }
+
+  static QueueAddress of(ConnectorState connector, String queue) {
+    String broker = brokerOf(connector);
+    String uri = connector.setting(broker + ".uri");
+    String path = find(PATH, location(uri));
+    return switch (broker) {
+      case "sqs" -> ofSqs(connector, queue);
+      case "rabbitmq" ->
+          new QueueAddress(
+              broker,
+              nodes(first(connector.setting("rabbitmq.addresses"), uri)),
+              first(
+                  connector.setting("rabbitmq.virtual.host"), path.replaceAll("(?i)%2F", "/"), "/"),
+              queue);
+      case "redis" ->
+          new QueueAddress(
+              broker,
+              nodes(first(connector.setting("redis.host.and.ports"), uri)),
+              connector.setting("redis.sentinel.master")
+                  + "/"
+                  + first(connector.setting("redis.database").replace("-1", ""), path, "0"),
+              queue);
+      case "servicebus" -> {
+        String text = connector.setting("servicebus.connection.string");
+        yield new QueueAddress(
+            broker,
+            nodes(
+                first(connector.setting("servicebus.namespace"), find(AZURE_ENDPOINT, text), text)),
+            "",
+            queue.toLowerCase(Locale.ROOT));
+      }
+      case "pulsar" ->
+          new QueueAddress(
+              broker,
+              nodes(connector.setting("pulsar.service.url")),
+              "",
+              queue.replaceFirst("^(persistent://)?(public/default/)?", ""));
+      default -> new QueueAddress(broker, nodes(uri), "", queue);
+    };
+  }
+
+  private static QueueAddress ofSqs(ConnectorState connector, String queue) {
+    String endpoint = first(connector.setting("sqs.endpoint"), queue.contains("://") ? queue : "");
+    return new QueueAddress(
+        "sqs",
+        nodes(
+            first(
+                find(AWS_REGION, endpoint),
+                endpoint,
+                find(AWS_REGION, queue),
+                connector.setting("sqs.region"))),
+        first(find(AWS_ACCOUNT, queue), find(AWS_ACCOUNT, connector.setting("sqs.role.arn"))),
+        queue.replaceFirst("^https?://.*/|^arn:.*:", ""));
+  }
+
+  boolean isOnBrokerOf(QueueAddress other) {
+    return broker.equals(other.broker)
+        && !Collections.disjoint(servers, other.servers)
+        && (scope.equals(other.scope) || scope.isEmpty() || other.scope.isEmpty());
+  }
+
+  /** Without paths, and without the ports that may as well be left out. */
+  private static Set<String> nodes(String address) {
+    String location = location(address);
+    if (location.contains("${")) {
+      return Set.of(location);
+    }
+    return Stream.of(location.toLowerCase(Locale.ROOT).split(",", -1))
+        .map(node -> node.strip().replaceFirst("[/)].*", ""))
+        .map(node -> node.replaceFirst(":(443|567[12]|6379|665[01])$", ""))
+        .map(node -> node.replaceFirst("^127\\.0\\.0\\.1\\b", "localhost"))
+        .collect(Collectors.toSet());
+  }
+
+  /** Without schemes, credentials and options. */
+  private static String location(String address) {
+    return address.replaceAll("failover:\\(?|[\\w+]+://([^?]*@)?|\\?[^,]*", "");
+  }
+
+  private static String first(String... values) {
+    return Stream.of(values).filter(value -> !value.isEmpty()).findFirst().orElse("");
+  }
+
+  private static String find(Pattern pattern, String text) {
+    Matcher found = pattern.matcher(text);
+    return found.find() ? found.group(1) : "";
+  }
+}

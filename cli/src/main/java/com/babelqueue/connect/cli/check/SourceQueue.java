@@ -1,0 +1,90 @@
+package com.babelqueue.connect.cli.check;
+
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.config.WildcardPattern;
+import java.util.List;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.Stream;
+
+/**
+ * A queue, or a pattern of queues, that one of our sources reads.
+ *
+ * @param setting the key that names it
+ */
+record SourceQueue(ConnectorState source, String setting, QueueAddress address) {
+  private static final String REGEX = "pulsar.topics.pattern";
+
+  static Stream<SourceQueue> allOf(ConnectorState source) {
+    String broker = QueueAddress.brokerOf(source);
+    boolean regex = !source.setting(REGEX).isEmpty();
+    String key = regex ? REGEX : broker + (broker.equals("pulsar") ? ".topics" : ".queues");
+    List<String> names = regex ? List.of(source.setting(key)) : source.list(key);
+    return names.stream().map(name -> new SourceQueue(source, key, QueueAddress.of(source, name)));
+  }
+
+  /**
+   * Whether it gets what a sink sends there, also through a topic of Service Bus or an address of
+   * Artemis.
+   */
+  boolean receives(QueueAddress destination) {
+    String parent =
+        switch (address.broker()) {
+          case "servicebus" -> address.name().replaceFirst("/subscriptions/[^/]+$", "");
+          case "artemis" -> address.name().replaceFirst("::.*", "");
+          default -> address.name();
+        };
+    return address.isOnBrokerOf(destination)
+        && (matches(destination) || parent.equals(destination.name()));
+  }
+
+  /** Whether a message goes to only one of the two. */
+  boolean competesWith(SourceQueue other) {
+    String selector = source.setting("artemis.selector");
+    String otherSelector = other.source.setting("artemis.selector");
+    return address.isOnBrokerOf(other.address)
+        && (matches(other.address) || other.matches(address))
+        && subscription().equals(other.subscription())
+        && (selector.equals(otherSelector) || selector.isEmpty() || otherSelector.isEmpty());
+  }
+
+  /** The Kafka topic for the messages of a queue that it reads. */
+  String topicFor(QueueAddress queue) {
+    String name =
+        address.broker().equals("pulsar") ? queue.name().replaceFirst(".*/", "") : queueName(queue);
+    return source.setting(ConnectorState.TOPIC).replace("${queue}", name);
+  }
+
+  private boolean matches(QueueAddress queue) {
+    if (!setting.equals(REGEX)) {
+      return new WildcardPattern(queueName(address)).matches(queueName(queue));
+    }
+    try {
+      return queue.name().equals(address.name()) || queue.name().matches(address.name());
+    } catch (PatternSyntaxException e) {
+      // The worker's validation names this mistake.
+      return false;
+    }
+  }
+
+  private static String queueName(QueueAddress queue) {
+    return queue.broker().equals("artemis") ? queue.name().replaceFirst(".*::", "") : queue.name();
+  }
+
+  /** Readers that differ in this each get all messages. */
+  private String subscription() {
+    return switch (address.broker()) {
+      case "pulsar" -> settingOr("pulsar.subscription.name", "babelqueue");
+      case "artemis" -> source.setting("artemis.subscription");
+      case "rabbitmq" -> source.setting("rabbitmq.stream.offset").isEmpty() ? "" : source.name();
+      case "redis" ->
+          source.setting("redis.queue.type").equalsIgnoreCase("stream")
+              ? settingOr("redis.stream.group", source.name())
+              : "";
+      default -> "";
+    };
+  }
+
+  private String settingOr(String key, String fallback) {
+    return source.setting(key).isEmpty() ? fallback : source.setting(key);
+  }
+}

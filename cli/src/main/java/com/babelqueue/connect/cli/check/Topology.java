@@ -1,0 +1,150 @@
+package com.babelqueue.connect.cli.check;
+
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.connector.Problem;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Finds loops among our connectors, and sources that compete for a queue. It sees only what the
+ * settings name: no binding in a broker, and no destination that a message or a transform chooses.
+ * For one thread.
+ */
+final class Topology {
+  private final List<ConnectorState> sinks = new ArrayList<>();
+  private final List<SourceQueue> queues = new ArrayList<>();
+  private final Set<Hop> hops = new LinkedHashSet<>();
+
+  /** The way from one Kafka topic through a queue to another. */
+  private record Hop(String from, String sink, String queue, String source, String to) {
+    String text() {
+      return " -> %s -> queue %s -> %s -> topic %s".formatted(sink, queue, source, to);
+    }
+  }
+
+  /**
+   * @param planned each replaces the deployed connector of its name
+   */
+  Topology(Collection<ConnectorState> deployed, Collection<ConnectorState> planned) {
+    Map<String, ConnectorState> connectors = new TreeMap<>();
+    Stream.concat(deployed.stream(), planned.stream())
+        .forEach(one -> connectors.put(one.name(), one));
+    connectors
+        .values()
+        .removeIf(one -> !one.isOurs() || one.isReinjector() || one.state().equals("STOPPED"));
+    Set<String> topics = new TreeSet<>();
+    for (ConnectorState connector : connectors.values()) {
+      if (connector.isSource()) {
+        SourceQueue.allOf(connector).forEach(queues::add);
+      } else if (!connector.mayUseAnotherCluster()) {
+        sinks.add(connector);
+        topics.addAll(connector.list("topics"));
+      }
+    }
+    queues.forEach(queue -> topics.add(queue.topicFor(queue.address())));
+    sinks.forEach(sink -> addHops(sink, topics));
+    // A wildcard source makes topics that no setting names, and topics.regex may match them.
+    hops.forEach(hop -> topics.add(hop.to()));
+    sinks.forEach(sink -> addHops(sink, topics));
+  }
+
+  private void addHops(ConnectorState sink, Set<String> topics) {
+    String template = sink.setting(destinationKey(sink));
+    if (template.isEmpty() || (template.contains("${topic}") && sink.mayRoute())) {
+      return;
+    }
+    for (String topic : sink.topicsRead(topics)) {
+      QueueAddress destination = QueueAddress.of(sink, template.replace("${topic}", topic));
+      for (SourceQueue queue : queues) {
+        ConnectorState source = queue.source();
+        if (queue.receives(destination) && !source.mayRoute() && !source.mayUseAnotherCluster()) {
+          hops.add(
+              new Hop(
+                  topic,
+                  sink.name(),
+                  destination.name(),
+                  source.name(),
+                  queue.topicFor(destination)));
+        }
+      }
+    }
+  }
+
+  private static String destinationKey(ConnectorState sink) {
+    String broker = QueueAddress.brokerOf(sink);
+    return switch (broker) {
+      case "servicebus" -> "servicebus.entity";
+      case "pulsar" -> "pulsar.topic";
+      default -> broker + ".queue";
+    };
+  }
+
+  /** Warnings only, since a filter may end a loop, and a queue may be shared on purpose. */
+  List<Problem> warnings(ConnectorState connector) {
+    String name = connector.name();
+    List<Problem> warnings = new ArrayList<>();
+    loopThrough(name)
+        .ifPresent(
+            loop ->
+                warnings.add(
+                    Problem.warning(
+                        name,
+                        connector.isSource() ? ConnectorState.TOPIC : destinationKey(connector),
+                        "Messages would loop without end: " + loop,
+                        "Give one of these connectors another queue or topic.")));
+    queues.stream()
+        .filter(own -> own.source().name().equals(name))
+        .flatMap(this::competitors)
+        .forEach(warnings::add);
+    return warnings;
+  }
+
+  private Stream<Problem> competitors(SourceQueue own) {
+    String name = own.source().name();
+    return queues.stream()
+        .filter(other -> !other.source().name().equals(name) && own.competesWith(other))
+        .map(
+            other ->
+                Problem.warning(
+                    name,
+                    own.setting(),
+                    "The source %s also reads %s, so each gets only some of the messages"
+                        .formatted(other.source().name(), other.address().name()),
+                    "Delete one of them, or give each a queue or subscription of its own."));
+  }
+
+  Optional<String> loopThrough(String connector) {
+    return hops.stream()
+        .filter(hop -> hop.sink().equals(connector) || hop.source().equals(connector))
+        .flatMap(hop -> loopFrom(hop).stream())
+        .findFirst();
+  }
+
+  /** The shortest way back to where this hop starts. */
+  private Optional<String> loopFrom(Hop first) {
+    Map<String, String> ways =
+        new HashMap<>(Map.of(first.to(), "topic " + first.from() + first.text()));
+    Deque<String> open = new ArrayDeque<>(ways.keySet());
+    while (!open.isEmpty() && !ways.containsKey(first.from())) {
+      String topic = open.remove();
+      for (Hop hop : hops) {
+        if (hop.from().equals(topic) && !ways.containsKey(hop.to())) {
+          ways.put(hop.to(), ways.get(topic) + hop.text());
+          open.add(hop.to());
+        }
+      }
+    }
+    return Optional.ofNullable(ways.get(first.from()));
+  }
+}

@@ -1,0 +1,70 @@
+package com.babelqueue.connect.cli.connector;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.rules.ProducerSettings;
+import com.babelqueue.connect.cli.console.Secrets;
+import com.babelqueue.connect.cli.kafka.KafkaSession;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The {@link ProducerSettings} of a source, as {@code check} and {@code status} print them.
+ *
+ * @param settings empty unless they are much faster than the source's own
+ */
+public record ProducerTip(Map<String, String> settings, String remark) {
+  private static final String OWN_CLUSTER = ProducerSettings.PREFIX + "bootstrap.servers";
+
+  public static ProducerSettings withoutKafka(ConnectorState source) {
+    return ProducerSettings.unknown(
+        source.config(),
+        "the topics were not checked; give the worker's Kafka as --bootstrap-server");
+  }
+
+  public static ProducerSettings ruleFor(ConnectorState source, KafkaSession kafka)
+      throws InterruptedException {
+    String doubt;
+    if (source.mayUseAnotherCluster() && !source.setting(OWN_CLUSTER).equals(kafka.address())) {
+      doubt = OWN_CLUSTER + " may be another cluster; give the same address as --bootstrap-server";
+    } else {
+      try {
+        return ProducerSettings.read(source.config(), kafka.admin());
+      } catch (BrokerException e) {
+        doubt = "the topics were not checked. " + kafka.explain(e).replaceFirst("\\.$", "");
+      }
+    }
+    return ProducerSettings.unknown(source.config(), doubt);
+  }
+
+  public static ProducerTip of(ProducerSettings rule) {
+    if (rule.areMuchFaster()) {
+      return new ProducerTip(rule.overrides(), rule.assumptions());
+    }
+    return new ProducerTip(
+        Map.of(),
+        rule.doubt()
+            .map(doubt -> "Whether a larger batch is safe is unknown, since " + doubt + ".")
+            .orElse("Its topics allow no much larger batch. Add partitions or tasks."));
+  }
+
+  /** Ready to paste into such a file. */
+  public List<String> lines(ConnectorFile.Form form) {
+    String line =
+        switch (form) {
+          case JSON, UNNAMED_REQUEST -> "    \"%s\": \"%s\",";
+          case PROPERTIES -> "%s=%s";
+          case RESOURCE -> "    %s: \"%s\"";
+        };
+    return settings.entrySet().stream()
+        .map(one -> line.formatted(one.getKey(), one.getValue()))
+        .toList();
+  }
+
+  public ObjectNode json(Secrets secrets) {
+    ObjectNode result = JsonNodeFactory.instance.objectNode();
+    settings.forEach(result.putObject("settings")::put);
+    return result.put("remark", secrets.mask(remark));
+  }
+}

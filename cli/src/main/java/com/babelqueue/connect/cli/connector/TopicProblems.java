@@ -1,0 +1,157 @@
+package com.babelqueue.connect.cli.connector;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.RetryTopic;
+import com.babelqueue.connect.broker.kafka.TopicFacts;
+import com.babelqueue.connect.broker.kafka.TopicState;
+import com.babelqueue.connect.broker.rules.TopicRules;
+import com.babelqueue.connect.cli.kafka.KafkaSession;
+import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Applies the {@link TopicRules} to what the command line's user sees. It also knows the other
+ * connectors, and needs no {@code kafka.bootstrap.servers}. For one thread.
+ */
+public final class TopicProblems {
+
+  private final KafkaSession kafka;
+  private final Set<String> existing;
+  private final OffsetSnapshot topics;
+
+  /** Empty where this user may not read the brokers' settings. */
+  private final Optional<Boolean> brokersCreate;
+
+  /** The topics that the first record of a source will create. */
+  private final Set<String> coming = new HashSet<>();
+
+  /**
+   * @param topics has the {@link ConnectorState#namedTopics} of those that will be checked
+   * @param neighbours all connectors of the worker
+   */
+  public TopicProblems(
+      KafkaSession kafka,
+      Set<String> existing,
+      OffsetSnapshot topics,
+      Collection<ConnectorState> neighbours)
+      throws BrokerException, InterruptedException {
+    this.kafka = kafka;
+    this.existing = existing;
+    this.topics = topics;
+    this.brokersCreate = kafka.admin().createsTopics();
+    for (ConnectorState other : neighbours) {
+      if (other.isSource() && (other.createsTopics() || brokersCreate.orElse(false))) {
+        coming.addAll(other.namedTopics().keySet());
+      }
+    }
+  }
+
+  /** Named topics that are missing, or that look like a typing mistake. Asks Kafka nothing. */
+  public List<Problem> missing(ConnectorState connector)
+      throws BrokerException, InterruptedException {
+    Set<String> named = connector.namedTopics().keySet();
+    if (connector.isSource()) {
+      return ofSource(
+          connector,
+          topic ->
+              named.contains(topic) && staysMissing(connector, topic)
+                  ? TopicFacts.unseen(TopicState.MISSING)
+                  : TopicFacts.EXISTING);
+    }
+    List<Problem> problems = new ArrayList<>();
+    named.forEach(topic -> read(connector, topic).ifPresent(problems::add));
+    if (!connector.setting("topics.regex").isEmpty() && connector.topicsRead(existing).isEmpty()) {
+      problems.add(
+          Problem.warning(
+              connector.name(), "topics.regex", "No topic matches topics.regex", "Check it."));
+    }
+    return problems;
+  }
+
+  /** Also what the settings of the topics would refuse. */
+  public List<Problem> all(ConnectorState connector) throws BrokerException, InterruptedException {
+    if (connector.isSource()) {
+      return ofSource(connector, topic -> facts(connector, topic));
+    }
+    List<Problem> problems = missing(connector);
+    if (connector.isOurs() && !connector.isReinjector()) {
+      for (String topic : connector.topicsRead(existing)) {
+        TopicRules.ofInput(connector.config(), topic, kafka.admin())
+            .forEach(finding -> problems.add(problem(connector, finding, false)));
+      }
+    }
+    return problems;
+  }
+
+  /** The topics that {@link #all} needs in its snapshot. */
+  public static Collection<String> topicsOf(ConnectorState connector) {
+    return connector.isOurs() && connector.isSource()
+        ? rulesOf(connector).topics()
+        : connector.namedTopics().keySet();
+  }
+
+  private static TopicRules rulesOf(ConnectorState source) {
+    return TopicRules.ofSource(source.config(), source.queues());
+  }
+
+  private List<Problem> ofSource(ConnectorState source, TopicFacts.Lookup lookup)
+      throws BrokerException, InterruptedException {
+    if (!source.isOurs()) {
+      return List.of();
+    }
+    boolean mayExist = brokersCreate.isEmpty() || source.mayUseAnotherCluster();
+    return rulesOf(source).findings(lookup).stream()
+        .map(found -> problem(source, found, mayExist && !found.setting().equals("kafka.key")))
+        .toList();
+  }
+
+  private TopicFacts facts(ConnectorState source, String topic)
+      throws BrokerException, InterruptedException {
+    if (!existing.contains(topic)) {
+      return TopicFacts.unseen(
+          staysMissing(source, topic) ? TopicState.MISSING : TopicState.UNKNOWN);
+    }
+    return kafka.admin().facts(topic);
+  }
+
+  private boolean staysMissing(ConnectorState source, String topic) {
+    return topics.isMissing(topic) && !source.createsTopics() && !brokersCreate.orElse(false);
+  }
+
+  private Optional<Problem> read(ConnectorState sink, String topic) {
+    if (coming.contains(topic) || topics.isHidden(topic) || sink.createsRetryTopics()) {
+      return Optional.empty();
+    }
+    Set<String> others = new HashSet<>(existing);
+    others.removeAll(sink.namedTopics().keySet());
+    Optional<String> typo = TopicRules.misspelt(topic, others);
+    if (topics.isMissing(topic)) {
+      // Where the brokers create topics, the sink's consumer does.
+      boolean works =
+          sink.mayUseAnotherCluster() || (brokersCreate.orElse(false) && typo.isEmpty());
+      return Optional.of(problem(sink, TopicRules.ofMissingInput(topic, others), works));
+    }
+    // Retry and dead-letter topics resemble each other, and are often empty.
+    return RetryTopic.isParked(topic) || topics.written(Set.of(topic)) > 0
+        ? Optional.empty()
+        : typo.map(
+            question ->
+                Problem.warning(
+                    sink.name(), "topics", "Topic " + topic + " has never had a record", question));
+  }
+
+  public static Problem problem(
+      ConnectorState connector, TopicRules.Finding finding, boolean mayWork) {
+    return new Problem(
+        connector.name(),
+        finding.setting(),
+        finding.message(),
+        finding.remedy(),
+        mayWork || finding.severity() == TopicRules.Severity.WARNING);
+  }
+}

@@ -1,0 +1,370 @@
+package com.babelqueue.connect.cli.status;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.TaskReport;
+import com.babelqueue.connect.cli.connector.ConnectorFile;
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.connector.Problem;
+import com.babelqueue.connect.cli.connector.ProducerTip;
+import com.babelqueue.connect.cli.connector.TopicProblems;
+import com.babelqueue.connect.cli.console.CommandFailure;
+import com.babelqueue.connect.cli.kafka.DeadLetterBacklog;
+import com.babelqueue.connect.cli.kafka.KafkaSession;
+import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
+import com.babelqueue.connect.cli.worker.Worker;
+import com.babelqueue.connect.config.NearestName;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** What the worker and Kafka say about the connectors at one moment. For one thread. */
+public final class BridgeStatus {
+  /** The least time between the two snapshots of Kafka. */
+  private static final Duration WINDOW = Duration.ofSeconds(1);
+
+  private final List<ConnectorState> connectors;
+
+  /** With those that are not shown. */
+  private final Collection<ConnectorState> all;
+
+  private final Map<String, Long> lags = new HashMap<>();
+  private final Map<String, Long> ages = new HashMap<>();
+
+  /** The sinks with records in a partition that no task reads. */
+  private final Set<String> unread = new HashSet<>();
+
+  /** The sources whose topics the worker does not track. */
+  private final Set<String> untracked = new HashSet<>();
+
+  private final Map<String, Set<String>> deadLetterTopics = new HashMap<>();
+  private final Map<String, DeadLetterBacklog> backlogs = new TreeMap<>();
+  private final Set<String> errors = new LinkedHashSet<>();
+
+  /** What Kafka alone says; without an entry where it was not asked, or did not respond. */
+  private final Map<String, Flow> movements = new HashMap<>();
+
+  private final Map<String, List<Problem>> topicProblems = new HashMap<>();
+  private final Map<String, Flow> flows = new HashMap<>();
+
+  private final Map<String, ProducerTip> tips = new HashMap<>();
+  private boolean kafkaUnreachable;
+  private boolean workerStuck;
+
+  private BridgeStatus(List<ConnectorState> connectors, Collection<ConnectorState> all) {
+    this.connectors = connectors;
+    this.all = all;
+  }
+
+  /**
+   * Asks the worker.
+   *
+   * @param name null for all connectors
+   */
+  public static BridgeStatus of(Worker worker, @Nullable String name) throws InterruptedException {
+    Map<String, ConnectorState> all = new TreeMap<>();
+    for (var connector : worker.get("/connectors?expand=status&expand=info").properties()) {
+      JsonNode both = connector.getValue();
+      all.put(
+          connector.getKey(),
+          ConnectorState.of(
+              connector.getKey(), both.path("status"), both.path("info").path("config")));
+    }
+    if (name == null) {
+      return new BridgeStatus(List.copyOf(all.values()), all.values());
+    }
+    ConnectorState named = all.get(name);
+    if (named == null) {
+      String nearest = NearestName.of(name, all.keySet());
+      throw new CommandFailure(
+          "The worker at %s has no connector %s. %s"
+              .formatted(
+                  worker.address(),
+                  name,
+                  nearest == null
+                      ? "Run status without a name to list them."
+                      : "Did you mean " + nearest + "?"));
+    }
+    return new BridgeStatus(List.of(named), all.values());
+  }
+
+  /**
+   * Adds movement, lag and dead letters. What cannot be read is left out and named in {@link
+   * #errors}.
+   */
+  void addKafka(Worker worker, String clusterId, KafkaSession kafka, Clock clock)
+      throws InterruptedException {
+    try {
+      Optional<String> mismatch = kafka.mismatch(clusterId);
+      if (mismatch.isPresent()) {
+        errors.add(mismatch.get());
+      } else {
+        look(worker, kafka, clock);
+      }
+    } catch (BrokerException e) {
+      errors.add(kafka.explain(e));
+      kafkaUnreachable = e.isRetriable();
+    }
+  }
+
+  /** Notes that the worker fails its health check. Only after {@link #addKafka}. */
+  void addStuckWorker() {
+    workerStuck = true;
+    errors.add(
+        "The worker fails its health check, as it does while it cannot reach Kafka. Check Kafka, and see the worker's log.");
+  }
+
+  /** Whether the worker confirms it; this command alone may have a wrong address. */
+  boolean isKafkaDown() {
+    return kafkaUnreachable && workerStuck;
+  }
+
+  private void look(Worker worker, KafkaSession kafka, Clock clock)
+      throws BrokerException, InterruptedException {
+    Set<String> existing = kafka.topics();
+    Map<ConnectorState, Set<String>> topicsOf = new LinkedHashMap<>();
+    Set<String> topics = new TreeSet<>();
+    Set<String> groups = new TreeSet<>();
+    for (ConnectorState connector : connectors) {
+      Set<String> own = new TreeSet<>(connector.namedTopics().keySet());
+      own.addAll(
+          connector.isSource() ? usedTopics(worker, connector) : connector.topicsRead(existing));
+      topicsOf.put(connector, own);
+      topics.addAll(own);
+      topics.addAll(connector.namedDeadLetterTopics(existing));
+      if (connector.hasLag()) {
+        groups.add(connector.group());
+      }
+    }
+    OffsetSnapshot before = OffsetSnapshot.take(kafka, topics, groups);
+    long end = System.nanoTime() + WINDOW.toNanos();
+    for (var connector : topicsOf.entrySet()) {
+      if (connector.getKey().namedDeadLetterTopics(existing).stream().noneMatch(before::isHidden)) {
+        addDeadLetters(kafka, connector.getKey(), existing, connector.getValue());
+      }
+    }
+    Set<String> reporting = groups.isEmpty() ? Set.of() : pluginsThatReportStalls(worker);
+    OffsetSnapshot after = before;
+    if (connectors.stream().anyMatch(ConnectorState::isRunning)) {
+      TimeUnit.NANOSECONDS.sleep(end - System.nanoTime());
+      after = OffsetSnapshot.take(kafka, topics, groups);
+    }
+    after.failures().forEach(failure -> errors.add(kafka.explain(failure)));
+    Movement movement = new Movement(before, after, clock);
+    TopicProblems rules = new TopicProblems(kafka, existing, after, all);
+    for (var entry : topicsOf.entrySet()) {
+      ConnectorState connector = entry.getKey();
+      String name = connector.name();
+      topicProblems.put(name, rules.missing(connector));
+      if (connector.hasLag()) {
+        movement.discountAborted(kafka, connector, entry.getValue());
+        Long lag = after.lag(connector.group(), entry.getValue());
+        if (lag != null) {
+          lags.put(name, lag);
+        }
+        if (lag != null
+            && !after.isAssigned(
+                connector.group(), after.behind(connector.group(), entry.getValue()))) {
+          unread.add(name);
+        }
+        boolean reports = reporting.contains(pluginName(connector.setting(ConnectorFile.CLASS)));
+        movements.put(name, movement.ofSink(connector, entry.getValue(), reports));
+      } else if (connector.isSource()) {
+        movements.put(name, movement.ofSource(connector, entry.getValue()));
+      } else {
+        movements.put(name, Flow.unknown("its offsets do not show its progress; dlq list does."));
+      }
+    }
+  }
+
+  private void addDeadLetters(
+      KafkaSession kafka, ConnectorState connector, Set<String> existing, Set<String> used)
+      throws BrokerException, InterruptedException {
+    try {
+      Set<String> topics = connector.deadLetterTopics(existing, used);
+      for (String topic : topics) {
+        if (!backlogs.containsKey(topic)) {
+          backlogs.put(topic, DeadLetterBacklog.of(kafka, topic));
+        }
+      }
+      boolean found =
+          backlogs().stream().anyMatch(one -> topics.contains(one.topic()) && one.count() > 0);
+      if (found || connector.knowsDeadLetterTopics(!untracked.contains(connector.name()))) {
+        deadLetterTopics.put(connector.name(), topics);
+      }
+    } catch (BrokerException e) {
+      if (e.isRetriable()) {
+        throw e;
+      }
+      errors.add(kafka.explain(e));
+    }
+  }
+
+  /** Our brokers' sinks do from release 1.1.0 on. */
+  private static Set<String> pluginsThatReportStalls(Worker worker) throws InterruptedException {
+    Set<String> reporting = new HashSet<>();
+    Set<String> silent = new HashSet<>();
+    for (JsonNode plugin : worker.find("/connector-plugins").body()) {
+      String type = plugin.path("class").asText();
+      boolean reports =
+          type.startsWith("com.babelqueue.")
+              && !type.contains("Reinject")
+              && !plugin.path("version").asText().startsWith("1.0.");
+      (reports ? reporting : silent).add(pluginName(type));
+    }
+    reporting.removeAll(silent);
+    return reporting;
+  }
+
+  private static String pluginName(String type) {
+    return type.replaceFirst(".*\\.", "").replaceFirst("Connector$", "");
+  }
+
+  /** Puts together what the worker, its validation and Kafka say of a connector. */
+  void judge(ConnectorState connector, Validations.Finding finding, TaskReports.Said tasks) {
+    if (connector.isSource()) {
+      addLag(connector, finding.depth(), tasks.reports());
+    }
+    Flow movement = movements.getOrDefault(connector.name(), withoutKafka());
+    if (workerStuck && movement.kind() == Flow.Kind.IDLE) {
+      movement = withoutKafka();
+    }
+    List<Problem> problems = new ArrayList<>(finding.otherCluster().stream().toList());
+    problems.addAll(topicProblems.getOrDefault(connector.name(), List.of()));
+    flows.put(
+        connector.name(),
+        Verdict.of(
+            connector,
+            finding,
+            tasks,
+            connector.isSource() ? finding.depth() > 0 : unread.contains(connector.name()),
+            movement,
+            problems));
+  }
+
+  /** Notes whether Connect's producer limits a source with a backlog. Only after {@link #judge}. */
+  void judgeProducer(ConnectorState source, TaskReports.Said tasks, @Nullable KafkaSession kafka)
+      throws InterruptedException {
+    // Not every broker tells its backlog.
+    if (tasks.reports().stream().anyMatch(one -> one.text().equals(TaskReport.LIMITED))
+        && source.isActive()
+        && flow(source).kind() != Flow.Kind.STALLED
+        && lags.getOrDefault(source.name(), 1L) > 0) {
+      tips.put(
+          source.name(),
+          ProducerTip.of(
+              kafka != null && hasKafkaResponded()
+                  ? ProducerTip.ruleFor(source, kafka)
+                  : ProducerTip.withoutKafka(source)));
+    }
+  }
+
+  /** Empty unless Connect's producer limits it. */
+  Optional<ProducerTip> tip(ConnectorState connector) {
+    return Optional.ofNullable(tips.get(connector.name()));
+  }
+
+  /** The flow of a connector whose offsets are not known. */
+  Flow withoutKafka() {
+    return new Flow(
+        isKafkaDown() ? Flow.Kind.STALLED : Flow.Kind.UNKNOWN,
+        errors.isEmpty()
+            ? "Kafka was not asked. Add --bootstrap-server."
+            : errors.iterator().next());
+  }
+
+  /** Only after {@link #judge}. */
+  Flow flow(ConnectorState connector) {
+    return Objects.requireNonNull(flows.get(connector.name()));
+  }
+
+  /** Empty where the worker does not track them. */
+  private Set<String> usedTopics(Worker worker, ConnectorState connector)
+      throws InterruptedException {
+    if (!connector.hasDynamicTopics()) {
+      return Set.of();
+    }
+    try {
+      JsonNode body = worker.get(Worker.connector(connector.name()) + "/topics");
+      return body.path(connector.name())
+          .path("topics")
+          .valueStream()
+          .map(JsonNode::asText)
+          .collect(Collectors.toSet());
+    } catch (CommandFailure e) {
+      untracked.add(connector.name());
+      return Set.of();
+    }
+  }
+
+  public List<ConnectorState> connectors() {
+    return connectors;
+  }
+
+  /** Records behind the sink's committed offsets; null where that is unknown or has no meaning. */
+  @Nullable Long lag(ConnectorState connector) {
+    return lags.get(connector.name());
+  }
+
+  boolean hasKafkaResponded() {
+    return !movements.isEmpty();
+  }
+
+  /** Null where Kafka was not asked, or their topics are unknown. */
+  @Nullable List<DeadLetterBacklog> deadLetters(ConnectorState connector) {
+    Set<String> topics = deadLetterTopics.get(connector.name());
+    return topics == null
+        ? null
+        : backlogs().stream().filter(b -> topics.contains(b.topic())).toList();
+  }
+
+  Collection<DeadLetterBacklog> backlogs() {
+    return backlogs.values();
+  }
+
+  Set<String> errors() {
+    return errors;
+  }
+
+  boolean isHealthy() {
+    return errors.isEmpty()
+        && flows.values().stream().noneMatch(flow -> flow.kind() == Flow.Kind.STALLED);
+  }
+
+  private void addLag(ConnectorState source, long depth, List<TaskReport> reports) {
+    boolean known =
+        reports.size() == source.tasks().size()
+            && reports.stream().allMatch(one -> one.depth() >= 0);
+    if (depth >= 0) {
+      lags.put(source.name(), depth);
+    } else if (known && !source.sharesQueues()) {
+      reports.stream()
+          .map(TaskReport::depth)
+          .reduce(Long::sum)
+          .ifPresent(sum -> lags.put(source.name(), sum));
+    }
+    reports.stream()
+        .filter(one -> one.age() >= 0)
+        .forEach(one -> ages.merge(source.name(), one.age(), Math::max));
+  }
+
+  /** How many seconds old a source's latest message was when it was received; null if unknown. */
+  @Nullable Long age(ConnectorState source) {
+    return ages.get(source.name());
+  }
+}

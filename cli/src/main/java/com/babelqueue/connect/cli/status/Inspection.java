@@ -1,0 +1,95 @@
+package com.babelqueue.connect.cli.status;
+
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.console.Context;
+import com.babelqueue.connect.cli.kafka.KafkaSession;
+import com.babelqueue.connect.cli.worker.Worker;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The worker and Kafka, asked for the state of connectors once or repeatedly. For one thread. */
+public final class Inspection implements AutoCloseable {
+  private final Context context;
+  private final Worker worker;
+  private final String cluster;
+  private final @Nullable KafkaSession kafka;
+  private final Validations validations;
+  private final Duration timeout;
+
+  /**
+   * @param kafka closed with this; null if it is not to be asked
+   * @param reuse how long the result of a validation stands
+   */
+  Inspection(
+      Context context,
+      Worker worker,
+      String cluster,
+      @Nullable KafkaSession kafka,
+      Duration timeout,
+      Duration reuse) {
+    this.context = context;
+    this.worker = worker;
+    this.cluster = cluster;
+    this.kafka = kafka;
+    this.timeout = timeout;
+    this.validations = new Validations(worker, cluster, timeout, reuse, context.clock());
+  }
+
+  public Worker worker() {
+    return worker;
+  }
+
+  public String cluster() {
+    return cluster;
+  }
+
+  public @Nullable KafkaSession kafka() {
+    return kafka;
+  }
+
+  /**
+   * @param name null for all connectors
+   */
+  BridgeStatus status(@Nullable String name) throws InterruptedException {
+    BridgeStatus status = BridgeStatus.of(worker, name);
+    List<ConnectorState> connectors = status.connectors();
+    connectors.forEach(connector -> context.terminal().secrets().addSettings(connector.config()));
+    CompletableFuture<Boolean> stuck = worker.failsHealthCheck();
+    // The worker tries the brokers while Kafka is asked.
+    List<ConnectorState> asked = connectors.stream().filter(Inspection::isAsked).toList();
+    validations.start(asked);
+    try (TaskReports reports = new TaskReports(worker, asked, timeout)) {
+      if (kafka != null) {
+        status.addKafka(worker, cluster, kafka, context.clock());
+      }
+      if (stuck.join()) {
+        status.addStuckWorker();
+      }
+      for (ConnectorState connector : connectors) {
+        // Without Kafka, a validation may time out and blame a healthy broker.
+        boolean validated = isAsked(connector) && !status.isKafkaDown();
+        TaskReports.Said tasks = reports.of(connector);
+        status.judge(
+            connector, validated ? validations.of(connector) : Validations.Finding.NOTHING, tasks);
+        status.judgeProducer(connector, tasks, kafka);
+      }
+    }
+    return status;
+  }
+
+  /** A paused source is asked for its lag, since its queues keep filling and expiring. */
+  private static boolean isAsked(ConnectorState connector) {
+    return connector.isOurs()
+        && (connector.isActive() || (connector.isSource() && connector.isPaused()));
+  }
+
+  @Override
+  public void close() {
+    validations.close();
+    if (kafka != null) {
+      kafka.close();
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package com.babelqueue.connect.cli.status;
+
+import com.babelqueue.connect.broker.kafka.StallReport;
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.console.Terminal;
+import com.babelqueue.connect.cli.console.Times;
+import com.babelqueue.connect.cli.kafka.KafkaSession;
+import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.common.TopicPartition;
+
+/** What two snapshots of Kafka, a moment apart, say about a running connector. */
+record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
+  /** A task that still stalls has renewed its report by then. */
+  private static final Duration FRESH = StallReport.INTERVAL.multipliedBy(2).plusSeconds(5);
+
+  /** How the client id of a sink task's consumer begins, unless it is overridden. */
+  private static final String TASK_CLIENT = "connector-consumer-";
+
+  private static final String ISOLATION = "consumer.override.isolation.level";
+
+  /**
+   * @param topics those that the source writes, dead letters included
+   */
+  Flow ofSource(ConnectorState source, Set<String> topics) {
+    if (after.written(topics) > before.written(topics)) {
+      return Flow.FLOWING;
+    }
+    return hidden(topics).orElse(source.isOurs() ? Flow.IDLE : foreign());
+  }
+
+  /**
+   * Only for a sink that has not moved. Without an override, its worker may set the isolation
+   * level.
+   */
+  void discountAborted(KafkaSession kafka, ConnectorState sink, Set<String> topics)
+      throws InterruptedException {
+    String group = sink.group();
+    if (after.read(group, topics) == before.read(group, topics)
+        && !sink.setting(ISOLATION).equalsIgnoreCase("read_uncommitted")) {
+      after.discountAborted(kafka, group, topics);
+    }
+  }
+
+  /**
+   * @param reportsStalls whether the sink's release writes a {@link StallReport}
+   */
+  Flow ofSink(ConnectorState sink, Set<String> topics, boolean reportsStalls) {
+    String group = sink.group();
+    // Before the offsets, which another consumer moves too.
+    Optional<Flow> shared = shared(sink, topics);
+    if (shared.isPresent()) {
+      return shared.get();
+    }
+    Optional<StallReport> stall = after.stall(group, topics);
+    if (stall.isPresent()) {
+      return reported(stall.get());
+    }
+    if (after.read(group, topics) > before.read(group, topics)) {
+      return Flow.FLOWING;
+    }
+    Long lag = after.lag(group, topics);
+    if (lag == null) {
+      return hidden(topics).orElse(denied("group " + group));
+    }
+    List<TopicPartition> behind = after.behind(group, topics);
+    if (behind.isEmpty() && after.written(topics) == before.written(topics)) {
+      return caughtUp(sink, topics);
+    }
+    String waiting = "it is " + Terminal.count(lag, "record") + " behind";
+    if (!after.isAssigned(group, behind)) {
+      return Flow.unknown(
+          waiting
+              + ", and no task has joined its group. Unless it is starting, see the worker's log.");
+    }
+    return reportsStalls
+        ? Flow.FLOWING
+        : Flow.unknown(
+            waiting + ", and has not committed just now. See with --watch whether the lag falls.");
+  }
+
+  /** For a sink that has read all that is committed. */
+  private Flow caughtUp(ConnectorState sink, Set<String> topics) {
+    if (sink.hasPlaceholderInTopics()) {
+      return Flow.unknown("its topics come from a config provider, which only the worker reads.");
+    }
+    if (sink.setting(ISOLATION).equalsIgnoreCase("read_committed")) {
+      Optional<TopicPartition> held = after.inTransactionSince(before, topics);
+      if (held.isPresent()) {
+        return Flow.unknown(
+            "it waits for an open transaction in partition %s. If that lasts, find its producer with kafka-transactions.sh describe-producers."
+                .formatted(held.get()));
+      }
+    }
+    return sink.isOurs() ? Flow.IDLE : foreign();
+  }
+
+  /** Kafka gives a partition to one member of a group, so the sink misses what others read. */
+  private Optional<Flow> shared(ConnectorState sink, Set<String> topics) {
+    List<MemberDescription> members = after.members(sink.group());
+    List<String> tasks =
+        members.stream()
+            .map(MemberDescription::clientId)
+            .filter(id -> id.matches(Pattern.quote(TASK_CLIENT + sink.name()) + "-\\d+"))
+            .toList();
+    // With a client.id of their own, tasks cannot be told from other consumers.
+    if (tasks.isEmpty()) {
+      return Optional.empty();
+    }
+    for (MemberDescription member : members) {
+      if (member.assignment().topicPartitions().stream()
+          .noneMatch(p -> topics.contains(p.topic()))) {
+        continue;
+      }
+      if (!member.clientId().startsWith(TASK_CLIENT)) {
+        return Optional.of(
+            Flow.stalled(
+                "consumer %s at %s has joined group %s and takes the sink's records. Stop it, or give it another group.id."
+                    .formatted(member.clientId(), member.host().replace("/", ""), sink.group())));
+      }
+      if (Collections.frequency(tasks, member.clientId()) > 1) {
+        return Optional.of(
+            Flow.unknown(
+                "group %s has a task twice. Unless a worker has just died, another Connect cluster has a sink of this name, which takes records from this one. Rename one of them."
+                    .formatted(sink.group())));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Flow reported(StallReport stall) {
+    String cause = Remedy.after(stall.cause());
+    if (stall.at().plus(FRESH).isBefore(clock.instant())) {
+      return Flow.unknown(
+          "it reported a stall %s ago, and has not committed since: %s"
+              .formatted(Times.age(stall.at().toEpochMilli(), clock), cause));
+    }
+    long since = stall.at().minus(stall.lasting()).toEpochMilli();
+    return Flow.stalled("a record has waited for " + Times.age(since, clock) + ": " + cause);
+  }
+
+  private Optional<Flow> hidden(Set<String> topics) {
+    return topics.stream().filter(after::isHidden).findFirst().map(t -> denied("topic " + t));
+  }
+
+  private static Flow denied(String resource) {
+    return Flow.unknown(
+        "Kafka does not show "
+            + resource
+            + ". Grant Describe on it to the user of --command-config.");
+  }
+
+  private static Flow foreign() {
+    return Flow.unknown("nothing moved, and only BabelQueue's connectors can be asked why.");
+  }
+}

@@ -1,0 +1,63 @@
+package com.babelqueue.connect.cli.status;
+
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Adds what to do to a cause that a task or a validation has reported. Stateless. */
+final class Remedy {
+  /** The setting that a task's failure names. */
+  private static final Pattern BLAMED = Pattern.compile("(?:^|: )([a-z]+\\.[a-z0-9.]+): ");
+
+  /** How the brokers say that they know the user, and deny it something. */
+  private static final Pattern DENIED =
+      Pattern.compile(
+          "NOPERM|access to .* refused for user|AccessDenied|does not have permission"
+              + "|claim\\(s\\) are required|(?i:not authorized to)");
+
+  private static final Pattern EXPIRED = Pattern.compile("CertificateExpired|NotAfter: ");
+
+  /** How Kafka's client names a missing ACL. */
+  private static final Pattern MISSING_ACL =
+      Pattern.compile("(Topic|Group|TransactionalId)AuthorizationException");
+
+  private Remedy() {}
+
+  /** For a cause that may name the setting at fault. */
+  static String after(String cause) {
+    Matcher blamed = BLAMED.matcher(cause);
+    return after(cause, blamed.find() ? blamed.group(1) : "");
+  }
+
+  /**
+   * @param setting the key at fault; empty without one
+   */
+  static String after(String cause, String setting) {
+    String message = cause.replaceFirst("\\.$", "");
+    // Our messages put their own remedy behind a semicolon; an outage has none.
+    if (message.contains("; ")) {
+      return message + ".";
+    }
+    if (DENIED.matcher(message).find()) {
+      return message + ". Grant the connector's user this permission.";
+    }
+    if (EXPIRED.matcher(message).find()) {
+      return message + ". Renew the server's certificate.";
+    }
+    if (message.contains("NOT_FOUND - no ") && !setting.isEmpty()) {
+      return message + ". Declare it, or correct " + setting + ".";
+    }
+    String server =
+        setting.startsWith("kafka.") || message.contains("Kafka") ? "Kafka" : "the broker";
+    return message + ". Check " + server + (setting.isEmpty() ? "." : ", and " + setting + ".");
+  }
+
+  /** For a connector that has failed; its cause is printed before this. */
+  static String ofFailure(ConnectorState connector) {
+    boolean lacksAcl = connector.trace().filter(MISSING_ACL.asPredicate()).isPresent();
+    return (lacksAcl
+            ? "Grant the ACLs that check FILE --acls prints"
+            : "Fix the cause of the failure")
+        + ", then run babelqueue-connect restart NAME.";
+  }
+}

@@ -1,0 +1,280 @@
+package com.babelqueue.connect.cli.status;
+
+import com.babelqueue.connect.cli.connector.ConnectorFile;
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.connector.ProducerTip;
+import com.babelqueue.connect.cli.console.CommandFailure;
+import com.babelqueue.connect.cli.console.Context;
+import com.babelqueue.connect.cli.console.Secrets;
+import com.babelqueue.connect.cli.console.Table;
+import com.babelqueue.connect.cli.console.Terminal;
+import com.babelqueue.connect.cli.console.Terminal.Style;
+import com.babelqueue.connect.cli.console.Times;
+import com.babelqueue.connect.cli.kafka.DeadLetterBacklog;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code status}. */
+@Command(
+    name = "status",
+    sortOptions = false,
+    abbreviateSynopsis = true,
+    description = "Show whether messages flow, why not, lag and dead letters.",
+    footer = {
+      "",
+      "Exits with 1 if a connector has failed or stalls.",
+      "",
+      "Examples:",
+      "  babelqueue-connect status",
+      "  babelqueue-connect status orders-to-rabbitmq --watch",
+      "  babelqueue-connect status --worker connect:8083 --bootstrap-server kafka:9092"
+    })
+public final class StatusCommand implements Callable<Integer> {
+  /** How often a watch has the worker log in to the brokers. */
+  private static final Duration REUSE = Duration.ofSeconds(30);
+
+  private final Context context;
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "NAME",
+      description = "One connector, with each of its tasks.")
+  @Nullable String name;
+
+  @Option(names = "--watch", order = 1, description = "Refresh until Ctrl-C.")
+  boolean watch;
+
+  @Option(
+      names = "--interval",
+      order = 2,
+      paramLabel = "TIME",
+      converter = Times.Span.class,
+      description = "The pause between refreshes. Default: 2s.")
+  Duration interval = Duration.ofSeconds(2);
+
+  @Mixin ServerOptions servers = new ServerOptions();
+
+  public StatusCommand(Context context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Terminal terminal = context.terminal();
+    try (Inspection inspection = servers.open(context, REUSE)) {
+      boolean healthy = show(inspection);
+      while (watch && terminal.flush()) {
+        Thread.sleep(interval.toMillis());
+        try {
+          healthy = show(inspection);
+        } catch (CommandFailure e) {
+          // A restart of the worker is one of the things that people watch.
+          terminal.clear();
+          terminal.error(String.valueOf(e.getMessage()));
+        }
+      }
+      return healthy ? 0 : 1;
+    }
+  }
+
+  private boolean show(Inspection inspection) throws InterruptedException {
+    Terminal terminal = context.terminal();
+    BridgeStatus status = inspection.status(name);
+    if (servers.json()) {
+      terminal.json(json(status), watch);
+    } else {
+      if (watch) {
+        terminal.clear();
+        terminal.say(
+            context.clock().instant().truncatedTo(ChronoUnit.SECONDS)
+                + "  "
+                + inspection.worker().address());
+        terminal.blank();
+      }
+      printConnectors(status);
+      status.connectors().forEach(one -> status.tip(one).ifPresent(tip -> print(one, tip)));
+      printDeadLetters(status);
+      if (inspection.kafka() == null) {
+        terminal.note("Add --bootstrap-server to see flow, lag and dead letters.");
+      }
+    }
+    status.errors().forEach(terminal::error);
+    return status.isHealthy();
+  }
+
+  private void printConnectors(BridgeStatus status) {
+    if (status.connectors().isEmpty()) {
+      context.terminal().say("The worker has no connectors. babelqueue-connect init writes one.");
+      return;
+    }
+    Table table =
+        new Table(
+            context.terminal(),
+            "CONNECTOR",
+            "TYPE",
+            "STATE",
+            ">TASKS",
+            ">LAG",
+            ">DEAD LETTERS",
+            "FLOW");
+    String uncounted = status.hasKafkaResponded() ? "unknown" : "-";
+    for (ConnectorState connector : status.connectors()) {
+      Long lag = status.lag(connector);
+      List<DeadLetterBacklog> backlogs = status.deadLetters(connector);
+      long dead =
+          backlogs == null ? 0 : backlogs.stream().mapToLong(DeadLetterBacklog::count).sum();
+      long running =
+          connector.tasks().stream()
+              .filter(task -> ConnectorState.stateOf(task).equals("RUNNING"))
+              .count();
+      Flow flow = status.flow(connector);
+      Style style =
+          dead > 0 || !flow.detail().isEmpty() || !connector.state().equals("RUNNING")
+              ? Style.YELLOW
+              : Style.PLAIN;
+      table.row(
+          flow.kind() == Flow.Kind.STALLED ? Style.RED : style,
+          connector.name(),
+          connector.type(),
+          connector.state(),
+          running + "/" + connector.tasks().size(),
+          lag == null ? "-" : Terminal.number(lag),
+          backlogs == null ? uncounted : Terminal.number(dead),
+          flow.kind().label());
+      // A failure has its cause below, and what concerns all connectors is said once.
+      if (!flow.detail().isEmpty()
+          && !connector.hasFailed()
+          && !flow.equals(status.withoutKafka())) {
+        table.remark(flow.remark());
+      }
+      if (name != null && status.age(connector) != null) {
+        table.remark("its latest message had waited " + status.age(connector) + " s");
+      }
+      remark(table, "connector", connector.status().path("connector"));
+      connector.tasks().forEach(task -> remark(table, "task " + task.path("id").asInt(), task));
+      if (connector.hasFailed()) {
+        table.remark(flow.detail());
+      }
+    }
+    table.print();
+  }
+
+  private void print(ConnectorState source, ProducerTip tip) {
+    Terminal terminal = context.terminal();
+    terminal.blank();
+    terminal.say(
+        source.name()
+            + " is limited by Connect's producer."
+            + (tip.settings().isEmpty() ? "" : " Set these, in place of any that it has:"));
+    tip.lines(ConnectorFile.Form.JSON).forEach(terminal::verbatim);
+    terminal.say(tip.remark());
+  }
+
+  private void remark(Table table, String who, JsonNode state) {
+    String cause = cause(state);
+    if (cause != null) {
+      table.remark(who + " failed: " + cause);
+    } else if (name != null && state.has("id")) {
+      table.remark(
+          who + ": " + ConnectorState.stateOf(state) + " on " + state.path("worker_id").asText());
+    }
+  }
+
+  /** With the cause of a failure before its remedy. */
+  private String detail(ConnectorState connector, Flow flow) {
+    Secrets secrets = context.terminal().secrets();
+    String cause =
+        connector
+            .trace()
+            .map(trace -> ConnectorState.cause(secrets.mask(trace)).replaceFirst("\\.?$", ". "))
+            .orElse("");
+    return cause + secrets.mask(flow.detail());
+  }
+
+  private @Nullable String cause(JsonNode state) {
+    // Masked first, since a secret may have several lines.
+    return state.hasNonNull("trace")
+        ? ConnectorState.cause(context.terminal().secrets().mask(state.path("trace").asText()))
+        : null;
+  }
+
+  private void printDeadLetters(BridgeStatus status) {
+    List<DeadLetterBacklog> waiting =
+        status.backlogs().stream().filter(b -> b.count() > 0).toList();
+    if (waiting.isEmpty()) {
+      return;
+    }
+    Terminal terminal = context.terminal();
+    Table table = new Table(terminal, "DEAD-LETTER TOPIC", ">WAITING", ">OLDEST", ">NEWEST");
+    for (DeadLetterBacklog backlog : waiting) {
+      table.row(
+          Style.PLAIN,
+          backlog.topic(),
+          (backlog.exact() ? "" : "~") + Terminal.number(backlog.count()),
+          Times.age(backlog.oldest(), context.clock()),
+          Times.age(backlog.newest(), context.clock()));
+    }
+    terminal.blank();
+    table.print();
+    terminal.blank();
+    terminal.verbatim("See why: babelqueue-connect dlq list " + waiting.get(0).topic());
+  }
+
+  private ObjectNode json(BridgeStatus status) {
+    ObjectNode result = JsonNodeFactory.instance.objectNode().put("healthy", status.isHealthy());
+    ArrayNode connectors = result.putArray("connectors");
+    for (ConnectorState connector : status.connectors()) {
+      Flow flow = status.flow(connector);
+      ObjectNode entry =
+          connectors
+              .addObject()
+              .put("name", connector.name())
+              .put("type", connector.type())
+              .put("state", connector.state())
+              .put("cause", cause(connector.status().path("connector")))
+              .put("lag", status.lag(connector))
+              .put("latest_message_age_seconds", status.age(connector))
+              .put("flow", flow.kind().label())
+              .put("flow_detail", flow.detail().isEmpty() ? null : detail(connector, flow));
+      entry.set(
+          "producer_advice",
+          status.tip(connector).map(tip -> tip.json(context.terminal().secrets())).orElse(null));
+      ArrayNode tasks = entry.putArray("tasks");
+      for (JsonNode task : connector.tasks()) {
+        tasks
+            .addObject()
+            .put("id", task.path("id").asInt())
+            .put("state", ConnectorState.stateOf(task))
+            .put("worker", task.path("worker_id").asText())
+            .put("cause", cause(task));
+      }
+      List<DeadLetterBacklog> backlogs = status.deadLetters(connector);
+      entry.set("dead_letters", backlogs == null ? null : json(backlogs));
+    }
+    return result;
+  }
+
+  private static ArrayNode json(List<DeadLetterBacklog> backlogs) {
+    ArrayNode list = JsonNodeFactory.instance.arrayNode();
+    for (DeadLetterBacklog backlog : backlogs) {
+      list.addObject()
+          .put("topic", backlog.topic())
+          .put("waiting", backlog.count())
+          .put("exact", backlog.exact())
+          .put("oldest", Times.iso(backlog.oldest()))
+          .put("newest", Times.iso(backlog.newest()));
+    }
+    return list;
+  }
+}

@@ -1,0 +1,157 @@
+package com.babelqueue.connect.cli.status;
+
+import com.babelqueue.connect.broker.CallPool;
+import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.metrics.TaskReport;
+import com.babelqueue.connect.cli.connector.ConnectorFile;
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.console.CommandFailure;
+import com.babelqueue.connect.cli.worker.Worker;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Asks each task for its {@link TaskReport}, at whichever worker has it. For one look, by one
+ * thread.
+ */
+final class TaskReports implements AutoCloseable {
+  private static final int PARALLEL = 4;
+  private static final String PLUGIN_VERSION = "connector.plugin.version";
+
+  /**
+   * What a connector's tasks say.
+   *
+   * @param silent the workers of running tasks that could not be asked
+   * @param late whether time ran out before all were asked
+   */
+  record Said(List<TaskReport> reports, Set<String> silent, boolean late) {
+    static final Said NOTHING = new Said(List.of(), Set.of(), false);
+
+    Optional<TaskReport> worst() {
+      return reports.stream()
+          .filter(one -> one.code() != TaskReport.Code.OK)
+          .min(Comparator.comparing(TaskReport::code));
+    }
+  }
+
+  private final Worker given;
+  private final Duration timeout;
+  private final long deadline;
+  private final ExecutorService threads = CallPool.of(PARALLEL, "task-reports");
+  private final Map<String, Future<Said>> asked = new HashMap<>();
+
+  /** By id, so that a dead worker is waited for once. Shared by the pool's threads. */
+  private final Map<String, FutureTask<Worker>> peers = new ConcurrentHashMap<>();
+
+  TaskReports(Worker given, List<ConnectorState> connectors, Duration timeout) {
+    this.given = given;
+    this.timeout = timeout;
+    this.deadline = System.nanoTime() + timeout.plusSeconds(2).toNanos();
+    connectors.forEach(
+        connector -> asked.put(connector.name(), threads.submit(() -> ask(connector))));
+  }
+
+  Said of(ConnectorState connector) throws InterruptedException {
+    Future<Said> said = asked.get(connector.name());
+    try {
+      return said == null
+          ? Said.NOTHING
+          : said.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException | ExecutionException e) {
+      return new Said(List.of(), Set.of(), true);
+    }
+  }
+
+  private Said ask(ConnectorState connector) throws InterruptedException {
+    Map<Integer, TaskReport> reports = new TreeMap<>();
+    // First the given one, whose id may be no address from here.
+    if (!ask(given, connector, reports)) {
+      return Said.NOTHING;
+    }
+    Set<String> silent = new TreeSet<>();
+    for (JsonNode task : connector.tasks()) {
+      String id = task.path("worker_id").asText();
+      int number = task.path("id").asInt();
+      if (ConnectorState.stateOf(task).matches("RUNNING|PAUSED") && !reports.containsKey(number)) {
+        try {
+          if (ask(peer(id), connector, reports) && !reports.containsKey(number)) {
+            silent.add(id);
+          }
+        } catch (ExecutionException | TimeoutException | CommandFailure e) {
+          silent.add(id);
+        }
+      }
+    }
+    return new Said(List.copyOf(reports.values()), silent, false);
+  }
+
+  /** False if the worker's plugin is older than these reports. */
+  private static boolean ask(
+      Worker worker, ConnectorState connector, Map<Integer, TaskReport> reports)
+      throws InterruptedException {
+    String type = connector.setting(ConnectorFile.CLASS);
+    Map<String, String> question =
+        new HashMap<>(
+            Map.of(
+                "name",
+                connector.name(),
+                ConnectorFile.CLASS,
+                type,
+                "topics",
+                "none",
+                TaskReport.KEY,
+                connector.name(),
+                ConnectionKeys.VALIDATE_CONNECTION.key(),
+                "false"));
+    // Each installed version has its own classes, and knows only its own tasks.
+    if (!connector.setting(PLUGIN_VERSION).isEmpty()) {
+      question.put(PLUGIN_VERSION, connector.setting(PLUGIN_VERSION));
+    }
+    for (JsonNode setting : worker.validate(type, question).body().path("configs")) {
+      if (setting.at("/value/name").asText().equals(TaskReport.KEY)) {
+        setting
+            .at("/value/errors")
+            .forEach(
+                line ->
+                    TaskReport.parse(line.asText()).ifPresent(one -> reports.put(one.task(), one)));
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private Worker peer(String id) throws ExecutionException, InterruptedException, TimeoutException {
+    FutureTask<Worker> greeting =
+        peers.computeIfAbsent(
+            id,
+            any ->
+                new FutureTask<>(
+                    () -> {
+                      Worker peer = given.peer(id, timeout.dividedBy(2));
+                      peer.greet();
+                      return peer;
+                    }));
+    greeting.run();
+    return greeting.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+  }
+}

@@ -1,0 +1,125 @@
+package com.babelqueue.connect.cli.status;
+
+import com.babelqueue.connect.broker.metrics.TaskReport;
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.connector.Problem;
+import java.util.List;
+import java.util.Optional;
+
+/** Weighs the evidence on one connector. Stateless. */
+final class Verdict {
+  private static final String REASSIGNMENT =
+      " Start the worker that had it, or Connect moves the task after scheduled.rebalance.max.delay.ms, five minutes by default.";
+
+  private Verdict() {}
+
+  /**
+   * @param finding of the worker's validation
+   * @param movement what Kafka's offsets say
+   * @param topics what is wrong with its topics or their cluster
+   */
+  static Flow of(
+      ConnectorState connector,
+      Validations.Finding finding,
+      TaskReports.Said tasks,
+      boolean waiting,
+      Flow movement,
+      List<Problem> topics) {
+    if (connector.hasFailed()) {
+      return Flow.stalled(Remedy.ofFailure(connector));
+    }
+    if (connector.isPaused()) {
+      return Flow.PAUSED;
+    }
+    if (connector.tasks().stream()
+        .anyMatch(task -> ConnectorState.stateOf(task).equals("UNASSIGNED"))) {
+      return Flow.stalled("a task is assigned to no worker." + REASSIGNMENT);
+    }
+    TaskReport report = tasks.worst().orElse(null);
+    boolean awaitsKafka =
+        report == null ? finding.awaitsKafka() : report.code() == TaskReport.Code.AWAITS_KAFKA;
+    Flow seen = fromOutside(connector, finding, awaitsKafka, movement, topics);
+    Flow said = report == null ? seen : ofTask(connector, report, seen);
+    if (said.kind() == Flow.Kind.STALLED) {
+      return said;
+    }
+    if (!tasks.silent().isEmpty()) {
+      String silent = "its task does not respond at worker " + String.join(", ", tasks.silent());
+      return waiting && (!connector.isSource() || movement.kind() == Flow.Kind.IDLE)
+          ? Flow.stalled("messages wait, and " + silent + "." + REASSIGNMENT)
+          : Flow.unknown(silent + ". That worker is down, or cannot be reached from here.");
+    }
+    return tasks.late() && said.kind() == Flow.Kind.IDLE
+        ? Flow.unknown("its tasks did not respond in time. Raise --timeout.")
+        : said;
+  }
+
+  private static Flow ofTask(ConnectorState connector, TaskReport report, Flow seen) {
+    String detail = Remedy.after("task " + report.task() + " " + report.text());
+    boolean stalled = seen.kind() == Flow.Kind.STALLED;
+    return switch (report.code()) {
+      case NO_CONNECTION -> stalled && !connector.isSource() ? seen : Flow.stalled(detail);
+      case DROPPING, UNREADABLE_QUEUE -> Flow.stalled(detail);
+      // A missing topic is the more exact cause, but the task may wait for another.
+      case AWAITS_KAFKA ->
+          stalled
+              ? Flow.stalled(seen.detail() + " Its " + detail)
+              : connector.mayAwaitTransaction()
+                  ? Flow.unknown(detail + " It may only be waiting for the end of a transaction.")
+                  : Flow.stalled(detail);
+      case BLOCKED, DELIVERS_NOTHING -> stalled ? seen : Flow.stalled(detail);
+      // Of the tasks that share a queue, some may only stand by.
+      case NOT_RECEIVING ->
+          stalled || (connector.sharesQueues() && seen.kind() == Flow.Kind.FLOWING)
+              ? seen
+              : Flow.stalled(detail);
+      case HELD ->
+          stalled
+              ? seen
+              : new Flow(
+                  seen.kind() == Flow.Kind.FLOWING ? seen.kind() : Flow.Kind.STALLED, detail);
+      case OTHER, OK -> stalled ? seen : Flow.unknown(detail);
+    };
+  }
+
+  /** What the validation and Kafka show. */
+  private static Flow fromOutside(
+      ConnectorState connector,
+      Validations.Finding finding,
+      boolean awaitsKafka,
+      Flow movement,
+      List<Problem> topics) {
+    Flow validated = finding.flow();
+    boolean refused = validated.kind() == Flow.Kind.STALLED;
+    Optional<Problem> missing = topics.stream().filter(problem -> !problem.isWarning()).findFirst();
+    if (awaitsKafka && missing.isPresent()) {
+      return Flow.stalled(missing.get().line());
+    }
+    // Others may write to a source's topic, so movement there does not outweigh its broker.
+    if (refused && !finding.isOfSidePath()) {
+      return validated;
+    }
+    if (movement.kind() == Flow.Kind.STALLED) {
+      return refused ? validated : movement;
+    }
+    boolean flows = connector.isRunning() && movement.kind() == Flow.Kind.FLOWING;
+    if (missing.isPresent()) {
+      return new Flow(flows ? Flow.Kind.FLOWING : Flow.Kind.STALLED, missing.get().line());
+    }
+    if (refused) {
+      // An idle sink has no lag. Whether a silent source holds a dead letter, nobody can see.
+      boolean works = flows || (!connector.isSource() && movement.kind() == Flow.Kind.IDLE);
+      return works ? new Flow(movement.kind(), validated.detail()) : validated;
+    }
+    if (!connector.isRunning()) {
+      return Flow.unknown("not all its tasks are running yet.");
+    }
+    if (validated.kind() == Flow.Kind.UNKNOWN && !flows) {
+      return validated;
+    }
+    return (movement.kind() == Flow.Kind.UNKNOWN && finding.otherCluster().isEmpty())
+            || topics.isEmpty()
+        ? movement
+        : new Flow(movement.kind(), topics.get(0).line());
+  }
+}

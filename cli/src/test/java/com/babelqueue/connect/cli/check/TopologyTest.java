@@ -1,0 +1,168 @@
+package com.babelqueue.connect.cli.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Loops and competing sources. A key that begins with a dot lacks its broker's prefix. */
+class TopologyTest {
+  private static final Pattern CONFIG =
+      Pattern.compile("(?s)\\{\\s*\"connector.class\".*?\\n\\s*}");
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          RabbitMq | .uri=${s:/a:east} .queues=q | .uri=${s:/a:east} .queue=q | true
+          RabbitMq | .uri=${s:/a:east} .queues=q | .uri=${s:/a:west} .queue=q | false
+          RabbitMq | .uri=amqp://a:${s:/a:p}@h/%2F .queues=p,q | .addresses=g,H:5672 .queue=q | true
+          RabbitMq | .uri=amqp://h/one .queues=q | .uri=amqp://h/two .queue=q | false
+          RabbitMq | .uri=amqp://h .queues=q | .uri=amqp://h:5673 .queue=q | false
+          RabbitMq | .queues=* | .exchange=q | false
+          Redis | .uri=redis://127.0.0.1/0 .queues=q | .host.and.ports=localhost:6379 .queue=q | true
+          Redis | .uri=redis://h/1 .queues=q | .uri=redis://h .queue=q | false
+          Redis | .queues=q | .queue=shipping | false
+          Redis | .queues=q kafka.topic=other | .queue=q | false
+          Redis | .queues=q transforms=r transforms.r.type=RegexRouter | .queue=q | false
+          Redis | .queues=q producer.override.bootstrap.servers=other | .queue=q | false
+          Redis | .queues=q-* kafka.topic=${queue} | topics= topics.regex=q-.* .queue=${topic} | true
+          Redis | .queues=q-* kafka.topic=${queue} | topics= topics.regex=q-.* .queue=q-1 | true
+          Sqs | .region=eu-west-1 .queues=q | .queue=https://sqs.eu-west-1.amazonaws.com/111111111111/q | true
+          Sqs | .region=eu-west-1 .queues=q | .region=us-east-1 .queue=q | false
+          Sqs | .queues=arn:aws:sqs:eu-west-1:111111111111:q | .queue=arn:aws:sqs:eu-west-1:222222222222:q | false
+          ServiceBus | .namespace=h .queues=Q/subscriptions/s | .connection.string=Endpoint=sb://h/;Key=k .entity=q | true
+          ServiceBus | .queues=q/$DeadLetterQueue | .entity=q | false
+          Pulsar | .topics=q | .topic=persistent://public/default/q | true
+          Pulsar | .topics.pattern=q-[0-9]{1,2} | .topic=q-1 | true
+          Pulsar | .topics=q | .topic=shop/eu/q | false
+          Artemis | .uri=failover:(amqp://g,amqp://h)?a=b .queues=a::q | .uri=amqp://h .queue=a | true
+          """)
+  void warnsBothConnectorsOfALoop(String broker, String reads, String writes, boolean loops) {
+    List<ConnectorState> pair =
+        List.of(
+            connector("in", broker + "Source", "kafka.topic=t " + reads),
+            connector("out", broker + "Sink", "topics=t " + writes));
+
+    for (ConnectorState one : pair) {
+      assertThat(new Topology(pair, List.of(one)).warnings(one)).hasSize(loops ? 1 : 0);
+    }
+  }
+
+  @Test
+  void followsALoopAcrossBrokersUntilAChangeEndsIt() {
+    List<ConnectorState> ring =
+        List.of(
+            connector("a", "SqsSink", "topics=t .queue=p"),
+            connector("b", "SqsSource", ".queues=p kafka.topic=u"),
+            connector("c", "RedisSink", "topics=u .queue=q"),
+            connector("d", "RedisSource", ".queues=q kafka.topic=t"),
+            connector("feeder", "RedisSink", "topics=v .queue=q"));
+    Topology topology = new Topology(ring, List.of());
+
+    assertThat(topology.loopThrough("a"))
+        .hasValue("topic t -> a -> queue p -> b -> topic u -> c -> queue q -> d -> topic t");
+    assertThat(topology.loopThrough("feeder")).isEmpty();
+    assertThat(
+            new Topology(ring, List.of(connector("c", "RedisSink", "topics=u .queue=r")))
+                .loopThrough("a"))
+        .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          RabbitMq | .queues=q | kafka.topic=u | true
+          RabbitMq | .queues=q | .virtual.host=other | false
+          RabbitMq | .queues=q | name=old | false
+          RabbitMq | .queues=q .stream.offset=first | kafka.topic=u | false
+          Sqs | .queues=q-1 | .queues=q-* | true
+          Sqs | .queues=q-* | .queues=q-1 | true
+          Redis | .queues=q .queue.type=stream | kafka.topic=u | false
+          Redis | .queues=q .queue.type=stream | .stream.group=old | true
+          Pulsar | .topics=q | .subscription.name=babelqueue | true
+          Pulsar | .topics=q | .subscription.name=other | false
+          ServiceBus | .queues=q/subscriptions/a | .queues=q/subscriptions/b | false
+          Artemis | .queues=q | .queues=a::q .selector=eu | true
+          Artemis | .queues=q .selector=us | .selector=eu | false
+          Artemis | .queues=q .subscription=a | .subscription=b | false
+          """)
+  void warnsOfASecondSourceThatTakesMessagesAway(
+      String broker, String settings, String change, boolean competes) {
+    ConnectorState first = connector("old", broker + "Source", settings);
+    ConnectorState second = connector("new", broker + "Source", settings + " " + change);
+
+    assertThat(new Topology(List.of(first), List.of(second)).warnings(second))
+        .hasSize(competes ? 1 : 0);
+  }
+
+  @Test
+  void noExamplesOrGuidesFormALoop() throws IOException {
+    List<ConnectorState> all = documented();
+    Topology topology = new Topology(List.of(), all);
+
+    assertThat(all.stream().flatMap(one -> topology.loopThrough(one.name()).stream())).isEmpty();
+  }
+
+  @Test
+  void noSinkOfTheExamplesOrGuidesSharesASourcesDeadLetterTopic() throws IOException {
+    Set<String> ofSources = new HashSet<>();
+    Set<String> ofSinks = new HashSet<>();
+    for (ConnectorState one : documented()) {
+      (one.isSource() ? ofSources : ofSinks)
+          .addAll(one.namedDeadLetterTopics(Set.copyOf(one.list("topics"))));
+    }
+
+    assertThat(ofSinks).isNotEmpty().doesNotContainAnyElementsOf(ofSources);
+  }
+
+  /** All on one broker of each kind, except for the recipes that bridge two sites. */
+  private static List<ConnectorState> documented() throws IOException {
+    List<ConnectorState> all = new ArrayList<>();
+    for (String top : List.of("README.md", "docs", "config-examples")) {
+      try (Stream<Path> files = Files.walk(Path.of(System.getProperty("babelqueue.root"), top))) {
+        for (Path file : files.filter(one -> one.toString().matches(".*\\.(md|json)")).toList()) {
+          for (MatchResult found : CONFIG.matcher(Files.readString(file)).results().toList()) {
+            Map<String, String> config =
+                ConnectorState.settings(new ObjectMapper().readTree(found.group()));
+            config.put("name", file + "@" + found.start());
+            if (!found.group().contains("-west-uri")) {
+              config.keySet().removeAll(ConnectorState.ofFile(config).brokerAddress().keySet());
+            }
+            all.add(ConnectorState.ofFile(config));
+          }
+        }
+      }
+    }
+    assertThat(all).hasSizeGreaterThan(70);
+    return all;
+  }
+
+  private static ConnectorState connector(String name, String type, String settings) {
+    Map<String, String> config = new HashMap<>(Map.of("name", name, "connector.class", type));
+    String broker = QueueAddress.brokerOf(ConnectorState.ofFile(config));
+    for (String setting : settings.split(" ", -1)) {
+      String[] pair = setting.split("=", 2);
+      config.put((setting.startsWith(".") ? broker : "") + pair[0], pair[1]);
+    }
+    return ConnectorState.ofFile(config);
+  }
+}
