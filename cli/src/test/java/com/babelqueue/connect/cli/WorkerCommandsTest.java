@@ -4,7 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.metrics.TaskReport;
+import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.SettingRules;
+import com.babelqueue.connect.broker.settings.PluginWarnings;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.FreePorts;
 import com.babelqueue.connect.harness.TempDirectory;
@@ -410,6 +414,40 @@ class WorkerCommandsTest {
   }
 
   @Test
+  void checkPrintsAWarningOfThePluginOnceEvenIfItFindsItToo() throws IOException {
+    Finding ofQueue = Finding.warning("redis.queues", "Messages can be lost", "Change the queue.");
+    String file = "connector.class=RedisSourceConnector";
+    Finding ofFormat =
+        SettingRules.of(new ConnectorSettings(Map.of("connector.class", "RedisSource")), false)
+            .get(0);
+    validation =
+        "{\"configs\":[{\"value\":{\"name\":\"cli.check.warnings\",\"value\":%s}}]}"
+            .formatted(
+                new ObjectMapper()
+                    .writeValueAsString(PluginWarnings.answer(List.of(ofQueue, ofFormat)).value()));
+
+    assertThat(check("a.properties", file.getBytes(UTF_8)).exits(0).out())
+        .contains(
+            "2 warnings", "redis.queues (warning)\n  Messages can be lost\n  Change the queue.");
+    assertThat(request).contains("cli.check.warnings");
+  }
+
+  @Test
+  void statusNamesWhatCheckWouldFindInTheSettings() {
+    listSources(1, "redis.uri", "redis://one");
+    validation = "{\"configs\":[]}";
+
+    assertThat(InProcess.piped("status", "in0", "--worker", url, "--timeout", "30s").exits(0).out())
+        .contains("warning: message.format is not set");
+    assertThat(
+            InProcess.piped("status", "--json", "--worker", url, "--timeout", "30s")
+                .json()
+                .at("/connectors/0/warnings/0/setting")
+                .asText())
+        .isEqualTo("message.format");
+  }
+
+  @Test
   void checkSaysThatAnExactlyOnceSourceAbortsRecords() throws IOException {
     validation = "{\"configs\":[]}";
     String file =
@@ -514,7 +552,8 @@ class WorkerCommandsTest {
       listSources(50, "redis.uri", "redis://one");
       response = response.replace("\"id\": 0,", "\"id\": 0, \"worker_id\": \"" + dead + "\",");
       validation =
-          "{\"configs\":[{\"value\":{\"name\":\"%s\",\"errors\":[]}}]}".formatted(TaskReport.KEY);
+          "{\"configs\":[{\"value\":{\"name\":\"%s\",\"errors\":[]}}]}"
+              .formatted(CheckKey.REPORTS.key());
 
       Await.until(
           "status names the worker in time",

@@ -8,12 +8,8 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 
 /** The settings of how any connector reaches its broker again and tries it. Stateless. */
 public final class ConnectionKeys {
-  /**
-   * What the command line's {@code status} adds to the settings that it has a worker validate, with
-   * the connector's name as its value. A source whose task stalls on that worker then gives the
-   * cause as an error of this key. It is no setting: earlier releases ignore it.
-   */
-  public static final String CHECK_TASKS = "cli.check.tasks";
+  /** The default of {@link #VALIDATE_TIMEOUT}. */
+  public static final long DEFAULT_VALIDATE_TIMEOUT_MS = 5_000;
 
   public static final Setting<Duration> RECONNECT_BACKOFF =
       Setting.number("reconnect.backoff.ms", 250, Range.atLeast(1))
@@ -45,7 +41,10 @@ public final class ConnectionKeys {
               "Whether validation connects to the broker and checks the queues.");
 
   public static final Setting<Duration> VALIDATE_TIMEOUT =
-      Setting.number("validate.connection.timeout.ms", 5_000, Range.between(100, 60_000))
+      Setting.number(
+              "validate.connection.timeout.ms",
+              DEFAULT_VALIDATE_TIMEOUT_MS,
+              Range.between(100, 60_000))
           .as(Duration::ofMillis)
           .low(
               "Longest try on validation",
@@ -67,6 +66,6 @@ public final class ConnectionKeys {
 
   /** Whether {@code status} validates these settings, whose tasks have made their own checks. */
   public static boolean isStatusCheck(AbstractConfig config) {
-    return config.originals().containsKey(CHECK_TASKS);
+    return CheckKey.TASKS.isAskedIn(config.originals());
   }
 }

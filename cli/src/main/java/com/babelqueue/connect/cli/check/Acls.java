@@ -3,6 +3,7 @@ package com.babelqueue.connect.cli.check;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.SourceTopics;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.cli.connector.ConnectorState;
@@ -65,7 +66,7 @@ final class Acls {
   private void ofSource() {
     String producer = user("producer.override.", "WORKER");
     Set<String> topics = new LinkedHashSet<>(connector.list("kafka.topic.allowed"));
-    List<String> queues = connector.queues();
+    List<String> queues = connector.view().queues();
     (queues.isEmpty() ? List.of(QUEUE) : queues).forEach(queue -> topics.addAll(topicsOf(queue)));
     connector
         .list("transforms")
@@ -86,7 +87,7 @@ final class Acls {
     if (connector.mayRoute()) {
       notes.add("A transform may choose other topics. Grant the same on those.");
     }
-    if (connector.setting("exactly.once.support").equalsIgnoreCase("required")) {
+    if (connector.view().isExactlyOnceSource()) {
       notes.add(
           "Exactly-once also needs the worker's offsets topic, and the transactional ids that begin"
               + " with its group.id. See Kafka's documentation of Connect.");
@@ -95,15 +96,14 @@ final class Acls {
 
   /** With a template in place of each name that is not certain. */
   private List<String> topicsOf(String queue) {
-    Map<String, String> named = new SourceTopics(connector.config()).named(List.of(queue));
+    Map<String, String> named = new SourceTopics(connector.view()).named(List.of(queue));
     List<String> topics = new ArrayList<>(named.keySet());
     String name = queue.matches("[\\w.*-]+") || PLACEHOLDER.matcher(queue).find() ? queue : QUEUE;
-    String topic = connector.setting(SourceTopics.TARGET).replace(QUEUE, name);
-    if (!named.containsValue(SourceTopics.TARGET)
-        && connector.list("kafka.topic.allowed").isEmpty()) {
+    String topic = connector.setting(Keys.KAFKA_TOPIC).replace(QUEUE, name);
+    if (!named.containsValue(Keys.KAFKA_TOPIC) && connector.list("kafka.topic.allowed").isEmpty()) {
       topics.add(topic.isEmpty() ? QUEUE : topic);
     }
-    if (!named.containsValue(SourceTopics.DEAD_LETTERS) && connector.writesDeadLetters()) {
+    if (!named.containsValue(Keys.DEAD_LETTER_TOPIC) && connector.writesDeadLetters()) {
       boolean chosenByMessage =
           topic.isEmpty()
               || PLACEHOLDER.matcher(topic).replaceAll("").replace(QUEUE, "").contains("${");
@@ -114,20 +114,20 @@ final class Acls {
 
   private void ofSink() {
     String consumer = user("consumer.override.", "WORKER");
-    List<String> topics = new ArrayList<>(connector.list("topics"));
+    List<String> topics = new ArrayList<>(connector.list(Keys.TOPICS));
     if (topics.isEmpty()) {
-      topics.add(nameOrPrefix(connector.setting("topics.regex")));
+      topics.add(nameOrPrefix(connector.setting(Keys.TOPICS_REGEX)));
     }
     topics.forEach(topic -> allow(consumer, TOPIC, topic, "Read"));
     allow(consumer, GROUP, connector.group(), "Read");
-    String errors = connector.setting("errors.deadletterqueue.topic.name");
+    String errors = connector.setting(Keys.ERRORS_TOPIC);
     if (!errors.isEmpty()) {
       allow(user("producer.override.", "WORKER"), TOPIC, errors, "Write");
       allow(user("admin.override.", "WORKER"), TOPIC, errors, "Create", "Describe");
     }
     if (connector.isReinjector()) {
       topics.forEach(this::ofReinjector);
-      connector.list("work.topics").forEach(this::returnTo);
+      connector.list(Keys.WORK_TOPICS).forEach(this::returnTo);
     } else if (connector.hasOwnClients()) {
       ofOwnClients(topics);
     }
@@ -148,14 +148,14 @@ final class Acls {
 
   private void ofOwnClients(List<String> topics) {
     List<String> all = new ArrayList<>(topics);
-    all.addAll(connector.list("work.topics"));
-    TopicRules.ofSink(connector.config(), all)
+    all.addAll(connector.list(Keys.WORK_TOPICS));
+    TopicRules.ofSink(connector.view(), all)
         .topics()
         .forEach(side -> allow(ownUser(), TOPIC, side, "Write"));
-    if (!connector.list("retry.tiers").isEmpty()) {
+    if (connector.view().has(Keys.RETRY_TIERS)) {
       all.forEach(topic -> allow(ownUser(), TOPIC, RetryTopic.workTopicOf(topic), CONFIGS));
     }
-    if (!connector.setting("delivery.guarantee").matches("(?i)(at-least-once)?")) {
+    if (!connector.setting(Keys.DELIVERY).matches("(?i)(at-least-once)?")) {
       topics.forEach(topic -> allow(ownUser(), TOPIC, topic, "Describe"));
       allow(ownUser(), GROUP, connector.group(), "Describe");
     }

@@ -139,7 +139,8 @@ public final class ApplyCommand implements Callable<Integer> {
                   + terminal.secrets().mask(before.config().getOrDefault(key, "(not set)"))
                   + " -> "
                   + terminal.secrets().mask(after.config().getOrDefault(key, "(not set)")));
-      if (key.matches("(?!redrive|work)\\w+\\.(queues?|entity|exchange)|pulsar\\.topics?")) {
+      if (key.equals(before.view().broker().queueKey(before.isSource()))
+          || key.matches("(?!redrive|work)\\w+\\.(queues?|entity|exchange)")) {
         before.list(key).stream()
             .filter(
                 queue ->

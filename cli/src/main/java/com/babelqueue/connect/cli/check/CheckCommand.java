@@ -70,14 +70,14 @@ public final class CheckCommand implements Callable<Integer> {
     check.print(servers.json());
     check.entries().stream()
         .filter(entry -> entry.connector().isOurs() && entry.connector().isSource())
-        .flatMap(entry -> SourceWarnings.forReaders(entry.settings()).stream())
+        .flatMap(entry -> SourceWarnings.forReaders(entry.connector().view()).stream())
         .distinct()
         .forEach(context.terminal()::note);
     if (check.isValid() && !servers.json()) {
       check.entries().forEach(entry -> check.tipFor(entry).ifPresent(tip -> print(entry, tip)));
       check.entries().stream()
           .filter(entry -> entry.connector().isOurs() && entry.connector().isSource())
-          .flatMap(entry -> RequestsInFlight.moreRequests(entry.settings()).stream())
+          .flatMap(entry -> RequestsInFlight.moreRequests(entry.connector().view()).stream())
           .distinct()
           .forEach(context.terminal()::note);
     }

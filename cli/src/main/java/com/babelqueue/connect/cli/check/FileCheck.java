@@ -1,15 +1,15 @@
 package com.babelqueue.connect.cli.check;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.ProducerSettings;
-import com.babelqueue.connect.broker.rules.SourceWarnings;
-import com.babelqueue.connect.broker.validation.ClusterCheck;
-import com.babelqueue.connect.broker.validation.UnknownSettings;
+import com.babelqueue.connect.broker.settings.PluginWarnings;
 import com.babelqueue.connect.cli.connector.ClusterMismatch;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.connector.ConnectorState;
-import com.babelqueue.connect.cli.connector.Problem;
+import com.babelqueue.connect.cli.connector.FindingJson;
 import com.babelqueue.connect.cli.connector.ProducerTip;
 import com.babelqueue.connect.cli.connector.TopicProblems;
 import com.babelqueue.connect.cli.console.CommandFailure;
@@ -22,36 +22,35 @@ import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
 import com.babelqueue.connect.cli.status.BridgeStatus;
 import com.babelqueue.connect.cli.status.Inspection;
 import com.babelqueue.connect.cli.worker.Worker;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigValue;
 
 /** Checks a saved file: its text, the worker's validation, and its topics. For one thread. */
 final class FileCheck {
   private static final String REQUIRED = "Missing required configuration";
-  private static final String UNKNOWN = UnknownSettings.CHECK + ".";
-  private static final Pattern PROVIDER = Pattern.compile("\\$\\{([\\w-]+):[^}]*}");
 
   private final Terminal terminal;
   private final Path file;
   private final boolean portable;
   private final List<ConnectorFile.Entry> entries;
-  private final List<Problem> problems = new ArrayList<>();
+
+  /** By the connector's name. The command and the worker find some of them twice. */
+  private final Map<String, Set<Finding>> findings = new LinkedHashMap<>();
 
   /** What was not checked, and why. */
   private final Set<String> unchecked = new LinkedHashSet<>();
@@ -80,21 +79,20 @@ final class FileCheck {
     List<ConnectorState> readable = new ArrayList<>();
     for (ConnectorFile.Entry entry : entries) {
       ConnectorState connector = entry.connector();
-      List<Problem> mistakes = FileMistakes.in(entry);
-      problems.addAll(mistakes);
+      List<Finding> mistakes = FileMistakes.in(entry);
+      add(connector, mistakes);
       // What a worker says of a value with quotes or a comment would only mislead.
       if (entry.form() != ConnectorFile.Form.PROPERTIES
-          || mistakes.stream().allMatch(Problem::isWarning)) {
+          || mistakes.stream().noneMatch(one -> one.severity() == Finding.Severity.PROBLEM)) {
         terminal.progress("Validating " + connector.name() + " ...");
         Map<String, String> config = new HashMap<>(connector.config());
         if (connector.isOurs()) {
-          config.put(KafkaSettings.CHECK_TOPICS, "true");
-          config.put(SourceWarnings.CHECK_JMX, "true");
-          config.put(ClusterCheck.WORKER_KEY, servers.cluster());
-          config.put(UnknownSettings.CHECK, "true");
+          Stream.of(CheckKey.TOPICS, CheckKey.JMX, CheckKey.UNKNOWN, CheckKey.WARNINGS)
+              .forEach(question -> config.put(question.key(), "true"));
+          config.put(CheckKey.CLUSTER.key(), servers.cluster());
         }
-        problems.addAll(validate(servers.worker(), config));
-        problems.addAll(topology.warnings(connector));
+        add(connector, validate(servers.worker(), connector, config));
+        add(connector, topology.warnings(connector));
         readable.add(connector);
       }
     }
@@ -136,17 +134,11 @@ final class FileCheck {
     neighbours.addAll(deployed);
     TopicProblems rules = new TopicProblems(kafka, kafka.topics(), topics, neighbours);
     for (ConnectorState connector : connectors) {
-      List<Problem> found = new ArrayList<>(rules.all(connector));
-      // With kafka.bootstrap.servers the worker has looked, too.
-      found.removeIf(
-          problem -> !problem.isWarning() && hasProblem(problem.connector(), problem.setting()));
-      problems.addAll(found);
+      add(connector, rules.all(connector));
       if (connector.isOurs() && connector.isSource()) {
         ProducerSettings rule = ProducerTip.ruleFor(connector, kafka);
         producers.put(connector.name(), rule);
-        rule.aboveLimit()
-            .filter(fault -> !hasProblem(connector.name(), fault.setting()))
-            .ifPresent(fault -> problems.add(TopicProblems.problem(connector, fault, true)));
+        rule.aboveLimit().ifPresent(fault -> add(connector, List.of(fault)));
       }
     }
     named.stream()
@@ -167,14 +159,27 @@ final class FileCheck {
         .map(ProducerTip::of);
   }
 
-  private boolean hasProblem(String connector, String setting) {
-    return problems.stream()
-        .anyMatch(
-            p -> !p.isWarning() && p.connector().equals(connector) && p.setting().equals(setting));
+  /** Leaves out what an earlier problem says: a worker words a rule's finding as one message. */
+  private void add(ConnectorState connector, List<Finding> found) {
+    Set<Finding> known = findings.computeIfAbsent(connector.name(), name -> new LinkedHashSet<>());
+    List<Finding> problems = known.stream().filter(Finding::isProblem).toList();
+    found.stream()
+        .filter(
+            one ->
+                problems.stream()
+                    .noneMatch(
+                        old ->
+                            old.setting().equals(one.setting())
+                                && (one.isProblem() || old.cause().contains(one.cause()))))
+        .forEach(known::add);
+  }
+
+  private Stream<Finding> all() {
+    return findings.values().stream().flatMap(Set::stream);
   }
 
   boolean isValid() {
-    return problems.stream().allMatch(Problem::isWarning);
+    return all().noneMatch(Finding::isProblem);
   }
 
   void print(boolean json) {
@@ -193,60 +198,59 @@ final class FileCheck {
 
   /** For a command whose output is about something else. */
   void noteWarnings() {
-    problems.forEach(
-        warning -> terminal.note("warning: " + warning.setting() + ": " + warning.line()));
+    all()
+        .forEach(warning -> terminal.note("warning: " + warning.setting() + ": " + warning.line()));
   }
 
-  private static List<Problem> validate(Worker worker, Map<String, String> config)
+  private static List<Finding> validate(
+      Worker worker, ConnectorState connector, Map<String, String> config)
       throws InterruptedException {
-    String name = config.getOrDefault("name", "");
-    String type = config.getOrDefault(ConnectorFile.CLASS, "").strip();
+    String type = connector.setting(Keys.CLASS);
     Worker.Response response = worker.validate(type, config);
     if (response.message().contains("Failed to find any class")) {
-      return List.of(missingPlugin(worker, name, type));
+      return List.of(missingPlugin(worker, type));
     }
     if (response.status() == 400 || response.message().contains("Must configure one of")) {
-      return List.of(Problem.of(name, "(connector)", response.message(), ""));
+      return List.of(Finding.problem("(connector)", response.message(), ""));
     }
     if (!response.isOk() || !response.body().has("configs")) {
       throw worker.failed(response);
     }
-    Set<Problem> problems = new LinkedHashSet<>();
-    for (JsonNode setting : response.body().path("configs")) {
-      String key = setting.path("value").path("name").asText();
-      if (key.startsWith(UNKNOWN)) {
-        problems.add(
-            Problem.warning(
-                name, key.substring(UNKNOWN.length()), setting.at("/value/value").asText(), ""));
-      }
-      for (JsonNode error : setting.path("value").path("errors")) {
+    List<ConfigValue> result = response.values();
+    List<Finding> found = new ArrayList<>();
+    for (int i = 0; i < result.size(); i++) {
+      String key = result.get(i).name();
+      List<String> errors = CheckKey.isOne(key) ? List.of() : result.get(i).errorMessages();
+      String doc = response.body().at("/configs/" + i + "/definition/documentation").asText("");
+      for (String error : errors) {
         // Our messages begin with their setting, for whoever sees them alone.
-        String message = error.asText().replaceFirst("^" + Pattern.quote(key + ": "), "");
-        if (key.equals(SourceWarnings.CHECK_JMX)) {
-          problems.add(Problem.warning(name, "errors.tolerance", message, ""));
-          continue;
-        }
+        String message = error.replaceFirst("^" + Pattern.quote(key + ": "), "");
         // Connect validates null in place of a value that it could not parse.
-        if (!message.startsWith("Invalid value null") || setting.at("/value/errors").size() == 1) {
-          problems.add(Problem.of(name, key, message, remedy(config.get(key), message, setting)));
+        if (!message.startsWith("Invalid value null") || errors.size() == 1) {
+          found.add(
+              Finding.problem(key, message, remedy(connector.view().provider(key), message, doc)));
         }
       }
     }
-    ClusterMismatch.in(response.body().path("configs"), ConnectorState.ofFile(config))
-        .ifPresent(problems::add);
-    return List.copyOf(problems);
+    CheckKey.UNKNOWN
+        .answersIn(result)
+        .forEach((key, text) -> found.add(Finding.warning(key, text, "")));
+    CheckKey.JMX
+        .firstLineIn(result)
+        .ifPresent(text -> found.add(Finding.warning(Keys.TOLERANCE, text, "")));
+    ClusterMismatch.in(result, connector).ifPresent(found::add);
+    found.addAll(PluginWarnings.in(result));
+    return found;
   }
 
-  private static Problem missingPlugin(Worker worker, String name, String type)
-      throws InterruptedException {
+  private static Finding missingPlugin(Worker worker, String type) throws InterruptedException {
     Set<String> installed = new TreeSet<>();
     worker
         .get("/connector-plugins")
         .forEach(plugin -> installed.add(plugin.path("class").asText()));
     String nearest = installed.stream().filter(type::equalsIgnoreCase).findFirst().orElse(null);
-    return Problem.of(
-        name,
-        ConnectorFile.CLASS,
+    return Finding.problem(
+        Keys.CLASS,
         "The worker has no plugin " + type,
         nearest != null
             ? "Write " + nearest + "."
@@ -258,14 +262,12 @@ final class FileCheck {
   }
 
   /** For Connect's own messages, which say only what is wrong. */
-  private static String remedy(@Nullable String value, String message, JsonNode setting) {
-    Matcher provider = PROVIDER.matcher(Objects.requireNonNullElse(value, ""));
-    if (provider.find()) {
+  private static String remedy(Optional<String> provider, String message, String doc) {
+    if (provider.isPresent()) {
       return "The value refers to the config provider %s. Check that the worker's config.providers has it, and that it has this entry."
-          .formatted(provider.group(1));
+          .formatted(provider.get());
     }
-    String purpose =
-        setting.path("definition").path("documentation").asText("").split("(?<=\\.) ", 2)[0];
+    String purpose = doc.split("(?<=\\.) ", 2)[0];
     if (message.startsWith(REQUIRED)) {
       return ("Add this setting. " + purpose).strip();
     }
@@ -281,34 +283,34 @@ final class FileCheck {
   }
 
   private void printText() {
-    if (problems.isEmpty()) {
+    if (all().findAny().isEmpty()) {
       terminal.say(Style.GREEN, "", file + ": no problems");
       return;
     }
-    long warnings = problems.stream().filter(Problem::isWarning).count();
+    long warnings = all().filter(one -> !one.isProblem()).count();
     List<String> counts = new ArrayList<>();
     if (!isValid()) {
-      counts.add(Terminal.count(problems.size() - warnings, "problem"));
+      counts.add(Terminal.count(all().count() - warnings, "problem"));
     }
     if (warnings > 0) {
       counts.add(Terminal.count(warnings, "warning"));
     }
     terminal.say(isValid() ? Style.YELLOW : Style.RED, "", file + ": " + String.join(", ", counts));
-    boolean several = entries.size() > 1;
+    findings.forEach((name, found) -> print(entries.size() > 1 ? name + ": " : "", found));
+  }
+
+  private void print(String prefix, Set<Finding> found) {
     String last = "";
-    for (Problem problem : problems) {
-      String heading =
-          (several ? problem.connector() + ": " : "")
-              + problem.setting()
-              + (problem.isWarning() ? " (warning)" : "");
+    for (Finding one : found) {
+      String heading = prefix + one.setting() + (one.isProblem() ? "" : " (warning)");
       if (!heading.equals(last)) {
         terminal.blank();
         terminal.say(Style.BOLD, "", heading);
       }
       last = heading;
-      terminal.say(Style.PLAIN, "  ", problem.message().replaceAll("\\s*\\R\\s*", " "));
-      if (!problem.remedy().isEmpty()) {
-        terminal.say(Style.PLAIN, "  ", problem.remedy());
+      for (String line :
+          one.hasSentenceAsRemedy() ? List.of(one.cause(), one.remedy()) : List.of(one.line())) {
+        terminal.say(Style.PLAIN, "  ", line.replaceAll("\\s*\\R\\s*", " "));
       }
     }
   }
@@ -321,13 +323,11 @@ final class FileCheck {
     ArrayNode warnings = result.putArray("warnings");
     ArrayNode skipped = result.putArray("unchecked");
     unchecked.forEach(reason -> skipped.add(secrets.mask(reason)));
-    for (Problem problem : problems) {
-      (problem.isWarning() ? warnings : errors)
-          .addObject()
-          .put("connector", problem.connector())
-          .put("setting", problem.setting())
-          .put("message", secrets.mask(problem.message()))
-          .put("remedy", problem.remedy().isEmpty() ? null : problem.remedy());
+    for (var connector : findings.entrySet()) {
+      for (Finding one : connector.getValue()) {
+        (one.isProblem() ? errors : warnings)
+            .add(FindingJson.of(one, secrets).put("connector", connector.getKey()));
+      }
     }
     ArrayNode tips = result.putArray("producer_advice");
     for (ConnectorFile.Entry entry : entries) {

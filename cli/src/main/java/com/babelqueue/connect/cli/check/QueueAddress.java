@@ -1,6 +1,5 @@
 package com.babelqueue.connect.cli.check;
 
-import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import java.util.Collections;
 import java.util.Locale;
@@ -24,16 +23,8 @@ record QueueAddress(String broker, Set<String> servers, String scope, String nam
   private static final Pattern AZURE_ENDPOINT = Pattern.compile("(?i)Endpoint=([^;]+)");
   private static final Pattern PATH = Pattern.compile("^[^/$]*/(.+)");
 
-  /** The prefix of the settings of one of our connectors, such as {@code sqs}. */
-  static String brokerOf(ConnectorState connector) {
-    return connector
-        .setting(ConnectorFile.CLASS)
-        .replaceAll(".*\\.|(Source|Sink)(Connector)?$", "")
-        .toLowerCase(Locale.ROOT);
-  }
-
   static QueueAddress of(ConnectorState connector, String queue) {
-    String broker = brokerOf(connector);
+    String broker = connector.view().broker().prefix();
     String uri = connector.setting(broker + ".uri");
     String path = find(PATH, location(uri));
     return switch (broker) {

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.check;
 
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.config.WildcardPattern;
 import java.util.List;
@@ -15,9 +16,9 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
   private static final String REGEX = "pulsar.topics.pattern";
 
   static Stream<SourceQueue> allOf(ConnectorState source) {
-    String broker = QueueAddress.brokerOf(source);
+
     boolean regex = !source.setting(REGEX).isEmpty();
-    String key = regex ? REGEX : broker + (broker.equals("pulsar") ? ".topics" : ".queues");
+    String key = regex ? REGEX : source.view().broker().queuesKey();
     List<String> names = regex ? List.of(source.setting(key)) : source.list(key);
     return names.stream().map(name -> new SourceQueue(source, key, QueueAddress.of(source, name)));
   }
@@ -51,7 +52,7 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
   String topicFor(QueueAddress queue) {
     String name =
         address.broker().equals("pulsar") ? queue.name().replaceFirst(".*/", "") : queueName(queue);
-    return source.setting(ConnectorState.TOPIC).replace("${queue}", name);
+    return source.setting(Keys.KAFKA_TOPIC).replace("${queue}", name);
   }
 
   private boolean matches(QueueAddress queue) {
@@ -70,21 +71,7 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
     return queue.broker().equals("artemis") ? queue.name().replaceFirst(".*::", "") : queue.name();
   }
 
-  /** Readers that differ in this each get all messages. */
   private String subscription() {
-    return switch (address.broker()) {
-      case "pulsar" -> settingOr("pulsar.subscription.name", "babelqueue");
-      case "artemis" -> source.setting("artemis.subscription");
-      case "rabbitmq" -> source.setting("rabbitmq.stream.offset").isEmpty() ? "" : source.name();
-      case "redis" ->
-          source.setting("redis.queue.type").equalsIgnoreCase("stream")
-              ? settingOr("redis.stream.group", source.name())
-              : "";
-      default -> "";
-    };
-  }
-
-  private String settingOr(String key, String fallback) {
-    return source.setting(key).isEmpty() ? fallback : source.setting(key);
+    return source.view().broker().subscriptionOf(source.view());
   }
 }

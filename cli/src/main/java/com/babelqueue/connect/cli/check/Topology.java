@@ -1,7 +1,8 @@
 package com.babelqueue.connect.cli.check;
 
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.connector.ConnectorState;
-import com.babelqueue.connect.cli.connector.Problem;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -49,7 +50,7 @@ final class Topology {
         SourceQueue.allOf(connector).forEach(queues::add);
       } else if (!connector.mayUseAnotherCluster()) {
         sinks.add(connector);
-        topics.addAll(connector.list("topics"));
+        topics.addAll(connector.list(Keys.TOPICS));
       }
     }
     queues.forEach(queue -> topics.add(queue.topicFor(queue.address())));
@@ -60,7 +61,7 @@ final class Topology {
   }
 
   private void addHops(ConnectorState sink, Set<String> topics) {
-    String template = sink.setting(destinationKey(sink));
+    String template = sink.setting(sink.view().broker().destinationKey());
     if (template.isEmpty() || (template.contains("${topic}") && sink.mayRoute())) {
       return;
     }
@@ -81,26 +82,18 @@ final class Topology {
     }
   }
 
-  private static String destinationKey(ConnectorState sink) {
-    String broker = QueueAddress.brokerOf(sink);
-    return switch (broker) {
-      case "servicebus" -> "servicebus.entity";
-      case "pulsar" -> "pulsar.topic";
-      default -> broker + ".queue";
-    };
-  }
-
   /** Warnings only, since a filter may end a loop, and a queue may be shared on purpose. */
-  List<Problem> warnings(ConnectorState connector) {
+  List<Finding> warnings(ConnectorState connector) {
     String name = connector.name();
-    List<Problem> warnings = new ArrayList<>();
+    List<Finding> warnings = new ArrayList<>();
     loopThrough(name)
         .ifPresent(
             loop ->
                 warnings.add(
-                    Problem.warning(
-                        name,
-                        connector.isSource() ? ConnectorState.TOPIC : destinationKey(connector),
+                    Finding.warning(
+                        connector.isSource()
+                            ? Keys.KAFKA_TOPIC
+                            : connector.view().broker().destinationKey(),
                         "Messages would loop without end: " + loop,
                         "Give one of these connectors another queue or topic.")));
     queues.stream()
@@ -110,14 +103,13 @@ final class Topology {
     return warnings;
   }
 
-  private Stream<Problem> competitors(SourceQueue own) {
+  private Stream<Finding> competitors(SourceQueue own) {
     String name = own.source().name();
     return queues.stream()
         .filter(other -> !other.source().name().equals(name) && own.competesWith(other))
         .map(
             other ->
-                Problem.warning(
-                    name,
+                Finding.warning(
                     own.setting(),
                     "The source %s also reads %s, so each gets only some of the messages"
                         .formatted(other.source().name(), other.address().name()),

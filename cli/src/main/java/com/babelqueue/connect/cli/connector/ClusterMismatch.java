@@ -1,9 +1,12 @@
 package com.babelqueue.connect.cli.connector;
 
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.validation.ClusterCheck;
-import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.config.ConfigValue;
 
 /** Words the result of a worker's {@link ClusterCheck}. Stateless. */
 public final class ClusterMismatch {
@@ -16,13 +19,11 @@ public final class ClusterMismatch {
    *
    * @param result a validation's entry for each setting
    */
-  public static Optional<Problem> in(JsonNode result, ConnectorState connector) {
-    if (result
-        .valueStream()
-        .noneMatch(entry -> entry.at("/value/name").asText().equals(ClusterCheck.MISMATCH_KEY))) {
+  public static Optional<Finding> in(List<ConfigValue> result, ConnectorState connector) {
+    if (CheckKey.CLUSTER_MISMATCH.answerIn(result).isEmpty()) {
       return Optional.empty();
     }
-    boolean skips = skipsByOffset(connector);
+    boolean skips = connector.view().broker().skipsByOffset(connector.view());
     boolean certain = connector.mayUseAnotherCluster();
     String client = connector.isSource() ? "producer" : "consumer";
     String harm =
@@ -38,19 +39,11 @@ public final class ClusterMismatch {
             ? ""
             : ", unless the worker's " + client + ".bootstrap.servers names that other cluster too";
     return Optional.of(
-        new Problem(
-            connector.name(),
-            KafkaSettings.BOOTSTRAP_SERVERS,
-            "%s names another Kafka cluster than %s, so %s"
-                .formatted(KafkaSettings.BOOTSTRAP_SERVERS, expected, harm),
-            "Set it to " + expected + unless + ".",
-            !(skips && certain)));
-  }
-
-  private static boolean skipsByOffset(ConnectorState connector) {
-    String type = connector.setting(ConnectorFile.CLASS);
-    String guarantee = connector.setting("delivery.guarantee");
-    return (type.matches(".*(Redis|Pulsar)Sink.*") && guarantee.matches("(?i)exactly.once"))
-        || (type.contains("ArtemisSink") && guarantee.matches("(?i)effectively.once"));
+        Finding.problem(
+                KafkaSettings.BOOTSTRAP_SERVERS,
+                "%s names another Kafka cluster than %s, so %s"
+                    .formatted(KafkaSettings.BOOTSTRAP_SERVERS, expected, harm),
+                "Set it to " + expected + unless + ".")
+            .warningIf(!(skips && certain)));
   }
 }

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.connector;
 
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.TextFile;
 import com.fasterxml.jackson.core.JsonLocation;
@@ -26,7 +27,6 @@ import java.util.regex.Pattern;
  * Stateless.
  */
 public final class ConnectorFile {
-  public static final String CLASS = "connector.class";
 
   private static final Pattern RESOURCE = Pattern.compile("(?m)^(apiVersion|kind): ");
   private static final Pattern DUPLICATE = Pattern.compile("Duplicate field '([^']*)'");
@@ -79,9 +79,12 @@ public final class ConnectorFile {
     }
     for (Entry entry : connectors) {
       Map<String, String> connector = entry.settings();
-      if (connector.getOrDefault(CLASS, "").isBlank()) {
+      if (connector.getOrDefault(Keys.CLASS, "").isBlank()) {
         throw new CommandFailure(
-            file + " has no " + CLASS + ". babelqueue-connect init writes a complete connector.");
+            file
+                + " has no "
+                + Keys.CLASS
+                + ". babelqueue-connect init writes a complete connector.");
       }
     }
     return connectors;
@@ -102,7 +105,7 @@ public final class ConnectorFile {
     if (root.path("kind").asText().equals("KafkaConnector")) {
       return ofResource(file, root);
     }
-    boolean wrapped = root.has("config") && !root.has(CLASS);
+    boolean wrapped = root.has("config") && !root.has(Keys.CLASS);
     Map<String, String> settings = settings(file, wrapped ? root.path("config") : root);
     if (wrapped && root.hasNonNull("name")) {
       String name = root.path("name").asText();
@@ -142,7 +145,7 @@ public final class ConnectorFile {
     Map<String, String> settings =
         spec.has("config") ? settings(file, spec.path("config")) : new LinkedHashMap<>();
     settings.put("name", resource.path("metadata").path("name").asText(""));
-    settings.put(CLASS, spec.path("class").asText());
+    settings.put(Keys.CLASS, spec.path("class").asText());
     if (spec.has("tasksMax")) {
       settings.put("tasks.max", spec.path("tasksMax").asText());
     }

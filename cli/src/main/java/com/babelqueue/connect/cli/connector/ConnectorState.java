@@ -1,9 +1,12 @@
 package com.babelqueue.connect.cli.connector;
 
+import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.SourceTopics;
-import com.babelqueue.connect.broker.rules.TransformChain;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -21,9 +24,8 @@ import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
 /** One connector as its worker reports it: its state, its settings and what follows from them. */
-public record ConnectorState(String name, JsonNode status, Map<String, String> config) {
+public record ConnectorState(String name, JsonNode status, ConnectorSettings view) {
   static final String FAILED = "FAILED";
-  public static final String TOPIC = "kafka.topic";
 
   private static final Pattern EXCEPTION =
       Pattern.compile("^(?:Caused by: )?(?:[\\w$]+\\.)+([\\w$]+)(?:: (.*))?$");
@@ -35,25 +37,26 @@ public record ConnectorState(String name, JsonNode status, Map<String, String> c
               + "|Unrecoverable exception (from producer send callback|trying to send).*"
               + "|Failed to (start|construct|create) .*|([\\w$]+\\.)+[\\w$]+(Exception|Error)\\b.*");
 
-  private static final Pattern BROKER_ADDRESS =
-      Pattern.compile(
-          "\\w+\\.(uri|addresses|host\\.and\\.ports|service\\.url|connection\\.string|namespace|endpoint|region)");
-
   /** A setting of a transform that removes records, or of Connect that drops failed ones. */
   private static final Pattern DROPPING =
       Pattern.compile("(?is)transforms\\..*=.*(filter|drop).*|errors\\.tolerance=\\s*all\\s*");
 
   public static ConnectorState of(String name, JsonNode status, JsonNode config) {
-    return new ConnectorState(name, status, settings(config));
+    return new ConnectorState(name, status, new ConnectorSettings(settings(config)));
   }
 
   /** One that no worker has yet; its class tells its type. */
   public static ConnectorState ofFile(Map<String, String> config) {
-    boolean source = config.getOrDefault(ConnectorFile.CLASS, "").contains("Source");
+    ConnectorSettings view = new ConnectorSettings(config);
+    String type = view.isSource() ? "source" : "sink";
     return new ConnectorState(
         config.getOrDefault("name", ""),
-        JsonNodeFactory.instance.objectNode().put("type", source ? "source" : "sink"),
-        config);
+        JsonNodeFactory.instance.objectNode().put("type", type),
+        view);
+  }
+
+  public Map<String, String> config() {
+    return view.asMap();
   }
 
   public static Map<String, String> settings(JsonNode config) {
@@ -130,7 +133,7 @@ public record ConnectorState(String name, JsonNode status, Map<String, String> c
   }
 
   public String setting(String key) {
-    return config.getOrDefault(key, "").strip();
+    return view.text(key);
   }
 
   /** A redrive's offset stays at the first dead letter that it left, which is no lag. */
@@ -139,52 +142,46 @@ public record ConnectorState(String name, JsonNode status, Map<String, String> c
   }
 
   public List<String> list(String key) {
-    return Stream.of(setting(key).split(",", -1))
-        .map(String::strip)
-        .filter(entry -> !entry.isEmpty())
-        .toList();
+    return view.list(key);
   }
 
   public boolean isReinjector() {
-    return isOurs() && setting(ConnectorFile.CLASS).contains("Reinject");
+    return view.isReinjector();
   }
 
   public boolean isRedrive() {
-    return isReinjector() && setting("mode").equalsIgnoreCase("redrive");
+    return isReinjector() && view.is("mode", "redrive");
   }
 
   public boolean createsRetryTopics() {
-    return isReinjector()
-        && !isRedrive()
-        && setting("retry.topics.create").equalsIgnoreCase("true");
+    return isReinjector() && !isRedrive() && view.is("retry.topics.create", "true");
   }
 
   /** Whether Connect creates the topics that a source writes. */
   public boolean createsTopics() {
-    return new SourceTopics(config).areCreated();
+    return new SourceTopics(view).areCreated();
   }
 
   public boolean hasOwnClients() {
-    return !setting("kafka.bootstrap.servers").isEmpty();
+    return view.has(KafkaSettings.BOOTSTRAP_SERVERS);
   }
 
   private boolean writesToKafka() {
-    return hasOwnClients() && ConverterCheck.firstDecoding(config).isEmpty();
+    return hasOwnClients() && ConverterCheck.firstDecoding(view).isEmpty();
   }
 
   public boolean mayUseAnotherCluster() {
-    return !setting((isSource() ? "producer" : "consumer") + ".override.bootstrap.servers")
-        .isEmpty();
+    return view.has((isSource() ? "producer" : "consumer") + ".override.bootstrap.servers");
   }
 
   public boolean mayRoute() {
-    return new TransformChain(config).mayRoute();
+    return view.transforms().mayRoute();
   }
 
   /** The settings that say where its broker is. */
   public Map<String, String> brokerAddress() {
-    Map<String, String> address = new HashMap<>(config);
-    address.keySet().removeIf(BROKER_ADDRESS.asMatchPredicate().negate());
+    Map<String, String> address = new HashMap<>(config());
+    address.keySet().retainAll(view.broker().addressKeys());
     return address;
   }
 
@@ -193,36 +190,32 @@ public record ConnectorState(String name, JsonNode status, Map<String, String> c
    * does that at the end of a transaction, which a dropped record does not begin (CONNECT-15).
    */
   public boolean mayAwaitTransaction() {
-    String boundary = setting("transaction.boundary");
-    return boundary.equalsIgnoreCase("interval")
-        || (!boundary.equalsIgnoreCase("connector")
-            && config.keySet().stream()
+    return view.is(Keys.BOUNDARY, "interval")
+        || (!view.is(Keys.BOUNDARY, "connector")
+            && config().keySet().stream()
                 .anyMatch(key -> DROPPING.matcher(key + "=" + setting(key)).matches()));
   }
 
   public boolean hasPlaceholderInTopics() {
-    return (setting("topics") + setting("topics.regex")).contains("${");
+    return (setting(Keys.TOPICS) + setting(Keys.TOPICS_REGEX)).contains("${");
   }
 
   public boolean writesDeadLetters() {
-    return new SourceTopics(config).mayTakeDeadLetters();
+    return new SourceTopics(view).mayTakeDeadLetters();
   }
 
   /** May still have variables. */
   public String deadLetterTopic(String topic) {
-    return config
-        .getOrDefault("dead.letter.topic", TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC)
-        .strip()
-        .replace("${topic}", topic);
+    return view.deadLetterTopic(Keys.DEAD_LETTER_TOPIC, topic);
   }
 
   /** The topics that Connect's own clients use for certain, each with the key that names it. */
   public Map<String, String> namedTopics() {
     Map<String, String> topics = new TreeMap<>();
     if (!isSource()) {
-      list("topics").forEach(topic -> topics.put(topic, "topics"));
+      list(Keys.TOPICS).forEach(topic -> topics.put(topic, Keys.TOPICS));
     } else if (isOurs() && !mayRoute()) {
-      topics.putAll(new SourceTopics(config).named(List.of()));
+      topics.putAll(new SourceTopics(view).named(List.of()));
       topics.values().removeIf(setting -> setting.startsWith("transforms."));
     }
     topics.keySet().removeIf(topic -> topic.isEmpty() || topic.contains("${"));
@@ -230,25 +223,22 @@ public record ConnectorState(String name, JsonNode status, Map<String, String> c
   }
 
   public String group() {
-    String own = setting("consumer.override.group.id");
-    return own.isEmpty() ? "connect-" + name : own;
+    return view.has(ReturnAddress.GROUP)
+        ? setting(ReturnAddress.GROUP)
+        : ReturnAddress.groupOf(name);
   }
 
   public boolean isOurs() {
-    String type = setting(ConnectorFile.CLASS);
-    // A worker also takes a class by its short name.
-    return type.startsWith("com.babelqueue.")
-        || type.matches(
-            "(Sqs|RabbitMq|ServiceBus|Pulsar|Redis|Artemis|Reinject)(Source|Sink)(Connector)?");
+    return view.isOurs();
   }
 
   /** Those of the existing topics that a sink reads. */
   public Set<String> topicsRead(Set<String> existing) {
-    Set<String> read = new TreeSet<>(list("topics"));
-    if (!setting("topics.regex").isEmpty()) {
+    Set<String> read = new TreeSet<>(list(Keys.TOPICS));
+    if (view.has(Keys.TOPICS_REGEX)) {
       try {
         existing.stream()
-            .filter(Pattern.compile(setting("topics.regex")).asMatchPredicate())
+            .filter(Pattern.compile(setting(Keys.TOPICS_REGEX)).asMatchPredicate())
             .forEach(read::add);
       } catch (PatternSyntaxException e) {
         // A placeholder, or a mistake that the worker's validation names.
@@ -261,7 +251,8 @@ public record ConnectorState(String name, JsonNode status, Map<String, String> c
 
   /** Whether only the worker knows all the topics that a source writes. */
   public boolean hasDynamicTopics() {
-    return isSource() && (!namedTopics().containsValue(TOPIC) || hasDynamicDeadLetters());
+    return isSource()
+        && (!namedTopics().containsValue(Keys.KAFKA_TOPIC) || hasDynamicDeadLetters());
   }
 
   /**
@@ -270,7 +261,7 @@ public record ConnectorState(String name, JsonNode status, Map<String, String> c
    * @param used the topics that the worker has seen it use, for {@link #hasDynamicTopics}
    */
   public Set<String> deadLetterTopics(Set<String> existing, Set<String> used) {
-    Set<String> topics = new TreeSet<>(Set.of(setting("errors.deadletterqueue.topic.name")));
+    Set<String> topics = new TreeSet<>(Set.of(setting(Keys.ERRORS_TOPIC)));
     for (String template : deadLetterTemplates(existing)) {
       WildcardPattern pattern = new WildcardPattern(template.replaceAll("\\$\\{[^}]*}", "*"));
       topics.add(template);
@@ -288,13 +279,8 @@ public record ConnectorState(String name, JsonNode status, Map<String, String> c
   public boolean knowsDeadLetterTopics(boolean tracked) {
     return !isSource()
         || !isOurs()
-        || (new SourceTopics(config).followsAllRouters(queues())
+        || (new SourceTopics(view).followsAllRouters(view.queues())
             && (tracked || !hasDynamicDeadLetters()));
-  }
-
-  /** A source's queues as {@code ${queue}} gives them. */
-  public List<String> queues() {
-    return new SourceTopics(config).queues();
   }
 
   private boolean hasDynamicDeadLetters() {
@@ -306,7 +292,7 @@ public record ConnectorState(String name, JsonNode status, Map<String, String> c
       return List.of();
     }
     if (isSource()) {
-      return List.copyOf(new SourceTopics(config).deadLetterTemplates(queues()));
+      return List.copyOf(new SourceTopics(view).deadLetterTemplates(view.queues()));
     }
     return writesToKafka()
         ? topicsRead(existing).stream()
@@ -317,14 +303,13 @@ public record ConnectorState(String name, JsonNode status, Map<String, String> c
 
   /** Whether several tasks may read one queue. */
   public boolean sharesQueues() {
-    return !setting("consumers.per.queue").matches("1?");
+    return view.number(Keys.CONSUMERS_PER_QUEUE, 1).orElse(2) > 1;
   }
 
   /** Its dead-letter topics that have a fixed name, whether or not Kafka shows them. */
   public List<String> namedDeadLetterTopics(Set<String> existing) {
     return Stream.concat(
-            Stream.of(setting("errors.deadletterqueue.topic.name")),
-            deadLetterTemplates(existing).stream())
+            Stream.of(setting(Keys.ERRORS_TOPIC)), deadLetterTemplates(existing).stream())
         .filter(TopicTemplate::isLegal)
         .toList();
   }

@@ -19,7 +19,7 @@ public record ProducerTip(Map<String, String> settings, String remark) {
 
   public static ProducerSettings withoutKafka(ConnectorState source) {
     return ProducerSettings.unknown(
-        source.config(),
+        source.view(),
         "the topics were not checked; give the worker's Kafka as --bootstrap-server");
   }
 
@@ -30,12 +30,12 @@ public record ProducerTip(Map<String, String> settings, String remark) {
       doubt = OWN_CLUSTER + " may be another cluster; give the same address as --bootstrap-server";
     } else {
       try {
-        return ProducerSettings.read(source.config(), kafka.admin());
+        return ProducerSettings.read(source.view(), kafka.admin());
       } catch (BrokerException e) {
         doubt = "the topics were not checked. " + kafka.explain(e).replaceFirst("\\.$", "");
       }
     }
-    return ProducerSettings.unknown(source.config(), doubt);
+    return ProducerSettings.unknown(source.view(), doubt);
   }
 
   public static ProducerTip of(ProducerSettings rule) {

@@ -4,6 +4,8 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.kafka.TopicFacts;
 import com.babelqueue.connect.broker.kafka.TopicState;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
 import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
@@ -52,7 +54,7 @@ public final class TopicProblems {
   }
 
   /** Named topics that are missing, or that look like a typing mistake. Asks Kafka nothing. */
-  public List<Problem> missing(ConnectorState connector)
+  public List<Finding> missing(ConnectorState connector)
       throws BrokerException, InterruptedException {
     Set<String> named = connector.namedTopics().keySet();
     if (connector.isSource()) {
@@ -63,26 +65,24 @@ public final class TopicProblems {
                   ? TopicFacts.unseen(TopicState.MISSING)
                   : TopicFacts.EXISTING);
     }
-    List<Problem> problems = new ArrayList<>();
+    List<Finding> problems = new ArrayList<>();
     named.forEach(topic -> read(connector, topic).ifPresent(problems::add));
-    if (!connector.setting("topics.regex").isEmpty() && connector.topicsRead(existing).isEmpty()) {
+    if (connector.view().has(Keys.TOPICS_REGEX) && connector.topicsRead(existing).isEmpty()) {
       problems.add(
-          Problem.warning(
-              connector.name(), "topics.regex", "No topic matches topics.regex", "Check it."));
+          Finding.warning(Keys.TOPICS_REGEX, "No topic matches topics.regex", "Check it."));
     }
     return problems;
   }
 
   /** Also what the settings of the topics would refuse. */
-  public List<Problem> all(ConnectorState connector) throws BrokerException, InterruptedException {
+  public List<Finding> all(ConnectorState connector) throws BrokerException, InterruptedException {
     if (connector.isSource()) {
       return ofSource(connector, topic -> facts(connector, topic));
     }
-    List<Problem> problems = missing(connector);
+    List<Finding> problems = missing(connector);
     if (connector.isOurs() && !connector.isReinjector()) {
       for (String topic : connector.topicsRead(existing)) {
-        TopicRules.ofInput(connector.config(), topic, kafka.admin())
-            .forEach(finding -> problems.add(problem(connector, finding, false)));
+        problems.addAll(TopicRules.ofInput(connector.view(), topic, kafka.admin()));
       }
     }
     return problems;
@@ -96,17 +96,17 @@ public final class TopicProblems {
   }
 
   private static TopicRules rulesOf(ConnectorState source) {
-    return TopicRules.ofSource(source.config(), source.queues());
+    return TopicRules.ofSource(source.view(), source.view().queues());
   }
 
-  private List<Problem> ofSource(ConnectorState source, TopicFacts.Lookup lookup)
+  private List<Finding> ofSource(ConnectorState source, TopicFacts.Lookup lookup)
       throws BrokerException, InterruptedException {
     if (!source.isOurs()) {
       return List.of();
     }
     boolean mayExist = brokersCreate.isEmpty() || source.mayUseAnotherCluster();
     return rulesOf(source).findings(lookup).stream()
-        .map(found -> problem(source, found, mayExist && !found.setting().equals("kafka.key")))
+        .map(found -> found.warningIf(mayExist && !found.setting().equals(Keys.KAFKA_KEY)))
         .toList();
   }
 
@@ -123,7 +123,7 @@ public final class TopicProblems {
     return topics.isMissing(topic) && !source.createsTopics() && !brokersCreate.orElse(false);
   }
 
-  private Optional<Problem> read(ConnectorState sink, String topic) {
+  private Optional<Finding> read(ConnectorState sink, String topic) {
     if (coming.contains(topic) || topics.isHidden(topic) || sink.createsRetryTopics()) {
       return Optional.empty();
     }
@@ -134,24 +134,14 @@ public final class TopicProblems {
       // Where the brokers create topics, the sink's consumer does.
       boolean works =
           sink.mayUseAnotherCluster() || (brokersCreate.orElse(false) && typo.isEmpty());
-      return Optional.of(problem(sink, TopicRules.ofMissingInput(topic, others), works));
+      return Optional.of(TopicRules.ofMissingInput(topic, others).warningIf(works));
     }
     // Retry and dead-letter topics resemble each other, and are often empty.
     return RetryTopic.isParked(topic) || topics.written(Set.of(topic)) > 0
         ? Optional.empty()
         : typo.map(
             question ->
-                Problem.warning(
-                    sink.name(), "topics", "Topic " + topic + " has never had a record", question));
-  }
-
-  public static Problem problem(
-      ConnectorState connector, TopicRules.Finding finding, boolean mayWork) {
-    return new Problem(
-        connector.name(),
-        finding.setting(),
-        finding.message(),
-        finding.remedy(),
-        mayWork || finding.severity() == TopicRules.Severity.WARNING);
+                Finding.warning(
+                    Keys.TOPICS, "Topic " + topic + " has never had a record", question));
   }
 }

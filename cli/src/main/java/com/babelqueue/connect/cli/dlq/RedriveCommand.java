@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.LogContext;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.message.MessageFormat;
+import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.TopicReaders;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.cli.console.Context;
@@ -161,6 +162,7 @@ final class RedriveCommand extends TopicCommand {
             summary.warn("Kafka denies access to topic " + target + ". Grant Write on it.");
           } else if (redrive.report().repeats() && !target.contains(ReturnAddress.INFIX)) {
             TopicReaders.warning(kafka.admin(), target, redrive.recipients().groups())
+                .map(Finding::line)
                 .ifPresent(summary::warn);
           }
         }

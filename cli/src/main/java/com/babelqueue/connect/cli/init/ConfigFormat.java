@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.init;
 
+import com.babelqueue.connect.broker.rules.Keys;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
@@ -96,7 +97,7 @@ enum ConfigFormat {
         .put("name", name)
         .putObject("labels")
         .put("strimzi.io/cluster", cluster);
-    ObjectNode spec = resource.putObject("spec").put("class", rest.remove("connector.class"));
+    ObjectNode spec = resource.putObject("spec").put("class", rest.remove(Keys.CLASS));
     if (rest.getOrDefault("tasks.max", "").matches("\\d{1,9}")) {
       spec.put("tasksMax", Integer.parseInt(rest.remove("tasks.max")));
     }

@@ -2,6 +2,9 @@ package com.babelqueue.connect.cli.init;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.babelqueue.connect.broker.rules.BrokerFacts;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.SourceWarnings;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.console.CommandFailure;
@@ -61,9 +64,6 @@ public final class InitCommand implements Callable<Integer> {
   private static final String EXAMPLE_DESTINATION = "shipping";
 
   private static final Pattern REGION = Pattern.compile("[.:/]([a-z]{2,4}(?:-[a-z]+)+-\\d)[.:]");
-  private static final String EXACTLY_ONCE = "exactly.once.support";
-  private static final String IDENTICAL = "identical.messages";
-  private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
 
   /** In lower case, as the help and the shell's completion show them. */
   enum Direction {
@@ -246,7 +246,7 @@ public final class InitCommand implements Callable<Integer> {
     Map<String, String> config =
         config(queue == null && topic == null ? exampleQueue() : queueName, topicName);
     warnOfLoop(config, queueName, topicName);
-    SourceWarnings.forReaders(config).ifPresent(context.terminal()::note);
+    SourceWarnings.forReaders(new ConnectorSettings(config)).ifPresent(context.terminal()::note);
     String subject = topicName.contains("${") ? shortName(queueName) : topicName;
     if (name == null && queue != null && topic != null && !queue.equals(topic)) {
       context
@@ -344,12 +344,12 @@ public final class InitCommand implements Callable<Integer> {
       Matcher named = REGION.matcher((queueName.contains(":") ? queueName : "") + " " + address);
       config.put("sqs.region", named.find() ? named.group(1) : "");
     }
-    config.put(direction == Direction.source ? "kafka.topic" : "topics", topicName);
+    config.put(direction == Direction.source ? Keys.KAFKA_TOPIC : Keys.TOPICS, topicName);
     config.computeIfPresent(
-        DEAD_LETTER_TOPIC, (key, value) -> first(topicName) + value.substring(EXAMPLE.length()));
+        Keys.ERRORS_TOPIC, (key, value) -> first(topicName) + value.substring(EXAMPLE.length()));
     if (exactlyOnce) {
-      config.put(EXACTLY_ONCE, "required");
-      config.put("transaction.boundary", "connector");
+      config.put(Keys.EXACTLY_ONCE, "required");
+      config.put(Keys.BOUNDARY, "connector");
     }
     config.putAll(settings);
     decideOnIdenticalMessages(config);
@@ -358,19 +358,13 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   private void decideOnIdenticalMessages(Map<String, String> config) {
-    boolean unnumbered =
-        switch (broker) {
-          case rabbitmq -> !config.containsKey("rabbitmq.stream.offset");
-          case redis -> !"stream".equalsIgnoreCase(config.get("redis.queue.type"));
-          case artemis -> true;
-          default -> false;
-        };
-    if (!unnumbered
-        || !"required".equalsIgnoreCase(config.get(EXACTLY_ONCE))
-        || config.containsKey(IDENTICAL)) {
+    ConnectorSettings source = new ConnectorSettings(config);
+    if (!source.isExactlyOnceSource()
+        || source.broker().numbersMessages(source)
+        || config.containsKey(Keys.IDENTICAL_MESSAGES)) {
       return;
     }
-    config.put(IDENTICAL, uniqueIds == Answer.yes ? "may-lose" : "may-duplicate");
+    config.put(Keys.IDENTICAL_MESSAGES, uniqueIds == Answer.yes ? "may-lose" : "may-duplicate");
     if (uniqueIds == null) {
       context
           .terminal()
@@ -427,7 +421,7 @@ public final class InitCommand implements Callable<Integer> {
 
   /** The first queue without its server, account or namespace. */
   private String shortName(String queues) {
-    return broker == Broker.sqs || broker == Broker.pulsar
+    return BrokerFacts.named(broker.name()).qualifiesNames()
         ? first(queues).replaceFirst(".*/|^arn:.*:", "")
         : first(queues);
   }

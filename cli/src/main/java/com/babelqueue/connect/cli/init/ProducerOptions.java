@@ -1,6 +1,8 @@
 package com.babelqueue.connect.cli.init;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.ProducerSettings;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
@@ -20,7 +22,7 @@ import picocli.CommandLine.Option;
 
 /** The options with which {@code init} fits a source's producer to its topics. */
 final class ProducerOptions {
-  private static final String MAX_RECORD_BYTES = "max.record.bytes";
+
   private static final String POLICY = "connector.client.config.override.policy";
   private static final String ALLOWLIST = "connector.client.config.override.allowlist";
 
@@ -57,7 +59,7 @@ final class ProducerOptions {
     if (servers == null) {
       return config;
     }
-    if (!config.getOrDefault("connector.class", "").contains("Source")) {
+    if (!new ConnectorSettings(config).isSource()) {
       context.terminal().note("--bootstrap-server has no effect on a sink.");
       return config;
     }
@@ -77,7 +79,7 @@ final class ProducerOptions {
     ProducerSettings rule;
     try (KafkaSession kafka = KafkaOptions.of(servers, file).open(context, timeout)) {
       try {
-        rule = ProducerSettings.read(effective, kafka.admin());
+        rule = ProducerSettings.read(new ConnectorSettings(effective), kafka.admin());
       } catch (BrokerException e) {
         throw new CommandFailure(kafka.explain(e));
       }
@@ -92,9 +94,9 @@ final class ProducerOptions {
                   + POLICY
                   + " forbids faster producer settings. Allow batch.size, linger.ms and compression.type.");
     }
-    if (!chosen.contains(MAX_RECORD_BYTES) && !config.containsKey(MAX_RECORD_BYTES)) {
+    if (!chosen.contains(Keys.MAX_RECORD_BYTES) && !config.containsKey(Keys.MAX_RECORD_BYTES)) {
       rule.maxRecordBytes()
-          .ifPresent(bytes -> overrides.put(MAX_RECORD_BYTES, Integer.toString(bytes)));
+          .ifPresent(bytes -> overrides.put(Keys.MAX_RECORD_BYTES, Integer.toString(bytes)));
     }
     Map<String, String> fitted = new LinkedHashMap<>(config);
     fitted.putAll(overrides);

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.init;
 
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.TextFile;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -116,7 +117,7 @@ final class StrimziResource {
     if (cluster != null) {
       replace(required("metadata", "labels", "strimzi.io/cluster"), cluster, quoted(cluster));
     }
-    String type = String.valueOf(rest.remove("connector.class"));
+    String type = String.valueOf(rest.remove(Keys.CLASS));
     replace(required("spec", "class"), type, isJson() ? quoted(type) : type);
     String tasks = rest.get("tasks.max");
     if (tasks != null && find(resource, "spec", "config", "tasks.max") == null) {

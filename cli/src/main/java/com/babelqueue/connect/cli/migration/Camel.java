@@ -1,5 +1,7 @@
 package com.babelqueue.connect.cli.migration;
 
+import com.babelqueue.connect.broker.rules.BrokerFacts;
+import com.babelqueue.connect.broker.rules.Keys;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -47,7 +49,7 @@ final class Camel implements Vendor {
   @Override
   public void convert(Conversion conversion) {
     boolean headers = conversion.flag("camel.map.headers", true);
-    switch (conversion.broker()) {
+    switch (conversion.broker().name()) {
       case "Sqs" -> sqs(conversion, headers);
       case "RabbitMq" -> rabbitMq(conversion, headers);
       default -> serviceBus(conversion);
@@ -73,7 +75,7 @@ final class Camel implements Vendor {
     }
     conversion.set("kafka.topic", String.join(",", OldSettings.split(topics)));
     conversion.shareQueues();
-    boolean sqs = conversion.broker().equals("Sqs");
+    boolean sqs = conversion.broker().equals(BrokerFacts.SQS);
     // SQS gives only the attributes that are asked for.
     String names =
         sqs
@@ -122,10 +124,10 @@ final class Camel implements Vendor {
       }
     }
     if (header.matches("(?i)(Camel|rabbitmq\\.|aws\\.|\\$).*")
-        || conversion.broker().equals("ServiceBus")
+        || conversion.broker().equals(BrokerFacts.SERVICE_BUS)
         || !(received.equals("*") || OldSettings.split(received).contains(header))) {
       conversion.askFor(
-          "kafka.key",
+          Keys.KAFKA_KEY,
           "KEY",
           "The header in camel.source.camelMessageHeaderKey has no known equivalent; docs/messages.md lists the keys.");
     }
@@ -249,7 +251,7 @@ final class Camel implements Vendor {
       String named =
           conversion.redirection.hasQueue()
               ? conversion.redirection.queue()
-              : old.flagValue("rabbitmq.queues");
+              : old.flagValue(conversion.queueSetting());
       boolean replaced =
           !named.isEmpty()
               && Collections.disjoint(OldSettings.split(named), OldSettings.split(queues));
@@ -287,7 +289,7 @@ final class Camel implements Vendor {
     conversion.old.ignoreIf("consumeroperation", "receiveMessages");
     boolean topic = conversion.choice("servicebustype", "queue", "topic").equals("topic");
     if (!conversion.source) {
-      conversion.set("servicebus.entity", entity);
+      conversion.set(conversion.queueSetting(), entity);
     } else if (topic) {
       conversion.set(
           "servicebus.queues", entity + "/subscriptions/" + conversion.queue("subscriptionname"));
@@ -295,7 +297,7 @@ final class Camel implements Vendor {
       conversion.unsupported(
           "subscriptionname",
           "it needs --set " + conversion.old.spelling("servicebustype") + "=topic");
-      conversion.set("servicebus.queues", entity);
+      conversion.set(conversion.queueSetting(), entity);
     }
   }
 }

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.migration;
 
+import com.babelqueue.connect.broker.rules.BrokerFacts;
 import java.util.List;
 import java.util.StringJoiner;
 
@@ -41,7 +42,7 @@ final class CamelHeaders {
     conversion.note("Records lack Camel's CamelProperty.* headers. No setting adds them.");
     if (mapped) {
       String example =
-          switch (conversion.broker()) {
+          switch (conversion.broker().name()) {
             case "Sqs" -> "sqs.message.id=" + header(conversion, "MessageId");
             case "RabbitMq" -> "rabbitmq.content.type=" + header(conversion, "ContentType");
             default -> "servicebus.content.type=" + header(conversion, "ContentType");
@@ -74,10 +75,10 @@ final class CamelHeaders {
 
   /** Returns the note on the properties that are not kept. */
   private static String keepProperties(Conversion conversion) {
-    if (conversion.broker().equals("Sqs")) {
+    if (conversion.broker().equals(BrokerFacts.SQS)) {
       return "Camel's own headers no longer set a delay. For one in seconds, add --set 'message.delay.ms=${header.CamelHeader.NAME}000'";
     }
-    if (conversion.broker().equals("ServiceBus")) {
+    if (conversion.broker().equals(BrokerFacts.SERVICE_BUS)) {
       conversion.set("message.correlation.id", variable(header(conversion, "CorrelationId")));
       return "Of Camel's own headers, only that for the correlation id sets a property; others depend on its release, and are not verified."
           + " For another property, adapt and add --set 'message.content.type=${header.CamelHeader.NAME}'";
@@ -129,7 +130,9 @@ final class CamelHeaders {
             ? EARLY + "ROUTING_KEY"
             : header(conversion, isSpring(conversion) ? "RoutingOverrideKey" : "RoutingKey");
     String setting =
-        conversion.get("rabbitmq.queue").isEmpty() ? "rabbitmq.routing.key" : "rabbitmq.queue";
+        conversion.get(conversion.queueSetting()).isEmpty()
+            ? "rabbitmq.routing.key"
+            : "rabbitmq.queue";
     boolean kept = conversion.old.flagValue(setting).contains(variable(key));
     if (conversion.old.mentions("ExchangeOverrideName|EXCHANGE_OVERRIDE_NAME")) {
       conversion.differs(
@@ -175,7 +178,7 @@ final class CamelHeaders {
 
   private static String header(Conversion conversion, String ending) {
     String component =
-        switch (conversion.broker()) {
+        switch (conversion.broker().name()) {
           case "Sqs" -> "AwsSqs";
           case "RabbitMq" -> isSpring(conversion) ? "SpringRabbitmq" : "Rabbitmq";
           default -> "AzureServiceBus";

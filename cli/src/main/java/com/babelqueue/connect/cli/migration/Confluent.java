@@ -1,6 +1,6 @@
 package com.babelqueue.connect.cli.migration;
 
-import com.babelqueue.connect.broker.rules.TransformChain;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -80,7 +80,7 @@ final class Confluent implements Vendor {
     conversion.set("headers.metadata", "true");
     conversion.note(
         "A record's timestamp is the time of its write. If the old records have the message's time, add --set kafka.timestamp=message");
-    switch (conversion.broker()) {
+    switch (conversion.broker().name()) {
       case "Sqs" -> sqs(conversion);
       case "RabbitMq" -> rabbitMqSource(conversion);
       default -> serviceBus(conversion);
@@ -101,7 +101,7 @@ final class Confluent implements Vendor {
         conversion,
         Shape.struct(
             "",
-            SQS_KEY.formatted(conversion.get("sqs.queues")),
+            SQS_KEY.formatted(conversion.get(conversion.queueSetting())),
             "It has the fields QueueUrl, MessageId and MessageGroupId, which were not checked against Confluent's records; compare it with one of yours."),
         Shape.struct("", SQS_VALUE, ""));
   }
@@ -249,7 +249,7 @@ final class Confluent implements Vendor {
     boolean listed =
         !topics.isEmpty()
             && !OldSettings.hasPlaceholder(conversion.get("topics"))
-            && !new TransformChain(conversion.ours).mayRoute();
+            && !new ConnectorSettings(conversion.ours).transforms().mayRoute();
     if (listed) {
       queues.keySet().retainAll(topics);
     }
@@ -274,10 +274,10 @@ final class Confluent implements Vendor {
                   : ""));
     }
     if (allMapped && Set.copyOf(queues.values()).size() == 1) {
-      conversion.set("rabbitmq.queue", queues.values().iterator().next());
+      conversion.set(conversion.queueSetting(), queues.values().iterator().next());
       return;
     }
-    conversion.set("rabbitmq.queue", "${topic}");
+    conversion.set(conversion.queueSetting(), "${topic}");
     Transforms transforms = new Transforms(conversion);
     transforms.add(
         transforms.aliases().size(),

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.migration;
 
+import com.babelqueue.connect.broker.rules.BrokerFacts;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,7 +41,7 @@ final class ConfluentCloud implements Vendor {
             key.endsWith(".subject.name.strategy") && value.matches("\\w+")
                 ? "io.confluent.kafka.serializers.subject." + value
                 : value);
-    if (conversion.broker().equals("RabbitMq")) {
+    if (conversion.broker().equals(BrokerFacts.RABBITMQ)) {
       old.ignoreIf(conversion.source ? "output.data.format" : "input.data.format", "BYTES");
       conversion.ours.putIfAbsent(Converter.VALUE, Converter.BYTES_CLASS);
       if (conversion.source) {

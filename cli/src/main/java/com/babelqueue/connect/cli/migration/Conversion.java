@@ -1,5 +1,7 @@
 package com.babelqueue.connect.cli.migration;
 
+import com.babelqueue.connect.broker.rules.BrokerFacts;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.validation.ForeignSettings;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -28,21 +30,19 @@ final class Conversion {
   Conversion(OldSettings old, Redirection redirection) {
     this.redirection = redirection;
     this.old = old;
-    this.type = old.take("connector.class");
+    this.type = old.take(Keys.CLASS);
     this.source = type.matches(".*Source(Connector)?");
   }
 
-  /** As in our class names. */
-  String broker() {
+  BrokerFacts broker() {
     return type.matches("(?i).*sqs.*")
-        ? "Sqs"
-        : type.matches("(?i).*rabbit.*") ? "RabbitMq" : "ServiceBus";
+        ? BrokerFacts.SQS
+        : type.matches("(?i).*rabbit.*") ? BrokerFacts.RABBITMQ : BrokerFacts.SERVICE_BUS;
   }
 
   /** Our setting that names the queues. */
   String queueSetting() {
-    String prefix = broker().toLowerCase(Locale.ROOT);
-    return prefix + (source ? ".queues" : prefix.equals("servicebus") ? ".entity" : ".queue");
+    return broker().queueKey(source);
   }
 
   /** One of our settings; empty if it is not set. */
@@ -131,9 +131,9 @@ final class Conversion {
   /** For a source whose tasks each read every queue. */
   void shareQueues() {
     String tasks = get("tasks.max");
-    if (!tasks.equals("1") && !get("exactly.once.support").equalsIgnoreCase("required")) {
+    if (!tasks.equals("1") && !get(Keys.EXACTLY_ONCE).equalsIgnoreCase("required")) {
       set(
-          "consumers.per.queue",
+          Keys.CONSUMERS_PER_QUEUE,
           tasks.matches("\\d{3,}") ? Integer.toString(MOST_CONSUMERS) : tasks);
     }
   }

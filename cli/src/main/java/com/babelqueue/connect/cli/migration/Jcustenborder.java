@@ -54,7 +54,10 @@ final class Jcustenborder implements Vendor {
           conversion.redirection.hasTopic()
               ? conversion.redirection.topic()
               : old.flagValue("kafka.topic");
-      String queues = conversion.get("rabbitmq.queues") + "," + old.flagValue("rabbitmq.queues");
+      String queues =
+          conversion.get(conversion.queueSetting())
+              + ","
+              + old.flagValue(conversion.queueSetting());
       if (topic.isEmpty() && !topics.keySet().containsAll(OldSettings.split(queues))) {
         conversion.askFor("kafka.topic", "TOPIC", MAPPING + " lacks a queue of rabbitmq.queues.");
       }

@@ -1,5 +1,7 @@
 package com.babelqueue.connect.cli.migration;
 
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +28,7 @@ public record Migration(
     Map<String, String> config,
     List<String> obstacles,
     List<String> notes) {
-  static final String GROUP = "consumer.override.group.id";
+  static final String GROUP = ReturnAddress.GROUP;
 
   private static final List<Vendor> VENDORS =
       List.of(
@@ -135,18 +137,20 @@ public record Migration(
     Vendor vendor = vendorOf(conversion.type);
     String direction = conversion.source ? "Source" : "Sink";
     conversion.set(
-        "connector.class",
+        Keys.CLASS,
         "com.babelqueue.connect."
-            + (direction + "." + conversion.broker()).toLowerCase(Locale.ROOT)
+            + direction.toLowerCase(Locale.ROOT)
             + "."
-            + conversion.broker()
+            + conversion.broker().prefix()
+            + "."
+            + conversion.broker().name()
             + direction
             + "Connector");
     conversion.set("message.format", "raw");
     conversion.ours.putAll(
         old.takeAll(CONNECTS_OWN + (conversion.source ? "" : "|topics(\\.regex)?")));
     if (!conversion.source && redirection.hasTopic()) {
-      conversion.ours.remove("topics.regex");
+      conversion.ours.remove(Keys.TOPICS_REGEX);
       conversion.set("topics", redirection.topic());
     }
     if (!vendor.isManaged()) {
@@ -201,7 +205,7 @@ public record Migration(
   private static boolean isRedirected(
       Conversion conversion, Map<String, String> file, Answers answers) {
     Map<String, String> flags = new HashMap<>(answers.settings());
-    flags.keySet().retainAll(Set.of("connector.class", "topics", "topics.regex"));
+    flags.keySet().retainAll(Set.of(Keys.CLASS, "topics", Keys.TOPICS_REGEX));
     Conversion original = convert(file, flags, answers.worker(), Redirection.NONE);
     return Stream.concat(original.ours.keySet().stream(), conversion.ours.keySet().stream())
         .anyMatch(
@@ -240,11 +244,6 @@ public record Migration(
     }
     notes.addAll(conversion.notes);
     return new Migration(
-        name,
-        conversion.broker().toLowerCase(Locale.ROOT),
-        trial,
-        conversion.ours,
-        obstacles,
-        notes);
+        name, conversion.broker().prefix(), trial, conversion.ours, obstacles, notes);
   }
 }

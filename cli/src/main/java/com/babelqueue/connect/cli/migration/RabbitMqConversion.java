@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.migration;
 
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -47,7 +48,7 @@ final class RabbitMqConversion {
   /** Sets a source's queues: that of {@code --queue}, or else the old ones. */
   static void queues(Conversion conversion, String old) {
     String queues = conversion.redirection.hasQueue() ? conversion.redirection.queue() : old;
-    conversion.set("rabbitmq.queues", String.join(",", OldSettings.split(queues)));
+    conversion.set(conversion.queueSetting(), String.join(",", OldSettings.split(queues)));
     if (queues.contains("*")) {
       conversion.askFor(
           "rabbitmq.management.url",
@@ -65,7 +66,7 @@ final class RabbitMqConversion {
     }
     Map<String, String> routes = new LinkedHashMap<>();
     topics.forEach((queue, topic) -> routes.put(TopicTemplate.legalized(queue), topic));
-    for (String queue : OldSettings.split(conversion.get("rabbitmq.queues"))) {
+    for (String queue : OldSettings.split(conversion.get(conversion.queueSetting()))) {
       String routed = routes.getOrDefault(TopicTemplate.legalized(queue), fallback);
       if (!routed.equals(topics.getOrDefault(queue, fallback))) {
         conversion.differs(
@@ -77,7 +78,7 @@ final class RabbitMqConversion {
     conversion.set("kafka.topic", UNROUTED + "${queue}");
     conversion.set("kafka.topic.sanitize", "true");
     conversion.set(
-        "dead.letter.topic",
+        Keys.DEAD_LETTER_TOPIC,
         (fallback.isEmpty() ? topics.values().iterator().next() : fallback) + ".dlq");
     new Transforms(conversion).route(0, UNROUTED, routes, fallback);
   }
@@ -94,7 +95,7 @@ final class RabbitMqConversion {
       // Our sink takes a queue or an exchange, never both.
       conversion.old.take(routingKey);
     } else if (exchange.isEmpty() && conversion.old.flagValue("rabbitmq.exchange").isEmpty()) {
-      conversion.set("rabbitmq.queue", conversion.required(routingKey));
+      conversion.set(conversion.queueSetting(), conversion.required(routingKey));
     } else {
       conversion.set("rabbitmq.exchange", exchange);
       conversion.set("rabbitmq.routing.key", conversion.old.take(routingKey));

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.migration;
 
+import com.babelqueue.connect.broker.rules.BrokerFacts;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -50,7 +51,9 @@ public record Redirection(String queue, String topic) {
 
   private void setQueue(Conversion conversion) {
     String setting = conversion.queueSetting();
-    conversion.set(setting, setting.startsWith("sqs.") ? sqsQueue(conversion.get(setting)) : queue);
+    conversion.set(
+        setting,
+        conversion.broker().equals(BrokerFacts.SQS) ? sqsQueue(conversion.get(setting)) : queue);
     conversion
         .ours
         .keySet()

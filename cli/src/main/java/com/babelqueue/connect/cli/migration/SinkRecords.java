@@ -1,5 +1,8 @@
 package com.babelqueue.connect.cli.migration;
 
+import com.babelqueue.connect.broker.rules.BrokerFacts;
+import com.babelqueue.connect.broker.rules.Keys;
+
 /** Makes a sink read its records as the old one did. Stateless. */
 final class SinkRecords {
   private static final String ISOLATION = "consumer.override.isolation.level";
@@ -9,7 +12,7 @@ final class SinkRecords {
   /** For an old sink that sent nothing but bytes. */
   static void keepBytes(Conversion conversion) {
     Transforms transforms = new Transforms(conversion);
-    if (conversion.get("topics.regex").isEmpty()) {
+    if (conversion.get(Keys.TOPICS_REGEX).isEmpty()) {
       conversion.topic("topics");
     }
     if (Converter.of(conversion, Converter.VALUE) == Converter.JSON
@@ -66,7 +69,7 @@ final class SinkRecords {
 
   /** The sentence that says how to send typed headers; the SQS sink has no such setting. */
   static String typesHint(Conversion conversion) {
-    return conversion.broker().equals("Sqs")
+    return conversion.broker().equals(BrokerFacts.SQS)
         ? " For a Number attribute, give the record the header mq_types; see docs/messages.md."
         : " For a number, add --set headers.types=NAME:long";
   }

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.migration;
 
+import com.babelqueue.connect.broker.rules.Keys;
 import java.util.Map;
 
 /** Makes a source hand the old keys and values to the old transforms and converters. Used once. */
@@ -52,8 +53,8 @@ final class SourceRecords {
                 .formatted(first, key.content().replaceAll(":[^,]*", "")));
       }
     }
-    if (conversion.old.isFlag("kafka.key")) {
-      key = Shape.plain(conversion.old.take("kafka.key", "none"));
+    if (conversion.old.isFlag(Keys.KAFKA_KEY)) {
+      key = Shape.plain(conversion.old.take(Keys.KAFKA_KEY, "none"));
     } else if (transforms.is(first, "ValueToKey")) {
       key = Shape.NO_KEY;
     }
@@ -119,7 +120,7 @@ final class SourceRecords {
   private void build(Shape key, Shape value) {
     if (!key.equals(Shape.NO_KEY)) {
       conversion.set(
-          "kafka.key",
+          Keys.KAFKA_KEY,
           key.isStruct() ? "id" : SHORT_KEYS.getOrDefault(key.content(), key.content()));
     }
     Converter converter = Converter.of(conversion, Converter.VALUE);
@@ -165,8 +166,8 @@ final class SourceRecords {
 
   /** The source's own; empty for the default. A transform does not know the queue. */
   private String deadLetterTopic() {
-    String flag = conversion.old.flagValue("dead.letter.topic");
-    String topic = flag.isEmpty() ? conversion.get("dead.letter.topic") : flag;
+    String flag = conversion.old.flagValue(Keys.DEAD_LETTER_TOPIC);
+    String topic = flag.isEmpty() ? conversion.get(Keys.DEAD_LETTER_TOPIC) : flag;
     return topic.contains("${queue}") ? "" : topic;
   }
 }

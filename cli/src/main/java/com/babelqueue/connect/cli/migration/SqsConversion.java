@@ -55,7 +55,7 @@ final class SqsConversion {
 
   /** Whether a sink's queue is a FIFO queue. Asks if the file does not show it. */
   static boolean isFifo(Conversion conversion, String group) {
-    String queue = conversion.get("sqs.queue");
+    String queue = conversion.get(conversion.queueSetting());
     if (!queue.endsWith("}")) {
       return queue.endsWith(".fifo");
     }

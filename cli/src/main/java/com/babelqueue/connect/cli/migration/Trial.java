@@ -1,5 +1,7 @@
 package com.babelqueue.connect.cli.migration;
 
+import com.babelqueue.connect.broker.rules.BrokerFacts;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.List;
 
@@ -33,7 +35,7 @@ final class Trial {
       trial.note(
           "The old queue is a FIFO queue. To compare message groups too, use --queue trial.fifo");
     }
-    if (trial.broker().equals("Sqs")
+    if (trial.broker().equals(BrokerFacts.SQS)
         && !queue.contains(":")
         && real.get(real.queueSetting()).contains("${")) {
       trial.note(
@@ -64,10 +66,10 @@ final class Trial {
           "The sink has its own consumer group connect-%s, and sends the topic from its beginning. To choose another group, use --set topics=NAME in place of --topic."
               .formatted(name));
     }
-    if (!real.get("topics.regex").isEmpty()) {
+    if (!real.get(Keys.TOPICS_REGEX).isEmpty()) {
       trial.note(
           "warning: The old sink sends every topic that matches %s to the real queue. Give the trial's new topics names that do not match."
-              .formatted(real.get("topics.regex")));
+              .formatted(real.get(Keys.TOPICS_REGEX)));
     }
   }
 
@@ -88,7 +90,7 @@ final class Trial {
 
   /** A name, a URL and an ARN can stand for one SQS queue. */
   private static String shortName(Conversion conversion, String queue) {
-    return conversion.broker().equals("Sqs")
+    return conversion.broker().equals(BrokerFacts.SQS)
         ? queue.replaceFirst(".*[/:](?=.)", "").replace("/", "")
         : queue;
   }

@@ -2,9 +2,9 @@ package com.babelqueue.connect.cli.status;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.TaskReport;
-import com.babelqueue.connect.cli.connector.ConnectorFile;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.connector.ConnectorState;
-import com.babelqueue.connect.cli.connector.Problem;
 import com.babelqueue.connect.cli.connector.ProducerTip;
 import com.babelqueue.connect.cli.connector.TopicProblems;
 import com.babelqueue.connect.cli.console.CommandFailure;
@@ -59,7 +59,7 @@ public final class BridgeStatus {
   /** What Kafka alone says; without an entry where it was not asked, or did not respond. */
   private final Map<String, Flow> movements = new HashMap<>();
 
-  private final Map<String, List<Problem>> topicProblems = new HashMap<>();
+  private final Map<String, List<Finding>> topicProblems = new HashMap<>();
   private final Map<String, Flow> flows = new HashMap<>();
 
   private final Map<String, ProducerTip> tips = new HashMap<>();
@@ -182,7 +182,7 @@ public final class BridgeStatus {
                 connector.group(), after.behind(connector.group(), entry.getValue()))) {
           unread.add(name);
         }
-        boolean reports = reporting.contains(pluginName(connector.setting(ConnectorFile.CLASS)));
+        boolean reports = reporting.contains(pluginName(connector.setting(Keys.CLASS)));
         movements.put(name, movement.ofSink(connector, entry.getValue(), reports));
       } else if (connector.isSource()) {
         movements.put(name, movement.ofSource(connector, entry.getValue()));
@@ -236,7 +236,7 @@ public final class BridgeStatus {
   }
 
   /** Puts together what the worker, its validation and Kafka say of a connector. */
-  void judge(ConnectorState connector, Validations.Finding finding, TaskReports.Said tasks) {
+  void judge(ConnectorState connector, Validations.Result finding, TaskReports.Said tasks) {
     if (connector.isSource()) {
       addLag(connector, finding.depth(), tasks.reports());
     }
@@ -244,7 +244,7 @@ public final class BridgeStatus {
     if (workerStuck && movement.kind() == Flow.Kind.IDLE) {
       movement = withoutKafka();
     }
-    List<Problem> problems = new ArrayList<>(finding.otherCluster().stream().toList());
+    List<Finding> problems = new ArrayList<>(finding.otherCluster().stream().toList());
     problems.addAll(topicProblems.getOrDefault(connector.name(), List.of()));
     flows.put(
         connector.name(),
@@ -302,7 +302,7 @@ public final class BridgeStatus {
     try {
       JsonNode body = worker.get(Worker.connector(connector.name()) + "/topics");
       return body.path(connector.name())
-          .path("topics")
+          .path(Keys.TOPICS)
           .valueStream()
           .map(JsonNode::asText)
           .collect(Collectors.toSet());

@@ -72,7 +72,7 @@ public final class Inspection implements AutoCloseable {
         boolean validated = isAsked(connector) && !status.isKafkaDown();
         TaskReports.Said tasks = reports.of(connector);
         status.judge(
-            connector, validated ? validations.of(connector) : Validations.Finding.NOTHING, tasks);
+            connector, validated ? validations.of(connector) : Validations.Result.NOTHING, tasks);
         status.judgeProducer(connector, tasks, kafka);
       }
     }

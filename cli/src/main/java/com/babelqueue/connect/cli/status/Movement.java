@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.status;
 
 import com.babelqueue.connect.broker.kafka.StallReport;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.console.Times;
@@ -24,8 +25,6 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
   /** How the client id of a sink task's consumer begins, unless it is overridden. */
   private static final String TASK_CLIENT = "connector-consumer-";
 
-  private static final String ISOLATION = "consumer.override.isolation.level";
-
   /**
    * @param topics those that the source writes, dead letters included
    */
@@ -44,7 +43,7 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
       throws InterruptedException {
     String group = sink.group();
     if (after.read(group, topics) == before.read(group, topics)
-        && !sink.setting(ISOLATION).equalsIgnoreCase("read_uncommitted")) {
+        && !sink.view().is(Keys.ISOLATION, "read_uncommitted")) {
       after.discountAborted(kafka, group, topics);
     }
   }
@@ -91,7 +90,7 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
     if (sink.hasPlaceholderInTopics()) {
       return Flow.unknown("its topics come from a config provider, which only the worker reads.");
     }
-    if (sink.setting(ISOLATION).equalsIgnoreCase("read_committed")) {
+    if (sink.view().is(Keys.ISOLATION, "read_committed")) {
       Optional<TopicPartition> held = after.inTransactionSince(before, topics);
       if (held.isPresent()) {
         return Flow.unknown(

@@ -1,7 +1,10 @@
 package com.babelqueue.connect.cli.status;
 
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.SettingRules;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.connector.FindingJson;
 import com.babelqueue.connect.cli.connector.ProducerTip;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
@@ -161,6 +164,9 @@ public final class StatusCommand implements Callable<Integer> {
       if (name != null && status.age(connector) != null) {
         table.remark("its latest message had waited " + status.age(connector) + " s");
       }
+      if (name != null) {
+        findings(connector).forEach(found -> table.remark("warning: " + found.line()));
+      }
       remark(table, "connector", connector.status().path("connector"));
       connector.tasks().forEach(task -> remark(table, "task " + task.path("id").asInt(), task));
       if (connector.hasFailed()) {
@@ -168,6 +174,11 @@ public final class StatusCommand implements Callable<Integer> {
       }
     }
     table.print();
+  }
+
+  /** What {@code check} would find in its settings alone. */
+  private static List<Finding> findings(ConnectorState connector) {
+    return connector.isOurs() ? SettingRules.of(connector.view(), false) : List.of();
   }
 
   private void print(ConnectorState source, ProducerTip tip) {
@@ -250,6 +261,9 @@ public final class StatusCommand implements Callable<Integer> {
       entry.set(
           "producer_advice",
           status.tip(connector).map(tip -> tip.json(context.terminal().secrets())).orElse(null));
+      ArrayNode warnings = entry.putArray("warnings");
+      findings(connector)
+          .forEach(found -> warnings.add(FindingJson.of(found, context.terminal().secrets())));
       ArrayNode tasks = entry.putArray("tasks");
       for (JsonNode task : connector.tasks()) {
         tasks

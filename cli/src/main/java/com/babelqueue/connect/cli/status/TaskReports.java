@@ -1,9 +1,10 @@
 package com.babelqueue.connect.cli.status;
 
 import com.babelqueue.connect.broker.CallPool;
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.metrics.TaskReport;
-import com.babelqueue.connect.cli.connector.ConnectorFile;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.worker.Worker;
@@ -104,17 +105,17 @@ final class TaskReports implements AutoCloseable {
   private static boolean ask(
       Worker worker, ConnectorState connector, Map<Integer, TaskReport> reports)
       throws InterruptedException {
-    String type = connector.setting(ConnectorFile.CLASS);
+    String type = connector.setting(Keys.CLASS);
     Map<String, String> question =
         new HashMap<>(
             Map.of(
                 "name",
                 connector.name(),
-                ConnectorFile.CLASS,
+                Keys.CLASS,
                 type,
-                "topics",
+                Keys.TOPICS,
                 "none",
-                TaskReport.KEY,
+                CheckKey.REPORTS.key(),
                 connector.name(),
                 ConnectionKeys.VALIDATE_CONNECTION.key(),
                 "false"));
@@ -122,17 +123,12 @@ final class TaskReports implements AutoCloseable {
     if (!connector.setting(PLUGIN_VERSION).isEmpty()) {
       question.put(PLUGIN_VERSION, connector.setting(PLUGIN_VERSION));
     }
-    for (JsonNode setting : worker.validate(type, question).body().path("configs")) {
-      if (setting.at("/value/name").asText().equals(TaskReport.KEY)) {
-        setting
-            .at("/value/errors")
-            .forEach(
-                line ->
-                    TaskReport.parse(line.asText()).ifPresent(one -> reports.put(one.task(), one)));
-        return true;
-      }
-    }
-    return false;
+    Optional<List<String>> lines =
+        CheckKey.REPORTS.answerIn(worker.validate(type, question).values());
+    lines
+        .orElse(List.of())
+        .forEach(line -> TaskReport.parse(line).ifPresent(one -> reports.put(one.task(), one)));
+    return lines.isPresent();
   }
 
   private Worker peer(String id) throws ExecutionException, InterruptedException, TimeoutException {

@@ -1,18 +1,15 @@
 package com.babelqueue.connect.cli.status;
 
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.LogContext;
-import com.babelqueue.connect.broker.kafka.KafkaSettings;
-import com.babelqueue.connect.broker.metrics.TaskReport;
-import com.babelqueue.connect.broker.validation.ClusterCheck;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.validation.ConnectionCheck;
 import com.babelqueue.connect.cli.connector.ClusterMismatch;
-import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.connector.ConnectorState;
-import com.babelqueue.connect.cli.connector.Problem;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.worker.Worker;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +19,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -34,6 +30,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +50,6 @@ final class Validations implements AutoCloseable {
   private static final Duration MARGIN = Duration.ofSeconds(2);
 
   private static final long MAX_TIMEOUT_MS = 60_000;
-  private static final long DEFAULT_TIMEOUT_MS = 5_000;
 
   /** How releases up to 1.2.0, which give no {@link ConnectionCheck.Code}, word a timeout. */
   private static final Pattern RELEASED_TIMEOUT =
@@ -91,15 +88,15 @@ final class Validations implements AutoCloseable {
    * @param setting the key at fault; empty without one
    * @param otherCluster a {@link ClusterMismatch}
    */
-  record Finding(Flow flow, String setting, long depth, Optional<Problem> otherCluster) {
-    Finding(Flow flow, String setting) {
+  record Result(Flow flow, String setting, long depth, Optional<Finding> otherCluster) {
+    Result(Flow flow, String setting) {
       this(flow, setting, -1, Optional.empty());
     }
 
-    static final Finding NOTHING = new Finding(Flow.IDLE, "");
+    static final Result NOTHING = new Result(Flow.IDLE, "");
 
-    static Finding unknown(String reason) {
-      return new Finding(Flow.unknown(reason), "");
+    static Result unknown(String reason) {
+      return new Result(Flow.unknown(reason), "");
     }
 
     /**
@@ -107,8 +104,7 @@ final class Validations implements AutoCloseable {
      * its records.
      */
     boolean awaitsKafka() {
-      return setting.equals(ConnectionKeys.CHECK_TASKS)
-          && flow.detail().contains("waiting for Kafka");
+      return setting.equals(CheckKey.TASKS.key()) && flow.detail().contains("waiting for Kafka");
     }
 
     /** Whether messages can flow until one needs this, such as a dead-letter topic. */
@@ -120,7 +116,7 @@ final class Validations implements AutoCloseable {
   /**
    * @param deadline a value of {@link System#nanoTime}
    */
-  private record Attempt(Future<Finding> finding, Instant started, long deadline) {}
+  private record Attempt(Future<Result> finding, Instant started, long deadline) {}
 
   /**
    * The connectors with one address. One tries it before the others do, since a broker that hangs
@@ -170,7 +166,7 @@ final class Validations implements AutoCloseable {
             brokers.computeIfAbsent(
                 connectors.size() > FEW ? connector.brokerAddress() : connector.config(),
                 address -> new Broker());
-        FutureTask<Finding> validation = new FutureTask<>(() -> validate(connector, broker));
+        FutureTask<Result> validation = new FutureTask<>(() -> validate(connector, broker));
         broker.validations.add(validation);
         attempts.put(connector.config(), new Attempt(validation, now, deadline));
       }
@@ -179,102 +175,101 @@ final class Validations implements AutoCloseable {
   }
 
   /** Waits for one that was started; all of them together take the timeout and a margin. */
-  Finding of(ConnectorState connector) throws InterruptedException {
+  Result of(ConnectorState connector) throws InterruptedException {
     Attempt attempt = attempts.get(connector.config());
     if (attempt == null) {
-      return Finding.NOTHING;
+      return Result.NOTHING;
     }
     try {
       return attempt.finding().get(attempt.deadline() - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       attempt.finding().cancel(true);
       attempts.remove(connector.config());
-      return Finding.unknown(
+      return Result.unknown(
           "the worker did not try its broker in time. Run status with its name, or raise --timeout.");
     } catch (ExecutionException e) {
       if (e.getCause() instanceof CommandFailure failure) {
-        return Finding.unknown("the worker did not validate it. " + failure.getMessage());
+        return Result.unknown("the worker did not validate it. " + failure.getMessage());
       }
       throw new IllegalStateException(e);
     }
   }
 
-  private Finding validate(ConnectorState connector, Broker broker) throws InterruptedException {
+  private Result validate(ConnectorState connector, Broker broker) throws InterruptedException {
     long limit = Math.min(timeout.toMillis(), MAX_TIMEOUT_MS);
     String silentFor = broker.silentFor;
     Map<String, String> config = new HashMap<>(connector.config());
-    config.put(KafkaSettings.CHECK_TOPICS, "true");
-    config.put(ConnectionKeys.CHECK_TASKS, connector.name());
+    Stream.of(CheckKey.TOPICS, CheckKey.DEPTH, CheckKey.CONNECTION)
+        .forEach(question -> config.put(question.key(), "true"));
+    config.put(CheckKey.TASKS.key(), connector.name());
     config.put(ConnectionKeys.VALIDATE_CONNECTION.key(), Boolean.toString(silentFor == null));
     config.put(ConnectionKeys.VALIDATE_TIMEOUT.key(), Long.toString(limit));
-    config.put(TaskReport.DEPTH_KEY, "true");
-    config.put(ConnectionCheck.CODE_KEY, "true");
-    config.put(ClusterCheck.WORKER_KEY, cluster);
-    JsonNode result = ask(connector, config);
-    Optional<Problem> problem = firstProblem(connector, result);
-    if (problem.isPresent() && problem.get().setting().equals(ConnectionKeys.CHECK_TASKS)) {
-      return ofTask(connector, problem.get());
+    config.put(CheckKey.CLUSTER.key(), cluster);
+    List<ConfigValue> result = ask(connector, config);
+    Optional<String> stall = CheckKey.TASKS.firstLineIn(result);
+    if (stall.isPresent()) {
+      return ofTask(connector, stall.get());
     }
     broker.tried = true;
     if (silentFor != null) {
-      return Finding.unknown(
+      return Result.unknown(
           "a server did not respond for "
               + silentFor
               + ", which has the same broker, so this connector was not tried.");
     }
-    if (problem.isEmpty() || problem.get().setting().equals(TaskReport.DEPTH_KEY)) {
-      long depth = problem.map(found -> Long.parseLong(found.message())).orElse(-1L);
-      return new Finding(Flow.IDLE, "", depth, ClusterMismatch.in(result, connector));
+    Optional<ConfigValue> problem = firstProblem(result);
+    if (problem.isEmpty()) {
+      long depth = CheckKey.DEPTH.firstLineIn(result).map(Long::valueOf).orElse(-1L);
+      return new Result(Flow.IDLE, "", depth, ClusterMismatch.in(result, connector));
     }
-    String message = problem.get().message();
-    String code = connectionCode(result);
+    String message = problem.get().errorMessages().get(0);
+    String code = CheckKey.CONNECTION.firstLineIn(result).orElse("");
     if (code.isEmpty()
         ? RELEASED_TIMEOUT.matcher(message).find()
         : code.equals(ConnectionCheck.Code.TIMEOUT.name())) {
       broker.silentFor = connector.name();
       boolean crowded = Duration.ofNanos(System.nanoTime() - crowdedAt).toMillis() < limit / 2;
       if (crowded || limit < usualTimeoutMs(connector)) {
-        return Finding.unknown(message + ". Run status with its name, or raise --timeout.");
+        return Result.unknown(message + ". Run status with its name, or raise --timeout.");
       }
     } else if (code.isEmpty()) {
       // Settings that an earlier release accepted may be refused now, before any broker is tried.
       config.put(ConnectionKeys.VALIDATE_CONNECTION.key(), "false");
-      config.remove(ConnectionKeys.CHECK_TASKS);
-      if (firstProblem(connector, ask(connector, config)).isPresent()) {
-        return Finding.unknown(
+      config.remove(CheckKey.TASKS.key());
+      if (firstProblem(ask(connector, config)).isPresent()) {
+        return Result.unknown(
             "its broker was not tried, since the worker refuses its settings: " + message);
       }
     }
-    String setting = problem.get().setting();
-    return new Finding(Flow.stalled(Remedy.after(message, setting)), setting);
+    String setting = problem.get().name();
+    return new Result(Flow.stalled(Remedy.after(message, setting)), setting);
   }
 
-  private static Finding ofTask(ConnectorState source, Problem stall) {
-    String detail = Remedy.after(stall.message());
-    Finding stalled = new Finding(Flow.stalled(detail), stall.setting());
+  private static Result ofTask(ConnectorState source, String stall) {
+    String detail = Remedy.after(stall);
+    Result stalled = new Result(Flow.stalled(detail), CheckKey.TASKS.key());
     return stalled.awaitsKafka() && source.mayAwaitTransaction()
-        ? new Finding(
+        ? new Result(
             Flow.unknown(detail + " It may only be waiting for the end of a transaction."),
-            stall.setting())
+            CheckKey.TASKS.key())
         : stalled;
   }
 
   /** Whoever has turned the check off or given it longer may know that the broker is slow. */
   private static long usualTimeoutMs(ConnectorState connector) {
-    if (connector.setting(ConnectionKeys.VALIDATE_CONNECTION.key()).equalsIgnoreCase("false")) {
-      return MAX_TIMEOUT_MS;
-    }
-    String own = connector.setting(ConnectionKeys.VALIDATE_TIMEOUT.key());
-    return own.matches("\\d{1,9}") ? Long.parseLong(own) : DEFAULT_TIMEOUT_MS;
+    long usual = ConnectionKeys.DEFAULT_VALIDATE_TIMEOUT_MS;
+    return connector.view().is(ConnectionKeys.VALIDATE_CONNECTION.key(), "false")
+        ? MAX_TIMEOUT_MS
+        : connector.view().number(ConnectionKeys.VALIDATE_TIMEOUT.key(), usual).orElse(usual);
   }
 
   /** Returns the entry of each setting. */
-  private JsonNode ask(ConnectorState connector, Map<String, String> config)
+  private List<ConfigValue> ask(ConnectorState connector, Map<String, String> config)
       throws InterruptedException {
     Worker.Response response;
     running.incrementAndGet();
     try {
-      response = worker.validate(connector.setting(ConnectorFile.CLASS), config);
+      response = worker.validate(connector.setting(Keys.CLASS), config);
     } finally {
       if (running.getAndDecrement() > FEW) {
         crowdedAt = System.nanoTime();
@@ -283,29 +278,13 @@ final class Validations implements AutoCloseable {
     if (!response.isOk() || !response.body().has("configs")) {
       throw worker.failed(response);
     }
-    return response.body().path("configs");
+    return response.values();
   }
 
-  /** Empty if no connection failed, or the plugin gives no code. */
-  private static String connectionCode(JsonNode result) {
-    return result
-        .valueStream()
-        .filter(setting -> setting.at("/value/name").asText().equals(ConnectionCheck.CODE_KEY))
-        .map(setting -> setting.at("/value/value").asText(""))
-        .findFirst()
-        .orElse("");
-  }
-
-  private static Optional<Problem> firstProblem(ConnectorState connector, JsonNode result) {
-    for (JsonNode setting : result) {
-      JsonNode errors = setting.at("/value/errors");
-      if (!errors.isEmpty()) {
-        String key = setting.at("/value/name").asText();
-        return Optional.of(
-            Problem.of(connector.name(), key, Objects.requireNonNull(errors.get(0)).asText(), ""));
-      }
-    }
-    return Optional.empty();
+  private static Optional<ConfigValue> firstProblem(List<ConfigValue> result) {
+    return result.stream()
+        .filter(entry -> !entry.errorMessages().isEmpty() && !CheckKey.isOne(entry.name()))
+        .findFirst();
   }
 
   @Override

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.cli.status;
 
 import com.babelqueue.connect.broker.metrics.TaskReport;
+import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.cli.connector.ConnectorState;
-import com.babelqueue.connect.cli.connector.Problem;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,11 +20,11 @@ final class Verdict {
    */
   static Flow of(
       ConnectorState connector,
-      Validations.Finding finding,
+      Validations.Result finding,
       TaskReports.Said tasks,
       boolean waiting,
       Flow movement,
-      List<Problem> topics) {
+      List<Finding> topics) {
     if (connector.hasFailed()) {
       return Flow.stalled(Remedy.ofFailure(connector));
     }
@@ -85,13 +85,13 @@ final class Verdict {
   /** What the validation and Kafka show. */
   private static Flow fromOutside(
       ConnectorState connector,
-      Validations.Finding finding,
+      Validations.Result finding,
       boolean awaitsKafka,
       Flow movement,
-      List<Problem> topics) {
+      List<Finding> topics) {
     Flow validated = finding.flow();
     boolean refused = validated.kind() == Flow.Kind.STALLED;
-    Optional<Problem> missing = topics.stream().filter(problem -> !problem.isWarning()).findFirst();
+    Optional<Finding> missing = topics.stream().filter(Finding::isProblem).findFirst();
     if (awaitsKafka && missing.isPresent()) {
       return Flow.stalled(missing.get().line());
     }

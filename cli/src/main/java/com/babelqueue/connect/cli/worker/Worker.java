@@ -18,6 +18,7 @@ import java.net.http.HttpResponse;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
+import org.apache.kafka.common.config.ConfigValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,21 @@ public final class Worker {
   public record Response(int status, JsonNode body) {
     public boolean isOk() {
       return status / 100 == 2;
+    }
+
+    /** The entry of each setting in a validation's result. */
+    public List<ConfigValue> values() {
+      return body.path("configs")
+          .valueStream()
+          .map(entry -> entry.path("value"))
+          .map(
+              value ->
+                  new ConfigValue(
+                      value.path("name").asText(),
+                      value.path("value").asText(null),
+                      List.of(),
+                      value.path("errors").valueStream().map(JsonNode::asText).toList()))
+          .toList();
     }
 
     /** The worker's own words about a failure. */

@@ -2,6 +2,7 @@ package com.babelqueue.connect.cli.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -158,7 +159,7 @@ class TopologyTest {
 
   private static ConnectorState connector(String name, String type, String settings) {
     Map<String, String> config = new HashMap<>(Map.of("name", name, "connector.class", type));
-    String broker = QueueAddress.brokerOf(ConnectorState.ofFile(config));
+    String broker = new ConnectorSettings(config).broker().prefix();
     for (String setting : settings.split(" ", -1)) {
       String[] pair = setting.split("=", 2);
       config.put((setting.startsWith(".") ? broker : "") + pair[0], pair[1]);

@@ -2,10 +2,10 @@ package com.babelqueue.connect.cli.connector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.validation.ClusterCheck;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.babelqueue.connect.broker.rules.Finding;
+import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.config.ConfigValue;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,8 +20,7 @@ class ClusterMismatchTest {
   })
   void isAWarningUnlessTheTasksAreSureToFail(
       String type, String guarantee, String override, boolean warning, String remedy) {
-    ArrayNode result = JsonNodeFactory.instance.arrayNode();
-    result.addObject().putObject("value").put("name", ClusterCheck.MISMATCH_KEY);
+    List<ConfigValue> result = List.of(new ConfigValue("cli.check.cluster.mismatch"));
     ConnectorState connector =
         ConnectorState.ofFile(
             Map.of(
@@ -34,9 +33,9 @@ class ClusterMismatchTest {
                 "consumer.override.bootstrap.servers",
                 override));
 
-    Problem found = ClusterMismatch.in(result, connector).orElseThrow();
+    Finding found = ClusterMismatch.in(result, connector).orElseThrow();
 
-    assertThat(found.isWarning()).isEqualTo(warning);
+    assertThat(!found.isProblem()).isEqualTo(warning);
     assertThat(found.remedy()).contains(remedy);
   }
 }

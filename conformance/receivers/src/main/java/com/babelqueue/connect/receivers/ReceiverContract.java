@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.TcpProxy;
@@ -100,6 +101,15 @@ public abstract class ReceiverContract {
     assertBodies(all, numbers(0, 60));
     assertThat(all).map(Delivery::queue).containsOnly(queue);
     assertThat(all).map(Delivery::epoch).containsOnly(receiver.epoch());
+    ConnectorSettings source = new ConnectorSettings(settings(queue, broker.address()));
+    if (source.broker().isListed()) {
+      assertThat(all)
+          .as("numbered, as the table of brokers says")
+          .map(
+              one ->
+                  one.position() != null || (one.identity() != null && !one.isIdentityFromSender()))
+          .containsOnly(source.broker().numbersMessages(source));
+    }
     awaitEmpty();
   }
 

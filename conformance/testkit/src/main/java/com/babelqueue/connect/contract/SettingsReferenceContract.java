@@ -125,6 +125,11 @@ public abstract class SettingsReferenceContract {
   }
 
   @Test
+  final void theTableOfBrokersAgreesWithTheConnector() throws Exception {
+    new BrokerRow(connector, definition).verify(direction);
+  }
+
+  @Test
   final void everyKeyHasADocumentationAndAPlace() {
     for (ConfigDef.ConfigKey key : definition.configKeys().values()) {
       assertThat(key.documentation).as(key.name).endsWith(".");

@@ -5,7 +5,9 @@ import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.idempotency.IdempotencySettings;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.metrics.TaskReport;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.validation.ConnectionCheck.OtherServer;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
 import com.babelqueue.connect.config.PluginVersion;
@@ -129,8 +131,8 @@ public abstract class BridgeSinkConnector extends SinkConnector {
     }
 
     @Override
-    public void checkRaw(Map<String, String> props, ConfigErrors problems) {
-      ConverterCheck.sink(props, problems);
+    public List<Finding> checkRaw(ConnectorSettings settings) {
+      return ConverterCheck.sink(settings);
     }
 
     @Override

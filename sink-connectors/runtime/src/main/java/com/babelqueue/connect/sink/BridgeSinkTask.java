@@ -6,7 +6,7 @@ import com.babelqueue.connect.broker.kafka.KafkaWriter;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
 import com.babelqueue.connect.broker.metrics.WorkerMetrics;
-import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -69,7 +69,7 @@ public abstract class BridgeSinkTask extends SinkTask {
     Clock clock = Clock.systemUTC();
     Sender sender = sender(config, clock);
     kafka = open(config);
-    tolerant = ConverterCheck.toleratesErrors(props);
+    tolerant = ConnectorSettings.of(config).toleratesErrors();
     skipped = new ErrorCounter(config.connectorName(), config.taskId(), "total-record-errors");
 
     engine =

@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.config.EnumSetting;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.sink.SinkConfig.Delivery;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Refuses settings with which a record could arrive more often than promised. Stateless. */
 final class DeliveryCheck {
-  private static final String ISOLATION = "consumer.override.isolation.level";
+  private static final String ISOLATION = Keys.ISOLATION;
   private static final String READ_COMMITTED = "read_committed";
 
   private DeliveryCheck() {}

@@ -7,7 +7,10 @@ import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.TopicFacts;
 import com.babelqueue.connect.broker.kafka.TopicState;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -15,7 +18,6 @@ import com.babelqueue.connect.sink.errors.OwnTopics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,21 +30,18 @@ final class KafkaChecks {
   private static final EscapingLogger LOG = EscapingLogger.of(KafkaChecks.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** Connect's own, absent where {@code topics.regex} stands. */
-  private static final String TOPICS = "topics";
-
   private KafkaChecks() {}
 
   static void checkTogether(SinkConfig parsed, ConfigErrors problems) {
     KafkaSettings kafka = parsed.kafka();
     kafka.check(problems::add);
     ReturnTopics.check(parsed, problems);
-    Optional<String> decoding = ConverterCheck.firstDecoding(parsed.originalsStrings());
+    Optional<String> decoding = ConverterCheck.firstDecoding(ConnectorSettings.of(parsed));
     if (decoding.isPresent()) {
       refuseWhatNeedsBytes(parsed, decoding.get(), problems);
     } else if (kafka.isPresent()) {
       checkDeadLetterTopic(parsed, problems);
-      String regex = parsed.originalsStrings().getOrDefault(OwnTopics.TOPICS_REGEX, "");
+      String regex = ConnectorSettings.of(parsed).text(Keys.TOPICS_REGEX);
       new OwnTopics(parsed)
           .example(List.of(OwnTopics.sample(regex)))
           .ifPresent(topic -> problems.add(OwnTopics.TOPICS_REGEX, goesRound(topic)));
@@ -97,7 +96,7 @@ final class KafkaChecks {
         problems.add(
             SinkConfig.DEAD_LETTER_TOPIC.key(),
             "is one of "
-                + TOPICS
+                + Keys.TOPICS
                 + ", so the connector would read its own dead letters; choose another topic");
       }
     }
@@ -115,11 +114,11 @@ final class KafkaChecks {
     }
     try (KafkaAdmin topics = KafkaAdmin.open(parsed.kafka(), parsed.connectorName() + "-check")) {
       Set<String> existing = topics.topics();
-      if (ConverterCheck.firstDecoding(parsed.originalsStrings()).isPresent()) {
+      if (ConverterCheck.firstDecoding(ConnectorSettings.of(parsed)).isPresent()) {
         return;
       }
       // A worker refuses only missing topics, so it need not describe the others.
-      TopicRules.ofSink(parsed.originalsStrings(), parsed.topics())
+      TopicRules.ofSink(ConnectorSettings.of(parsed), parsed.topics())
           .validate(
               topic ->
                   existing.contains(topic) && !parsed.kafka().checksTopics()
@@ -147,9 +146,9 @@ final class KafkaChecks {
   }
 
   private static void warn(SinkConfig config) {
-    Map<String, String> settings = config.originalsStrings();
-    String regex = settings.getOrDefault(OwnTopics.TOPICS_REGEX, "");
-    List<TopicRules.Finding> found = new ArrayList<>();
+    ConnectorSettings settings = ConnectorSettings.of(config);
+    String regex = settings.text(Keys.TOPICS_REGEX);
+    List<Finding> found = new ArrayList<>();
     try (KafkaAdmin kafka =
         KafkaAdmin.open(config.kafka(), config.connectorName() + "-topics", TIMEOUT)) {
       Set<String> others = new TreeSet<>(kafka.topics());

@@ -2,7 +2,8 @@ package com.babelqueue.connect.sink;
 
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
-import java.util.Map;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Keys;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,7 +19,7 @@ final class ReturnTopics {
             .anyMatch(
                 topic ->
                     topic.contains(ReturnAddress.INFIX)
-                        && !isRenamedFirst(topic, config.originalsStrings()))) {
+                        && !isRenamedFirst(topic, ConnectorSettings.of(config)))) {
       problems.add(
           "transforms",
           "would see the return topic instead of a record's own. Put the transform back first, with"
@@ -27,13 +28,12 @@ final class ReturnTopics {
     }
   }
 
-  private static boolean isRenamedFirst(String topic, Map<String, String> settings) {
-    String first =
-        "transforms." + settings.getOrDefault("transforms", "").split(",", -1)[0].strip();
+  private static boolean isRenamedFirst(String topic, ConnectorSettings settings) {
+    String first = "transforms." + settings.list(Keys.TRANSFORMS).stream().findFirst().orElse("");
     try {
-      Matcher name = Pattern.compile(settings.getOrDefault(first + ".regex", "")).matcher(topic);
+      Matcher name = Pattern.compile(settings.text(first + ".regex")).matcher(topic);
       return name.matches()
-          && name.replaceFirst(settings.getOrDefault(first + ".replacement", ""))
+          && name.replaceFirst(settings.text(first + ".replacement"))
               .equals(ReturnAddress.workTopicOf(topic));
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       return false;

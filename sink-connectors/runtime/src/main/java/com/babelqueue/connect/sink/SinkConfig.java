@@ -8,6 +8,8 @@ import com.babelqueue.connect.broker.kafka.RetryTiers;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.message.HeaderRenames;
 import com.babelqueue.connect.broker.message.NativeFields;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.settings.BridgeConfig;
 import com.babelqueue.connect.config.AllowedNames;
 import com.babelqueue.connect.config.NameTemplate;
@@ -23,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +83,7 @@ public abstract class SinkConfig extends BridgeConfig {
                   + " not exist fails the task after this time. Other destinations are not held up. If connections keep ending with one message for so long, a later one is tried first; see docs/delivery.md.");
 
   public static final Setting<Delivery> DELIVERY =
-      Setting.oneOf("delivery.guarantee", Delivery.AT_LEAST_ONCE)
+      Setting.oneOf(Keys.DELIVERY, Delivery.AT_LEAST_ONCE)
           .medium(
               "Delivery guarantee",
               "How often a record may arrive: at-least-once (twice after a crash or a lost connection), "
@@ -108,7 +109,7 @@ public abstract class SinkConfig extends BridgeConfig {
 
   public static final Setting<PoisonPolicy> POISON_POLICY =
       Setting.oneOf(
-              "poison.policy",
+              Keys.POISON_POLICY,
               PoisonPolicy.DEAD_LETTER,
               Map.of("dead-letter-topic", PoisonPolicy.DEAD_LETTER))
           .high(
@@ -119,7 +120,7 @@ public abstract class SinkConfig extends BridgeConfig {
                   + "set message.format instead.");
 
   public static final Setting<List<String>> RETRY_TIERS =
-      Setting.list("retry.tiers", List.of(), new RetryTiers.Validator())
+      Setting.list(Keys.RETRY_TIERS, List.of(), new RetryTiers.Validator())
           .medium(
               "Retry tiers",
               "The delays after which a delivery that the broker refused is retried, such as "
@@ -145,7 +146,7 @@ public abstract class SinkConfig extends BridgeConfig {
               + "; without it Connect's own errors.* settings decide about such records.");
 
   public static final Setting<List<String>> WORK_TOPICS =
-      Setting.list("work.topics", List.of(), new WorkTopicsValidator())
+      Setting.list(Keys.WORK_TOPICS, List.of(), new WorkTopicsValidator())
           .low(
               "Work topics",
               "Topics that any record may name in its header bq-original-topic as the one it belongs to, so that its "
@@ -195,11 +196,7 @@ public abstract class SinkConfig extends BridgeConfig {
    */
   protected SinkConfig(ConfigDef definition, Map<String, String> props) {
     super(definition, props);
-    this.topics =
-        Stream.of(props.getOrDefault("topics", "").split(",", -1))
-            .map(String::strip)
-            .filter(topic -> !topic.isEmpty())
-            .toList();
+    this.topics = new ConnectorSettings(props).list(Keys.TOPICS);
     this.group = ReturnAddress.groupOf(props);
   }
 
@@ -317,9 +314,8 @@ public abstract class SinkConfig extends BridgeConfig {
 
   /** Whether Connect's own dead-letter queue takes errant records. */
   public final boolean keepsFaultyRecords() {
-    Map<String, String> props = originalsStrings();
-    return "all".equals(props.get("errors.tolerance"))
-        && !props.getOrDefault("errors.deadletterqueue.topic.name", "").isBlank();
+    ConnectorSettings settings = ConnectorSettings.of(this);
+    return settings.toleratesErrors() && settings.has(Keys.ERRORS_TOPIC);
   }
 
   /** Reports what would let a record choose any destination, or stop the task by choosing one. */

@@ -1,28 +1,28 @@
 package com.babelqueue.connect.source;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.idempotency.IdempotencySettings;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
-import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.metrics.TaskReport;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterCheck;
-import com.babelqueue.connect.broker.rules.RequestsInFlight;
+import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.SourceWarnings;
+import com.babelqueue.connect.broker.settings.PluginWarnings;
 import com.babelqueue.connect.broker.validation.ConnectionCheck;
 import com.babelqueue.connect.broker.validation.ConnectionCheck.OtherServer;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
 import com.babelqueue.connect.config.PluginVersion;
-import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.source.assignment.QueueSearch;
 import com.babelqueue.connect.source.assignment.QueueShares;
 import com.babelqueue.connect.source.engine.QueueDepths;
 import com.babelqueue.connect.source.engine.SourceMetrics;
 import com.babelqueue.connect.source.engine.TaskStalls;
-import com.babelqueue.connect.source.mapping.KeySource;
 import com.babelqueue.connect.source.mapping.TopicCheck;
 import com.babelqueue.connect.source.offsets.ExactlyOnce;
 import com.babelqueue.connect.source.offsets.StoredOffset;
@@ -51,7 +51,6 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class BridgeSourceConnector extends SourceConnector {
 
-  private static final EscapingLogger LOG = EscapingLogger.of(BridgeSourceConnector.class);
   private static final Duration DEPTH_WAIT = Duration.ofMillis(1_500);
 
   private Map<String, String> settings = Map.of();
@@ -134,9 +133,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
 
   @Override
   public final void start(Map<String, String> props) {
-    SettingsValidation.warn(props, config(), new Rules(QueuePatterns.of(props, listing())));
-    RequestsInFlight.warning(props, WorkerVersion.isBefore42(WorkerVersion.current()))
-        .ifPresent(warning -> LOG.warn("{}", warning));
+    SettingsValidation.warn(props, config(), new Rules(props));
+
     settings = Map.copyOf(props);
     config = configure(QueuePatterns.of(props, listing()).withExamples(props));
     // Configurations from before this rule were accepted without it.
@@ -215,27 +213,23 @@ public abstract class BridgeSourceConnector extends SourceConnector {
 
   /** Only the worker knows its reporters, so {@code check} asks for this warning. */
   private static Config withJmxWarning(Config checked, Map<String, String> props) {
-    if (!props.containsKey(SourceWarnings.CHECK_JMX) || ErrorCounter.workerHasJmx()) {
-      return checked;
+    if (CheckKey.JMX.isAskedIn(props) && !ErrorCounter.workerHasJmx()) {
+      SourceWarnings.withoutJmx(new ConnectorSettings(props))
+          .ifPresent(
+              warning -> checked.configValues().add(CheckKey.JMX.answer(List.of(warning.line()))));
     }
-    List<ConfigValue> values = new ArrayList<>(checked.configValues());
-    SourceWarnings.withoutJmx(props)
-        .ifPresent(
-            warning ->
-                values.add(
-                    new ConfigValue(SourceWarnings.CHECK_JMX, null, List.of(), List.of(warning))));
-    return new Config(values);
+    return checked;
   }
 
   private Config validateSettings(Map<String, String> props) {
     QueuePatterns patterns = QueuePatterns.of(props, listing());
     Config checked =
-        SettingsValidation.validate(patterns.withExamples(props), config(), new Rules(patterns));
+        SettingsValidation.validate(patterns.withExamples(props), config(), new Rules(props));
     checked.configValues().stream()
         .filter(value -> patterns.any() && value.name().equals(patterns.setting()))
         .forEach(value -> value.value(patterns.entries()));
     offerQueues(checked, props);
-    boolean wanted = props.containsKey(TaskReport.DEPTH_KEY) && !patterns.any();
+    boolean wanted = CheckKey.DEPTH.isAskedIn(props) && !patterns.any();
     return wanted
             && checked.configValues().stream().allMatch(value -> value.errorMessages().isEmpty())
         ? withDepth(checked, configure(props))
@@ -250,9 +244,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
           () -> {
             long total = QueueDepths.total(this::depthCheck, parsed);
             if (total >= 0) {
-              values.add(
-                  new ConfigValue(
-                      TaskReport.DEPTH_KEY, null, List.of(), List.of(Long.toString(total))));
+              values.add(CheckKey.DEPTH.answer(List.of(Long.toString(total))));
             }
           },
           addressSetting(),
@@ -288,10 +280,17 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   }
 
   private final class Rules implements SettingsValidation.Rules<SourceConfig> {
+    private final Map<String, String> posted;
     private final QueuePatterns patterns;
 
-    Rules(QueuePatterns patterns) {
-      this.patterns = patterns;
+    Rules(Map<String, String> posted) {
+      this.posted = posted;
+      this.patterns = QueuePatterns.of(posted, listing());
+    }
+
+    @Override
+    public ConnectorSettings asPosted(Map<String, String> validated) {
+      return new ConnectorSettings(posted);
     }
 
     @Override
@@ -302,9 +301,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     }
 
     @Override
-    public void checkRaw(Map<String, String> props, ConfigErrors problems) {
-      String key = props.getOrDefault(SourceConfig.KEY.key(), KeySource.NONE);
-      ConverterCheck.source(props, !key.strip().equalsIgnoreCase(KeySource.NONE), problems);
+    public List<Finding> checkRaw(ConnectorSettings settings) {
+      return ConverterCheck.source(settings);
     }
 
     @Override
@@ -353,7 +351,9 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     private void tryPatterns(SourceConfig parsed) throws BrokerException, InterruptedException {
       patterns.in(Objects.requireNonNull(listing()), parsed);
       if (!patterns.names().isEmpty()) {
-        tryConnection(configure(patterns.with(parsed.originalsStrings(), patterns.names())));
+        SourceConfig named = configure(patterns.with(parsed.originalsStrings(), patterns.names()));
+        tryConnection(named);
+        PluginWarnings.of(parsed).addAll(PluginWarnings.of(named));
       }
     }
 

@@ -9,6 +9,8 @@ import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.message.BodyPath;
 import com.babelqueue.connect.broker.message.HeaderRenames;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.settings.BridgeConfig;
 import com.babelqueue.connect.config.AllowedNames;
 import com.babelqueue.connect.config.EnumSetting;
@@ -68,10 +70,10 @@ public abstract class SourceConfig extends BridgeConfig {
       EnumSetting.of(TimestampSource.class, source -> source.name().toLowerCase(Locale.ROOT));
 
   /** The topics that a message may choose, where {@link #TOPIC} takes part of the name from it. */
-  public static final String TOPIC_ALLOWED = "kafka.topic" + AllowedNames.SUFFIX;
+  public static final String TOPIC_ALLOWED = Keys.KAFKA_TOPIC + AllowedNames.SUFFIX;
 
   public static final Setting<String> TOPIC =
-      Setting.text("kafka.topic", NO_DEFAULT_VALUE, new TopicTemplate.Validator(TOPIC_VARIABLES))
+      Setting.text(Keys.KAFKA_TOPIC, NO_DEFAULT_VALUE, new TopicTemplate.Validator(TOPIC_VARIABLES))
           .high(
               "Kafka topic",
               "The topic that records go to: a name, or a template with ${queue}, "
@@ -122,7 +124,7 @@ public abstract class SourceConfig extends BridgeConfig {
                   + " other messages get their own timestamp, or else the broker's, unless that is too far ahead).");
 
   public static final Setting<Boolean> TOPIC_SANITIZE =
-      Setting.flag("kafka.topic.sanitize", false)
+      Setting.flag(Keys.TOPIC_SANITIZE, false)
           .medium(
               "Replace illegal characters",
               "Whether characters that Kafka does not allow in a topic become underscores, so that the queue"
@@ -142,7 +144,7 @@ public abstract class SourceConfig extends BridgeConfig {
 
   /** The Kafka producer's own default of {@code max.request.size}. */
   public static final Setting<Integer> MAX_RECORD_BYTES =
-      Setting.integer("max.record.bytes", 1024 * 1024, Range.atLeast(1024))
+      Setting.integer(Keys.MAX_RECORD_BYTES, Keys.DEFAULT_MAX_RECORD_BYTES, Range.atLeast(1024))
           .medium(
               "Largest record",
               "The largest record in bytes, key, headers and overhead included, that the producer and"
@@ -181,7 +183,7 @@ public abstract class SourceConfig extends BridgeConfig {
                   + "since each poll is a transaction.");
 
   public static final Setting<Integer> CONSUMERS_PER_QUEUE =
-      Setting.integer("consumers.per.queue", 1, Range.between(1, 100))
+      Setting.integer(Keys.CONSUMERS_PER_QUEUE, 1, Range.between(1, 100))
           .low(
               "Tasks per queue",
               "How many tasks may read the same queue, within tasks.max. More than one gives up"
@@ -189,7 +191,7 @@ public abstract class SourceConfig extends BridgeConfig {
 
   public static final Setting<PoisonPolicy> POISON_POLICY =
       Setting.oneOf(
-              "poison.policy",
+              Keys.POISON_POLICY,
               PoisonPolicy.DEAD_LETTER_TOPIC,
               Map.of("dead-letter", PoisonPolicy.DEAD_LETTER_TOPIC))
           .high(
@@ -232,7 +234,7 @@ public abstract class SourceConfig extends BridgeConfig {
                   + "the task).");
 
   public static final Setting<DroppedRecords> DROPPED_RECORDS =
-      Setting.oneOf("dropped.records", DroppedRecords.SETTLE)
+      Setting.oneOf(Keys.DROPPED_RECORDS, DroppedRecords.SETTLE)
           .medium(
               "Dropped records",
               "What happens to a message whose record a transform filtered out: settle "
@@ -261,7 +263,7 @@ public abstract class SourceConfig extends BridgeConfig {
                   + " number) is added as headers under the broker's prefix.");
 
   static final Setting<HeaderFormat> HEADERS_FORMAT =
-      Setting.oneOf("headers.format", HeaderFormat.AUTO)
+      Setting.oneOf(Keys.HEADERS_FORMAT, HeaderFormat.AUTO)
           .medium(
               "Header format",
               "The type in which header values reach the header converter: text (strings, right for"
@@ -429,10 +431,9 @@ public abstract class SourceConfig extends BridgeConfig {
   /** The most queues that one task of the connector has to read. */
   public final int largestShare() {
     int queues = queues().size();
-    String tasks = originalsStrings().getOrDefault("tasks.max", "1").strip();
     // Connect itself reports what is no number.
-    int most = tasks.matches("[1-9][0-9]{0,5}") ? Integer.parseInt(tasks) : queues;
-    return Math.min(queues, (queues * CONSUMERS_PER_QUEUE.of(this) + most - 1) / most);
+    long most = Math.max(1, ConnectorSettings.of(this).number(Keys.TASKS_MAX, 1).orElse(queues));
+    return (int) Math.min(queues, ((long) queues * CONSUMERS_PER_QUEUE.of(this) + most - 1) / most);
   }
 
   /**
@@ -531,11 +532,11 @@ public abstract class SourceConfig extends BridgeConfig {
   }
 
   public final HeaderFormat headerFormat() {
-    return HEADERS_FORMAT.of(this).resolve(originalsStrings().get("header.converter"));
+    return HEADERS_FORMAT.of(this).resolve(originalsStrings().get(Keys.HEADER_CONVERTER));
   }
 
   public final HeaderFormat keyFormat() {
-    return HeaderFormat.AUTO.resolve(originalsStrings().get("key.converter"));
+    return HeaderFormat.AUTO.resolve(originalsStrings().get(Keys.KEY_CONVERTER));
   }
 
   final Duration millis(String setting) {

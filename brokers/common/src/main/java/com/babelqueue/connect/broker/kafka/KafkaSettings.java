@@ -1,5 +1,6 @@
 package com.babelqueue.connect.broker.kafka;
 
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.RotatableConfig;
 import com.babelqueue.connect.config.NearestName;
@@ -43,12 +44,8 @@ public final class KafkaSettings {
                   + ", such as kafka.client.security.protocol."
                   + " The connector sets acks, idempotence, serializers and transactional.id itself.");
 
-  /**
-   * What the command line adds to the settings that it has a worker validate. Validation then also
-   * refuses topics that would stall the connector only later, such as at its first retry. It is no
-   * setting: earlier releases ignore it, and a worker's own validation must accept what ran before.
-   */
-  public static final String CHECK_TOPICS = "cli.check.topics";
+  /** See {@link CheckKey#TOPICS}. */
+  public static final String CHECK_TOPICS = CheckKey.TOPICS.key();
 
   /** Connect's own; without it a source leaves the making of topics to the brokers. */
   private static final String TOPIC_CREATION = "topic.creation.default.replication.factor";

@@ -16,6 +16,9 @@ public record ReturnAddress(String topic, String group) {
   /** A return topic is named {@code <work topic>.return-to.<any name>}. */
   public static final String INFIX = ".return-to.";
 
+  /** The setting that gives a sink another consumer group. */
+  public static final String GROUP = "consumer.override.group.id";
+
   private static final String GROUP_PREFIX = "connect-";
 
   /** Null for a header that is absent or malformed; such a record is everyone's. */
@@ -47,10 +50,7 @@ public record ReturnAddress(String topic, String group) {
 
   /** The group that a sink's settings give it. */
   public static String groupOf(Map<String, String> settings) {
-    return settings
-        .getOrDefault(
-            "consumer.override.group.id", groupOf(settings.getOrDefault("name", "unnamed")))
-        .strip();
+    return settings.getOrDefault(GROUP, groupOf(settings.getOrDefault("name", "unnamed"))).strip();
   }
 
   /** The work topic of a return topic, and any other name itself. */

@@ -1,5 +1,7 @@
 package com.babelqueue.connect.broker.metrics;
 
+import com.babelqueue.connect.broker.CheckKey;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,24 +10,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.Config;
-import org.apache.kafka.common.config.ConfigValue;
 
 /**
- * What a task tells the command line's {@code status}. It travels as an error of a validation, the
- * only request that a worker without extensions passes to a plugin.
+ * What a task tells the command line's {@code status}. It travels as the answer to {@link
+ * CheckKey#REPORTS}.
  *
  * @param depth the messages that wait in a source task's queues; -1 if unknown
  * @param age of a source's latest message when it was received, in seconds; -1 if unknown
  * @param text for people; follows the task's name in a sentence
  */
 public record TaskReport(int task, Code code, long depth, long age, String text) {
-  /** No setting: with a connector's name as its value, a validation only returns the reports. */
-  public static final String KEY = "cli.check.reports";
-
-  /**
-   * No setting: a source's validation that passes then gives its queues' depth as this key's error.
-   */
-  public static final String DEPTH_KEY = "cli.check.depth";
 
   /**
    * The text of a source that is slow, with {@link Code#OK}. With a code of its own, older command
@@ -54,20 +48,20 @@ public record TaskReport(int task, Code code, long depth, long age, String text)
   /** The reports of this worker's tasks; empty unless the settings ask for them. */
   public static <T extends TaskState> Optional<Config> asValidation(
       Map<String, String> settings, Class<T> type, BiFunction<Integer, T, TaskReport> reporter) {
-    String connector = settings.get(KEY);
+    String connector = settings.get(CheckKey.REPORTS.key());
     if (connector == null) {
       return Optional.empty();
     }
-    ConfigValue reports = new ConfigValue(KEY);
+    List<String> reports = new ArrayList<>();
     MetricsRegistration.shown(connector, type)
         .forEach(
             (task, state) -> {
               // A failed task stays in the metrics, and may be running on another worker by now.
               if (!state.hasFailed()) {
-                reports.addErrorMessage(reporter.apply(task, state).line());
+                reports.add(reporter.apply(task, state).line());
               }
             });
-    return Optional.of(new Config(List.of(reports)));
+    return Optional.of(new Config(List.of(CheckKey.REPORTS.answer(reports))));
   }
 
   private String line() {

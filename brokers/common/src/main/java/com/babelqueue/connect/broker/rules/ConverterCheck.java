@@ -1,14 +1,14 @@
 package com.babelqueue.connect.broker.rules;
 
-import com.babelqueue.connect.broker.ConfigErrors;
+import static com.babelqueue.connect.broker.rules.Finding.refusal;
+import static com.babelqueue.connect.broker.rules.Finding.warning;
+
+import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.rules.TransformChain.Value;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,10 +19,10 @@ import java.util.stream.Stream;
  * of JSON. Stateless.
  */
 public final class ConverterCheck {
-  private static final String KEY = "key.converter";
-  private static final String VALUE = "value.converter";
-  private static final String HEADERS = "header.converter";
-  private static final String FORMAT = "message.format";
+  private static final String KEY = Keys.KEY_CONVERTER;
+  private static final String VALUE = Keys.VALUE_CONVERTER;
+  private static final String HEADERS = Keys.HEADER_CONVERTER;
+  private static final String FORMAT = MessageFormat.SETTING.key();
 
   private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
 
@@ -50,128 +50,131 @@ public final class ConverterCheck {
   /**
    * Reports what would change what a source writes. The body's converter is the user's own choice
    * where the connector's transforms make something else of the body, such as a Struct.
-   *
-   * @param props the settings as posted
-   * @param hasKey whether records get a key
-   * @param problems takes one message per key at fault
    */
-  public static void source(Map<String, String> props, boolean hasKey, ConfigErrors problems) {
+  public static List<Finding> source(ConnectorSettings settings) {
+    List<Finding> problems = new ArrayList<>();
     List<String> needed = new ArrayList<>();
-    if (!changesBodies(props)) {
+    if (!settings.transforms().changesBody()) {
       needed.add(VALUE);
-      refuse(VALUE, props, Stream.of(NUMBERS, FRAMES), problems);
+      refuse(VALUE, settings, Stream.of(NUMBERS, FRAMES), problems);
     }
-    String encoding = props.getOrDefault(ENCODING, "UTF-8").strip();
-    if (uses(props, VALUE, STRING) && !encoding.matches("(?i)UTF-?8")) {
-      problems.add(ENCODING, "would re-encode the message body; remove it, or set UTF-8");
+    String encoding = settings.text(ENCODING, "UTF-8");
+    if (uses(settings, VALUE, STRING) && !encoding.matches("(?i)UTF-?8")) {
+      problems.add(
+          refusal(ENCODING, "would re-encode the message body", "remove it, or set UTF-8"));
     }
-    if (hasKey) {
+    if (settings.hasKey()) {
       needed.add(KEY);
     }
-    require(needed, props, problems);
-    sourceChain(props, problems::add);
+    require(needed, settings, problems);
+    sourceChain(settings, problems);
+    return problems;
   }
 
-  /** Whether a transform may make something else of the body, such as a Struct. */
-  public static boolean changesBodies(Map<String, String> props) {
-    return new TransformChain(props).changesBody();
-  }
-
-  private static void sourceChain(Map<String, String> props, BiConsumer<String, String> problems) {
-    TransformChain chain = new TransformChain(props);
+  private static void sourceChain(ConnectorSettings settings, List<Finding> problems) {
+    TransformChain chain = settings.transforms();
     Value value =
         chain.follow(
-            uses(props, VALUE, STRING) && !chain.changesBody() ? Value.TEXT : Value.BYTES,
+            uses(settings, VALUE, STRING) && !chain.changesBody() ? Value.TEXT : Value.BYTES,
             problems);
     boolean fields = value == Value.MAP || value == Value.STRUCT;
-    if (fields && uses(props, VALUE, BYTE_ARRAY, STRING)) {
-      problems.accept(
-          VALUE,
-          "cannot write the map or Struct that the transforms make; use a JSON, Avro or Protobuf converter");
-    } else if (value == Value.TEXT && uses(props, VALUE, BYTE_ARRAY)) {
-      problems.accept(
-          VALUE,
-          "ByteArrayConverter fails on the text that the transforms make; have them write bytes, or use StringConverter");
-    } else if (value == Value.MAP && uses(props, VALUE, "ProtobufConverter")) {
-      problems.accept(
-          VALUE,
-          "ProtobufConverter cannot write a schemaless map; give the transform a JSON Schema");
+    if (fields && uses(settings, VALUE, BYTE_ARRAY, STRING)) {
+      problems.add(
+          refusal(
+              VALUE,
+              "cannot write the map or Struct that the transforms make",
+              "use a JSON, Avro or Protobuf converter"));
+    } else if (value == Value.TEXT && uses(settings, VALUE, BYTE_ARRAY)) {
+      problems.add(
+          refusal(
+              VALUE,
+              "ByteArrayConverter fails on the text that the transforms make",
+              "have them write bytes, or use StringConverter"));
+    } else if (value == Value.MAP && uses(settings, VALUE, "ProtobufConverter")) {
+      problems.add(
+          refusal(
+              VALUE,
+              "ProtobufConverter cannot write a schemaless map",
+              "give the transform a JSON Schema"));
     }
-    if (chain.makesKeysOfFields() && uses(props, KEY, BYTE_ARRAY)) {
-      problems.accept(
-          KEY,
-          "ByteArrayConverter fails on the keys that ValueToKey makes; use StringConverter or JsonConverter");
+    if (chain.makesKeysOfFields() && uses(settings, KEY, BYTE_ARRAY)) {
+      problems.add(
+          refusal(
+              KEY,
+              "ByteArrayConverter fails on the keys that ValueToKey makes",
+              "use StringConverter or JsonConverter"));
     }
-    boolean bytes = uses(props, HEADERS, BYTE_ARRAY);
-    if (bytes || uses(props, HEADERS, STRING, "SimpleHeaderConverter")) {
+    boolean bytes = uses(settings, HEADERS, BYTE_ARRAY);
+    if (bytes || uses(settings, HEADERS, STRING, "SimpleHeaderConverter")) {
       chain.checkHeaders(bytes, problems);
-      String format = props.getOrDefault("headers.format", "").strip().toLowerCase(Locale.ROOT);
+      String format = settings.text(Keys.HEADERS_FORMAT).toLowerCase(Locale.ROOT);
       if (bytes ? format.equals("text") || format.equals("typed") : format.equals("bytes")) {
-        problems.accept(
-            "headers.format",
-            "header.converter cannot write headers as " + format + "; set headers.format=auto");
+        problems.add(
+            refusal(
+                Keys.HEADERS_FORMAT,
+                "header.converter cannot write headers as " + format,
+                "set headers.format=auto"));
       }
     }
   }
 
-  private static void sinkChain(Map<String, String> props, ConfigErrors problems) {
-    if (uses(props, VALUE, BYTE_ARRAY, STRING)) {
-      new TransformChain(props).follow(Value.BYTES, problems::add);
+  private static List<Finding> sinkChain(ConnectorSettings settings) {
+    List<Finding> problems = new ArrayList<>();
+    if (uses(settings, VALUE, BYTE_ARRAY, STRING)) {
+      settings.transforms().follow(Value.BYTES, problems);
     }
+    return problems;
   }
 
-  private static boolean uses(Map<String, String> props, String setting, String... converters) {
-    return Stream.of(converters)
-        .anyMatch(name -> isOne(props.getOrDefault(setting, "").strip(), name));
+  private static boolean uses(ConnectorSettings settings, String setting, String... converters) {
+    return Stream.of(converters).anyMatch(name -> isOne(settings.text(setting), name));
   }
 
-  /**
-   * Reports what would change what a sink reads.
-   *
-   * @param props the settings as posted
-   * @param problems takes one message per key at fault
-   */
-  public static void sink(Map<String, String> props, ConfigErrors problems) {
-    sinkChain(props, problems);
-    refuse(VALUE, props, Stream.of(NUMBERS), problems);
-    require(List.of(VALUE, KEY, HEADERS), props, problems);
-    refuse(HEADERS, props, Stream.of(NUMBERS, List.of("JsonConverter")), problems);
+  /** Reports what would change what a sink reads. */
+  public static List<Finding> sink(ConnectorSettings settings) {
+    List<Finding> problems = sinkChain(settings);
+    refuse(VALUE, settings, Stream.of(NUMBERS), problems);
+    require(List.of(VALUE, KEY, HEADERS), settings, problems);
+    refuse(HEADERS, settings, Stream.of(NUMBERS, List.of("JsonConverter")), problems);
+    return problems;
   }
 
   /**
    * Reports every converter but the one that leaves key, value and headers as they are, for
    * connectors that write records to Kafka again byte for byte (REI-4, KFK-2, POI-2).
-   *
-   * @param props the settings as posted
-   * @param problems takes one message per key at fault
    */
-  public static void carried(Map<String, String> props, ConfigErrors problems) {
-    sinkChain(props, problems);
-    require(List.of(VALUE, KEY, HEADERS), props, problems);
+  public static List<Finding> carried(ConnectorSettings settings) {
+    List<Finding> problems = sinkChain(settings);
+    require(List.of(VALUE, KEY, HEADERS), settings, problems);
     for (String setting : List.of(KEY, VALUE, HEADERS)) {
-      if (!isMissing(setting, props) && !uses(props, setting, BYTE_ARRAY)) {
+      if (settings.has(setting) && !uses(settings, setting, BYTE_ARRAY)) {
         problems.add(
-            setting, "must be " + BYTES + " on this connector: records are carried byte for byte");
+            refusal(
+                setting,
+                "must be " + BYTES + " on this connector: records are carried byte for byte",
+                ""));
       }
     }
+    return problems;
   }
 
   /**
    * The first setting whose converter hands a sink something else than the record's bytes, so that
    * only Connect can still write that record to Kafka.
    */
-  public static Optional<String> firstDecoding(Map<String, String> props) {
+  public static Optional<String> firstDecoding(ConnectorSettings settings) {
     return Stream.of(VALUE, KEY, HEADERS)
-        .filter(setting -> !isMissing(setting, props) && !uses(props, setting, BYTE_ARRAY))
+        .filter(setting -> settings.has(setting) && !uses(settings, setting, BYTE_ARRAY))
         .findFirst();
   }
 
   /** Whether the value converter has a format of its own, such as Avro, even for bytes. */
-  public static boolean isTyped(Map<String, String> props) {
+  public static boolean isTyped(ConnectorSettings settings) {
     // Without transforms, an unknown converter writes dead letters as it writes all other records.
-    return !isMissing(VALUE, props)
-        && !uses(props, VALUE, BYTE_ARRAY, STRING)
-        && (changesBodies(props) || uses(props, VALUE, FRAMES.toArray(String[]::new)));
+    return settings.has(VALUE)
+        && !uses(settings, VALUE, BYTE_ARRAY, STRING)
+        && (settings.transforms().changesBody()
+            || uses(settings, VALUE, FRAMES.toArray(String[]::new)));
   }
 
   /**
@@ -191,127 +194,129 @@ public final class ConverterCheck {
    * Whether the value converter may be one that writes the address of bytes, as StringConverter
    * does.
    */
-  public static boolean mayWriteAddresses(Map<String, String> props) {
-    return !uses(props, VALUE, BYTE_ARRAY) && !uses(props, VALUE, FRAMES.toArray(String[]::new));
+  public static boolean mayWriteAddresses(ConnectorSettings settings) {
+    return !uses(settings, VALUE, BYTE_ARRAY)
+        && !uses(settings, VALUE, FRAMES.toArray(String[]::new));
   }
 
   /** Whether the value converter is AWS Glue's for Avro, which writes nothing but records. */
-  public static boolean isGlue(Map<String, String> props) {
-    return uses(props, VALUE, "AWSKafkaAvroConverter");
+  public static boolean isGlue(ConnectorSettings settings) {
+    return uses(settings, VALUE, "AWSKafkaAvroConverter");
   }
 
-  /** Whether Connect drops a record on which a transform, a converter or Kafka fails. */
-  public static boolean toleratesErrors(Map<String, String> props) {
-    return props.getOrDefault("errors.tolerance", "").strip().equalsIgnoreCase("all");
-  }
-
-  /** What works and may still cost records, by setting. */
-  public static Map<String, String> warnings(Map<String, String> props) {
-    Map<String, String> warnings = new LinkedHashMap<>();
-    boolean sink = props.containsKey("topics") || props.containsKey("topics.regex");
-    boolean transforms = !isMissing("transforms", props);
-    if (toleratesErrors(props) && sink) {
-      if (isMissing("errors.deadletterqueue.topic.name", props)
-          && (transforms || firstDecoding(props).isPresent())) {
-        warnings.put(
-            "errors.tolerance",
-            "errors.tolerance=all skips each record on which a converter or transform fails, as all do"
-                + " while a schema registry is unavailable; set errors.deadletterqueue.topic.name, or errors.tolerance=none");
+  /** What works and may still cost records. */
+  public static List<Finding> warnings(ConnectorSettings settings) {
+    List<Finding> warnings = new ArrayList<>();
+    boolean sink = !settings.isSource();
+    boolean transforms = settings.has(Keys.TRANSFORMS);
+    if (settings.toleratesErrors() && sink) {
+      if (!settings.has(Keys.ERRORS_TOPIC) && (transforms || firstDecoding(settings).isPresent())) {
+        warnings.add(
+            warning(
+                Keys.TOLERANCE,
+                "errors.tolerance=all skips each record on which a converter or transform fails, as all do while a schema registry is unavailable",
+                "set errors.deadletterqueue.topic.name, or errors.tolerance=none"));
       }
-    } else if (toleratesErrors(props)
+    } else if (settings.toleratesErrors()
         && transforms
-        && props.getOrDefault("dropped.records", "").strip().equalsIgnoreCase("settle")) {
-      warnings.put(
-          "dropped.records",
-          "On a worker without JMX metrics, a record on which a transform fails looks like a filtered"
-              + " one, and dropped.records=settle acknowledges its message; remove that setting to keep it");
+        && settings.is(Keys.DROPPED_RECORDS, "settle")) {
+      warnings.add(
+          warning(
+              Keys.DROPPED_RECORDS,
+              "On a worker without JMX metrics, a record on which a transform fails looks like a filtered one, and dropped.records=settle acknowledges its message",
+              "remove that setting to keep it"));
     }
     if (!sink) {
-      registries(props, warnings::put);
+      registries(settings, warnings);
     }
-    if (!sink && uses(props, VALUE, STRING) && new TransformChain(props).mayHideValue()) {
-      warnings.put(
-          VALUE,
-          "If another project's transform builds its own record with a map or Struct, StringConverter"
-              + " writes Java's text for it, such as {a=1}, and the source cannot notice. Use"
-              + " JsonConverter for such values. For text, end the transforms with Cast$Value and"
-              + " spec=string, so that a map or Struct fails instead");
+    if (!sink && uses(settings, VALUE, STRING) && settings.transforms().mayHideValue()) {
+      warnings.add(
+          warning(
+              VALUE,
+              "If another project's transform builds its own record with a map or Struct, StringConverter writes Java's text for it, such as {a=1}, and the source cannot notice",
+              "Use JsonConverter for such values. For text, end the transforms with Cast$Value and spec=string, so that a map or Struct fails instead"));
     }
-    operands(props, sink, warnings::put);
-    for (String prefix : new TransformChain(props).endangerDeadLetters(sink)) {
-      warnings.put(
-          prefix + "type",
-          ("%1$stype also gets dead letters, and may fail on them or change their topic. To let them pass, add"
-                  + " predicates=dead, predicates.dead.type=org.apache.kafka.connect.transforms.predicates.HasHeaderKey,"
-                  + " predicates.dead.name=bq-error-reason, %1$spredicate=dead and %1$snegate=true")
-              .formatted(prefix));
+    operands(settings, sink, warnings);
+    for (String prefix : settings.transforms().endangerDeadLetters(sink)) {
+      warnings.add(
+          warning(
+              prefix + "type",
+              prefix + "type also gets dead letters, and may fail on them or change their topic",
+              ("To let them pass, add predicates=dead, predicates.dead.type=org.apache.kafka.connect.transforms.predicates.HasHeaderKey,"
+                      + " predicates.dead.name=bq-error-reason, %1$spredicate=dead and %1$snegate=true")
+                  .formatted(prefix)));
     }
-    for (String prefix : new TransformChain(props).filterDeadLetters()) {
-      warnings.put(
-          prefix + "type",
-          prefix
-              + "type also discards the dead letters that its predicate matches. To keep them, put it before the transform with behavior=route");
+    for (String prefix : settings.transforms().filterDeadLetters()) {
+      warnings.add(
+          warning(
+              prefix + "type",
+              prefix + "type also discards the dead letters that its predicate matches",
+              "To keep them, put it before the transform with behavior=route"));
     }
     return warnings;
   }
 
-  private static void registries(Map<String, String> props, BiConsumer<String, String> warnings) {
-    if (uses(props, VALUE, "ProtobufConverter")
-        && isMissing(VALUE + ".optional.for.nullables", props)
-        && isMissing(VALUE + ".wrapper.for.nullables", props)) {
-      warnings.accept(
-          VALUE,
-          "ProtobufConverter writes null as 0 or an empty string, also in the unused branches of a union; set value.converter.optional.for.nullables=true");
+  private static void registries(ConnectorSettings settings, List<Finding> warnings) {
+    if (uses(settings, VALUE, "ProtobufConverter")
+        && !settings.has(VALUE + ".optional.for.nullables")
+        && !settings.has(VALUE + ".wrapper.for.nullables")) {
+      warnings.add(
+          warning(
+              VALUE,
+              "ProtobufConverter writes null as 0 or an empty string, also in the unused branches of a union",
+              "set value.converter.optional.for.nullables=true"));
     }
-    if (isGlue(props)) {
-      for (String setting : new TransformChain(props).unionsNotForGlue()) {
-        warnings.accept(
-            setting,
-            "AWS Glue's converter writes a union as a record, and fails on a second one; set "
-                + setting
-                + "=glue");
+    if (isGlue(settings)) {
+      for (String setting : settings.transforms().unionsNotForGlue()) {
+        warnings.add(
+            warning(
+                setting,
+                "AWS Glue's converter writes a union as a record, and fails on a second one",
+                "set " + setting + "=glue"));
       }
-      if (!isMissing(VALUE + ".schemaName", props)) {
-        warnings.accept(
-            VALUE + ".schemaName",
-            "Dead letters would be registered under this name too, which a compatibility rule refuses; remove it so that each topic has its own schema, or set poison.policy=reject and route no records");
+      if (settings.has(VALUE + ".schemaName")) {
+        warnings.add(
+            warning(
+                VALUE + ".schemaName",
+                "Dead letters would be registered under this name too, which a compatibility rule refuses",
+                "remove it so that each topic has its own schema, or set poison.policy=reject and route no records"));
       }
     }
   }
 
   /** Null keys and predicates let these transforms work, so validation cannot refuse them. */
-  private static void operands(
-      Map<String, String> props, boolean sink, BiConsumer<String, String> warnings) {
-    TransformChain chain = new TransformChain(props);
-    Value key = plain(props, KEY);
-    Value value = plain(props, VALUE);
+  private static void operands(ConnectorSettings settings, boolean sink, List<Finding> warnings) {
+    TransformChain chain = settings.transforms();
+    Value key = plain(settings, KEY);
+    Value value = plain(settings, VALUE);
     if (!sink) {
-      boolean keyless = props.getOrDefault("kafka.key", "none").strip().equalsIgnoreCase("none");
-      key = keyless ? Value.NONE : key == Value.BYTES ? key : Value.TEXT;
+      key = !settings.hasKey() ? Value.NONE : key == Value.BYTES ? key : Value.TEXT;
       // For StringConverter, a source undoes the Base64 of a cast.
       value =
           value == Value.TEXT && (!chain.changesBody() || chain.endsInText()) ? value : Value.BYTES;
     }
-    if (!sink && plain(props, KEY) != Value.UNKNOWN && chain.endsWithKeyFields()) {
-      warnings.accept(
-          KEY,
-          "The transforms make a key with fields, which key.converter fails on or writes as Struct{...}; use JsonConverter, or add ExtractField$Key");
+    if (!sink && plain(settings, KEY) != Value.UNKNOWN && chain.endsWithKeyFields()) {
+      warnings.add(
+          warning(
+              KEY,
+              "The transforms make a key with fields, which key.converter fails on or writes as Struct{...}",
+              "use JsonConverter, or add ExtractField$Key"));
     }
     OperandCheck.run(chain, key, value, sink, warnings);
   }
 
-  private static Value plain(Map<String, String> props, String converter) {
-    return uses(props, converter, BYTE_ARRAY)
+  private static Value plain(ConnectorSettings settings, String converter) {
+    return uses(settings, converter, BYTE_ARRAY)
         ? Value.BYTES
-        : uses(props, converter, STRING) ? Value.TEXT : Value.UNKNOWN;
+        : uses(settings, converter, STRING) ? Value.TEXT : Value.UNKNOWN;
   }
 
   private static void refuse(
       String setting,
-      Map<String, String> props,
+      ConnectorSettings settings,
       Stream<List<String>> harmful,
-      ConfigErrors problems) {
-    String converter = props.getOrDefault(setting, "").strip();
+      List<Finding> problems) {
+    String converter = settings.text(setting);
 
     harmful
         .flatMap(List::stream)
@@ -319,7 +324,8 @@ public final class ConverterCheck {
         .findFirst()
         .ifPresent(
             name ->
-                problems.add(setting, name + " would " + damage(setting, name) + "; use " + BYTES));
+                problems.add(
+                    refusal(setting, name + " would " + damage(setting, name), "use " + BYTES)));
   }
 
   private static String damage(String setting, String converter) {
@@ -333,36 +339,33 @@ public final class ConverterCheck {
         + " the message body, unless the transform ParseJson comes before it";
   }
 
-  private static boolean isMissing(String setting, Map<String, String> props) {
-    return props.getOrDefault(setting, "").isBlank();
-  }
-
   /** One error with all that a first connector lacks, ending in the JSON to paste. */
   private static void require(
-      List<String> needed, Map<String, String> props, ConfigErrors problems) {
+      List<String> needed, ConnectorSettings settings, List<Finding> problems) {
     String lacking =
         Stream.concat(
                 Stream.of(KEY, VALUE, HEADERS)
-                    .filter(one -> isMissing(one, props))
+                    .filter(one -> !settings.has(one))
                     .map(one -> "\"%s\": \"%s\"".formatted(one, BYTES)),
-                lackingFormat(props).stream())
+                lackingFormat(settings).stream())
             .collect(Collectors.joining(", "));
     needed.stream()
-        .filter(setting -> isMissing(setting, props))
+        .filter(setting -> !settings.has(setting))
         .findFirst()
         .ifPresent(
             setting ->
                 problems.add(
-                    setting,
-                    setting
-                        + " is not set, and the worker's default converter may change the data; add "
-                        + lacking));
+                    refusal(
+                        setting,
+                        setting
+                            + " is not set, and the worker's default converter may change the data",
+                        "add " + lacking)));
   }
 
   /** The JSON that lets ordinary messages through, for a source or sink that names no format. */
-  public static Optional<String> lackingFormat(Map<String, String> props) {
-    boolean bridge = props.getOrDefault("connector.class", "").matches("(?!.*Reinject).+");
-    return bridge && isMissing(FORMAT, props)
+  public static Optional<String> lackingFormat(ConnectorSettings settings) {
+    boolean bridge = settings.has(Keys.CLASS) && !settings.isReinjector();
+    return bridge && !settings.has(FORMAT)
         ? Optional.of("\"" + FORMAT + "\": \"auto\"")
         : Optional.empty();
   }

@@ -1,15 +1,17 @@
 package com.babelqueue.connect.broker.rules;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Recognizes the Redis lists in which a job framework keeps only ids, or nothing. Connect's
- * validation has no warnings, so the command line needs this as the source does. Stateless.
+ * Recognizes the Redis lists in which a job framework keeps only ids, or nothing. The source and
+ * the command line share it. Stateless.
  */
 public final class JobIdLists {
-  /** The source's setting that names lists. */
-  public static final String SETTING = "redis.queues";
+  private static final BrokerFacts REDIS = BrokerFacts.named("redis");
+  private static final String SETTING = REDIS.queuesKey();
 
   /** Under the default prefix, or the waiting jobs under any other. */
   private static final Pattern BULLMQ = Pattern.compile("(.*:)?\\{?bull}?:.+|[^:]+:.+:wait");
@@ -19,8 +21,24 @@ public final class JobIdLists {
 
   private JobIdLists() {}
 
+  /** For the lists that the settings of a Redis source or sink name. */
+  public static List<Finding> of(ConnectorSettings settings) {
+    List<Finding> found = new ArrayList<>();
+    if (!REDIS.readsStreams(settings)) {
+      settings.list(SETTING).forEach(key -> warningOfKey(key).ifPresent(found::add));
+    }
+    String setting = REDIS.queueKey(settings.isSource());
+    for (String key : settings.list(setting)) {
+      // A wildcard, a template or a config provider may supply the rest of the key.
+      if (settings.is("redis.laravel", "true") && !key.contains("*") && !key.contains("${")) {
+        warningOfLaravelKey(setting, key).ifPresent(found::add);
+      }
+    }
+    return found;
+  }
+
   /** Empty unless the key is one of such a list. */
-  public static Optional<String> warningOfKey(String key) {
+  public static Optional<Finding> warningOfKey(String key) {
     if (RQ.matcher(key).matches()) {
       return Optional.of(warning(key, "RQ"));
     }
@@ -35,19 +53,23 @@ public final class JobIdLists {
    *
    * @param setting the one that names the key
    */
-  public static Optional<String> warningOfLaravelKey(String setting, String key) {
+  public static Optional<Finding> warningOfLaravelKey(String setting, String key) {
     return key.contains("queues:")
         ? Optional.empty()
         : Optional.of(
-            "No Laravel worker reads the key %s. Set %s to the full key, such as laravel_database_queues:%s"
-                .formatted(key, setting, key));
+            Finding.warning(
+                setting,
+                "No Laravel worker reads the key " + key,
+                "Set %s to the full key, such as laravel_database_queues:%s"
+                    .formatted(setting, key)));
   }
 
   /** What reading such a list does, and the remedy. */
-  public static String warning(String key, String framework) {
-    return ("List %s looks like a queue of %s, which holds only job ids. The source would write the"
-            + " ids to Kafka and leave the jobs orphaned, so that no worker runs them. If so, take"
-            + " the list out of %s")
-        .formatted(key, framework, SETTING);
+  public static Finding warning(String key, String framework) {
+    return Finding.warning(
+        SETTING,
+        "List %s looks like a queue of %s, which holds only job ids. The source would write the ids to Kafka and leave the jobs orphaned, so that no worker runs them"
+            .formatted(key, framework),
+        "If so, take the list out of " + SETTING);
   }
 }

@@ -2,8 +2,8 @@ package com.babelqueue.connect.broker.rules;
 
 import com.babelqueue.connect.broker.rules.TransformChain.Step;
 import com.babelqueue.connect.broker.rules.TransformChain.Value;
+import java.util.List;
 import java.util.Set;
-import java.util.function.BiConsumer;
 
 /**
  * Says what to add where one of Kafka's transforms, or Debezium's router, gets a key or value that
@@ -29,19 +29,22 @@ final class OperandCheck {
       Value firstKey,
       Value firstValue,
       boolean sink,
-      BiConsumer<String, String> warnings) {
+      List<Finding> warnings) {
     Value key = firstKey;
     Value value = firstValue;
     for (Step step : chain.steps()) {
       String fault = step.name().endsWith("$Value") ? ofValue(step, value, sink) : ofKey(step, key);
       if (!fault.isEmpty()) {
-        warnings.accept(step.prefix() + "type", step.name() + " " + fault);
+        String[] parts = fault.split("; ", 2);
+        warnings.add(
+            Finding.warning(step.prefix() + "type", step.name() + " " + parts[0], parts[1]));
       }
       key = step.name().equals("ValueToKey") && value == Value.MAP ? value : keyBehind(step, key);
       value = step.apply(value);
     }
   }
 
+  /** The cause, a semicolon and the remedy; empty if the step can work. */
   private static String ofValue(Step step, Value value, boolean sink) {
     if (isPlain(value) && namesFields(step)) {
       return "names a field, and the body has none; put ParseJson before it";

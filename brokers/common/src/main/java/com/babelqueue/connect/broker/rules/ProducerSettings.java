@@ -43,7 +43,7 @@ public final class ProducerSettings {
 
   private static final int MUCH_FASTER = 3;
 
-  private final Map<String, String> settings;
+  private final ConnectorSettings settings;
   private final List<TopicLimits> topics;
 
   private final boolean spread;
@@ -58,13 +58,13 @@ public final class ProducerSettings {
   private final String doubt;
 
   private ProducerSettings(
-      Map<String, String> settings,
+      ConnectorSettings settings,
       Collection<String> queues,
       List<TopicLimits> topics,
       String doubt) {
     SourceTopics source = new SourceTopics(settings);
     Collection<String> deadLetters = source.deadLetters(queues);
-    this.settings = new LinkedHashMap<>(settings);
+    this.settings = settings;
     this.topics = topics;
     this.spread = source.maySpread();
     List<TopicLimits> targets =
@@ -76,10 +76,10 @@ public final class ProducerSettings {
   }
 
   /** Looks up the topics of a source. */
-  public static ProducerSettings read(Map<String, String> settings, KafkaAdmin kafka)
+  public static ProducerSettings read(ConnectorSettings settings, KafkaAdmin kafka)
       throws BrokerException, InterruptedException {
     SourceTopics source = new SourceTopics(settings);
-    List<String> queues = source.queues();
+    List<String> queues = settings.queues();
     return kafka.isEventHubs()
         ? unknown(settings, "Event Hubs does not tell its limits")
         : of(settings, queues, TopicLimits.read(kafka, settings, source.named(queues).keySet()));
@@ -87,7 +87,7 @@ public final class ProducerSettings {
 
   /** For topics that have been looked up. */
   public static ProducerSettings of(
-      Map<String, String> settings, Collection<String> queues, List<TopicLimits> topics) {
+      ConnectorSettings settings, Collection<String> queues, List<TopicLimits> topics) {
     return new ProducerSettings(
         settings,
         queues,
@@ -102,7 +102,7 @@ public final class ProducerSettings {
    *
    * @param reason follows "since"
    */
-  public static ProducerSettings unknown(Map<String, String> settings, String reason) {
+  public static ProducerSettings unknown(ConnectorSettings settings, String reason) {
     return new ProducerSettings(settings, List.of(), List.of(), reason);
   }
 
@@ -131,10 +131,10 @@ public final class ProducerSettings {
   public Map<String, String> overrides() {
     Map<String, String> overrides = new LinkedHashMap<>();
     overrides.put(BATCH_SIZE, Long.toString(batch()));
-    if (!settings.containsKey(LINGER)) {
+    if (!settings.has(LINGER)) {
       overrides.put(LINGER, "0");
     }
-    if (doubt.isEmpty() && !settings.containsKey(COMPRESSION)) {
+    if (doubt.isEmpty() && !settings.has(COMPRESSION)) {
       if (!topics.stream().allMatch(one -> one.keeps(CODEC))) {
         // The worker's own setting may be to compress.
         overrides.put(COMPRESSION, NONE);
@@ -204,7 +204,7 @@ public final class ProducerSettings {
    */
   public boolean areMuchFaster() {
     // A config provider may hide the size.
-    long own = number(BATCH_SIZE, settings.containsKey(BATCH_SIZE) ? batch() : DEFAULT_BATCH);
+    long own = number(BATCH_SIZE, settings.has(BATCH_SIZE) ? batch() : DEFAULT_BATCH);
     // Compression at least halves usual text.
     long carried = batch() * (CODEC.equals(overrides().get(COMPRESSION)) ? 2 : 1);
     return carried >= own * MUCH_FASTER
@@ -212,14 +212,14 @@ public final class ProducerSettings {
   }
 
   /** What is wrong with the source's own batch size, if a topic would refuse such a batch. */
-  public Optional<TopicRules.Finding> aboveLimit() {
+  public Optional<Finding> aboveLimit() {
     long own = number(BATCH_SIZE, 0);
     return topics.stream()
         .min(Comparator.comparingInt(TopicLimits::maxBytes))
         .filter(one -> own > (ownCodec().equals(NONE) ? one.maxBytes() : one.maxBytes() * 9L / 10))
         .map(
             one ->
-                new TopicRules.Finding(
+                Finding.warning(
                     BATCH_SIZE,
                     (own > one.maxBytes() ? "A full batch is" : "A compressed batch can be")
                         + " above max.message.bytes="
@@ -231,8 +231,7 @@ public final class ProducerSettings {
                         + BATCH_SIZE
                         + "="
                         + batch()
-                        + ", or raise the topic's max.message.bytes.",
-                    TopicRules.Severity.WARNING));
+                        + ", or raise the topic's max.message.bytes."));
   }
 
   /** Whether this topic refuses every full batch of the source's own size. */
@@ -241,7 +240,7 @@ public final class ProducerSettings {
   }
 
   private String ownCodec() {
-    return settings.getOrDefault(COMPRESSION, NONE).strip();
+    return settings.text(COMPRESSION, NONE);
   }
 
   private long buffer() {
@@ -250,7 +249,6 @@ public final class ProducerSettings {
 
   /** Connect itself reports what is no number. */
   private long number(String key, long otherwise) {
-    String text = settings.getOrDefault(key, "").strip();
-    return text.matches("\\d{1,12}") ? Long.parseLong(text) : otherwise;
+    return settings.number(key, otherwise).orElse(otherwise);
   }
 }

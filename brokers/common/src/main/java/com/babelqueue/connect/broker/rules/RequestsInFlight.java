@@ -1,6 +1,5 @@
 package com.babelqueue.connect.broker.rules;
 
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -18,41 +17,38 @@ public final class RequestsInFlight {
 
   private RequestsInFlight() {}
 
-  /** A warning for an at-least-once source with several requests in flight. */
-  public static Optional<String> warning(Map<String, String> settings) {
-    return warning(settings, false);
-  }
-
   /**
-   * The same on a worker, which knows its version.
+   * A warning for a source with several requests in flight.
    *
-   * @param oldWorker whether it is older than Kafka 4.2, where exactly-once is no protection
+   * @param oldWorker whether the worker is older than Kafka 4.2, where exactly-once is no
+   *     protection
    */
-  public static Optional<String> warning(Map<String, String> settings, boolean oldWorker) {
-    String requests = settings.getOrDefault(IN_FLIGHT, "").strip();
-    if ((isExactlyOnce(settings) && !oldWorker) || !requests.matches("[2-9]|[1-9][0-9]+")) {
+  public static Optional<Finding> warning(ConnectorSettings settings, boolean oldWorker) {
+
+    if ((settings.isExactlyOnceSource() && !oldWorker)
+        || settings.number(IN_FLIGHT, 1).orElse(1) <= 1) {
       return Optional.empty();
     }
     return Optional.of(
-        IN_FLIGHT
-            + (isExactlyOnce(settings) ? " above 1 on a worker before Kafka 4.2" : " above 1")
-            + " can reorder records, and with idempotence can hold messages until the task"
-            + " restarts (KAFKA-15591). Remove it, and for a distant Kafka use the"
-            + " producer settings that babelqueue-connect check prints");
+        Finding.warning(
+            IN_FLIGHT,
+            IN_FLIGHT
+                + (settings.isExactlyOnceSource()
+                    ? " above 1 on a worker before Kafka 4.2"
+                    : " above 1")
+                + " can reorder records, and with idempotence can hold messages until the task"
+                + " restarts (KAFKA-15591)",
+            "Remove it, and for a distant Kafka use the producer settings that babelqueue-connect check prints"));
   }
 
   /** Advice for an exactly-once source that has not chosen its number of requests. */
-  public static Optional<String> moreRequests(Map<String, String> settings) {
-    return settings.containsKey(IN_FLIGHT) || !isExactlyOnce(settings)
+  public static Optional<String> moreRequests(ConnectorSettings settings) {
+    return settings.has(IN_FLIGHT) || !settings.isExactlyOnceSource()
         ? Optional.empty()
         : Optional.of(
             "An exactly-once source reaches a distant Kafka faster with "
                 + IN_FLIGHT
                 + "=5. That needs workers and brokers of Kafka 4.2 or later, with"
                 + " transaction.version=2. Set it on this connector only, never on the worker.");
-  }
-
-  private static boolean isExactlyOnce(Map<String, String> settings) {
-    return settings.getOrDefault("exactly.once.support", "").strip().equalsIgnoreCase("required");
   }
 }

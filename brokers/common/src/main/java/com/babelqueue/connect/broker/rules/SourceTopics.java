@@ -19,10 +19,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class SourceTopics {
-  /** The setting that names the topic of ordinary records. */
-  public static final String TARGET = "kafka.topic";
 
-  public static final String DEAD_LETTERS = "dead.letter.topic";
   private static final String CREATION = "topic.creation.";
 
   /** A name in which a variable remains is not known beforehand. */
@@ -30,9 +27,9 @@ public final class SourceTopics {
 
   private static final String TOPIC = "${topic}";
 
-  private final Map<String, String> settings;
+  private final ConnectorSettings settings;
 
-  public SourceTopics(Map<String, String> settings) {
+  public SourceTopics(ConnectorSettings settings) {
     this.settings = settings;
   }
 
@@ -40,7 +37,7 @@ public final class SourceTopics {
    * Whether {@code poison.policy} has the source write dead letters; a transform may do so anyway.
    */
   private boolean takePoison() {
-    return !get("poison.policy").matches("(?i)reject|fail");
+    return !settings.is(Keys.POISON_POLICY, "reject", "fail");
   }
 
   /**
@@ -48,49 +45,31 @@ public final class SourceTopics {
    * at its delivery limit.
    */
   public boolean mayTakeDeadLetters() {
-    return !get("poison.policy").equalsIgnoreCase("reject");
+    return !settings.is(Keys.POISON_POLICY, "reject");
   }
 
   /**
    * Whether a task can ask Kafka about a topic by the name that a record has before the transforms.
    */
   public boolean canBeLookedUp() {
-    return !get(KafkaSettings.BOOTSTRAP_SERVERS).isEmpty()
-        && !new TransformChain(settings).renames();
-  }
-
-  /** The queues that the settings name, as {@code ${queue}} gives them. */
-  public List<String> queues() {
-    return settings.keySet().stream()
-        .filter(key -> key.matches("\\w+\\.queues|pulsar\\.topics"))
-        .flatMap(
-            key ->
-                list(key).stream()
-                    .filter(queue -> !queue.isEmpty())
-                    .map(
-                        queue ->
-                            // There a URL, an ARN or a namespace may come before the name.
-                            key.matches("(sqs|pulsar)\\..*")
-                                ? queue.replaceFirst("^[^$]*[/:]", "")
-                                : queue))
-        .toList();
+    return settings.has(KafkaSettings.BOOTSTRAP_SERVERS) && !settings.transforms().renames();
   }
 
   /** Whether no record has a key, for certain. */
   boolean areKeyless() {
-    return get("kafka.key").matches("(?i)(none)?") && !new TransformChain(settings).maySetKey();
+    return !settings.hasKey() && !settings.transforms().maySetKey();
   }
 
   /**
    * Whether records may go to all partitions at once. Without a key they fill one after another.
    */
   boolean maySpread() {
-    return !areKeyless() || settings.containsKey(ProducerSettings.PREFIX + "partitioner.class");
+    return !areKeyless() || settings.has(ProducerSettings.PREFIX + "partitioner.class");
   }
 
   /** Whether Connect creates those that are missing. */
   public boolean areCreated() {
-    return !get(CREATION + "default.replication.factor").isEmpty();
+    return settings.has(CREATION + "default.replication.factor");
   }
 
   /**
@@ -108,14 +87,13 @@ public final class SourceTopics {
   /** Whether the {@link #named} topics are all that the source writes. */
   boolean areAllNamed(Collection<String> queues) {
     // Another project's transform may choose any topic or partition.
-    return new TransformChain(settings)
-            .steps().stream().noneMatch(step -> step.name().contains("."))
+    return settings.transforms().steps().stream().noneMatch(step -> step.name().contains("."))
         && (queues.isEmpty() ? Stream.of(QUEUE) : queues.stream())
             .map(queue -> ofQueue(queue, false))
             .allMatch(
                 topics ->
-                    topics.containsValue(TARGET)
-                        && (!takePoison() || topics.containsValue(DEAD_LETTERS)));
+                    topics.containsValue(Keys.KAFKA_TOPIC)
+                        && (!takePoison() || topics.containsValue(Keys.DEAD_LETTER_TOPIC)));
   }
 
   /** The {@link #named} topics without those of ordinary records. */
@@ -128,12 +106,13 @@ public final class SourceTopics {
    * They are complete only if {@link #followsAllRouters}.
    */
   public Set<String> deadLetterTemplates(Collection<String> queues) {
-    String topic = get(TARGET).isEmpty() ? TOPIC : get(TARGET);
+    String topic =
+        settings.text(Keys.KAFKA_TOPIC).isEmpty() ? TOPIC : settings.text(Keys.KAFKA_TOPIC);
     Set<String> templates = new TreeSet<>(deadLetters(queues));
-    templates.add(template(DEAD_LETTERS, topic));
-    for (Step step : new TransformChain(settings).steps()) {
+    templates.add(settings.deadLetterTopic(Keys.DEAD_LETTER_TOPIC, topic));
+    for (Step step : settings.transforms().steps()) {
       if (step.makesDeadLetters()) {
-        templates.add(template(step.prefix() + "route.topic", topic));
+        templates.add(settings.deadLetterTopic(step.prefix() + "route.topic", topic));
       }
       String format = step.get("topic.format", "${topic}-${timestamp}");
       if (step.name().equals("TimestampRouter") && format.contains(TOPIC)) {
@@ -146,24 +125,17 @@ public final class SourceTopics {
 
   /** Whether it is known what each router makes of a dead letter's topic. */
   public boolean followsAllRouters(Collection<String> queues) {
-    return named(List.of()).containsValue(TARGET)
+    return named(List.of()).containsValue(Keys.KAFKA_TOPIC)
         || (!queues.isEmpty()
-            && queues.stream().allMatch(queue -> ofQueue(queue, false).containsValue(TARGET)))
-        || new TransformChain(settings)
-            .steps().stream()
-                .filter(Step::mayRoute)
-                .allMatch(step -> step.name().matches("TimestampRouter|RouteByUrn"));
-  }
-
-  private String template(String setting, String topic) {
-    return settings
-        .getOrDefault(setting, TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC)
-        .strip()
-        .replace(TOPIC, topic);
+            && queues.stream()
+                .allMatch(queue -> ofQueue(queue, false).containsValue(Keys.KAFKA_TOPIC)))
+        || settings.transforms().steps().stream()
+            .filter(Step::mayRoute)
+            .allMatch(step -> step.name().matches("TimestampRouter|RouteByUrn"));
   }
 
   private static Set<String> withoutTarget(Map<String, String> topics) {
-    topics.values().removeIf(TARGET::equals);
+    topics.values().removeIf(Keys.KAFKA_TOPIC::equals);
     return topics.keySet();
   }
 
@@ -172,15 +144,15 @@ public final class SourceTopics {
    */
   private Map<String, String> ofQueue(String name, boolean dated) {
     boolean sanitized =
-        get("kafka.topic.sanitize").equalsIgnoreCase("true") && !name.matches(".*(\\*|\\$\\{).*");
+        settings.is(Keys.TOPIC_SANITIZE, "true") && !name.matches(".*(\\*|\\$\\{).*");
     String queue = sanitized ? TopicTemplate.legalized(name) : name;
-    String topic = get(TARGET).replace(QUEUE, queue);
+    String topic = settings.text(Keys.KAFKA_TOPIC).replace(QUEUE, queue);
     Map<String, String> topics = new TreeMap<>();
     if (takePoison()) {
       boolean chosenByMessage = topic.matches(".*\\$\\{[^:}]*}.*");
-      add(topics, DEAD_LETTERS, chosenByMessage ? queue : topic, queue);
+      add(topics, Keys.DEAD_LETTER_TOPIC, chosenByMessage ? queue : topic, queue);
     }
-    for (Step step : new TransformChain(settings).steps()) {
+    for (Step step : settings.transforms().steps()) {
       if (step.makesDeadLetters()) {
         add(topics, step.prefix() + "route.topic", topic, queue);
       }
@@ -202,13 +174,13 @@ public final class SourceTopics {
       }
     }
     if (TopicTemplate.isLegal(topic)) {
-      topics.put(topic, TARGET);
+      topics.put(topic, Keys.KAFKA_TOPIC);
     }
     return topics;
   }
 
   private void add(Map<String, String> letters, String setting, String topic, String queue) {
-    String name = template(setting, topic).replace(QUEUE, queue);
+    String name = settings.deadLetterTopic(setting, topic).replace(QUEUE, queue);
     if (!topic.isEmpty() && TopicTemplate.isLegal(name)) {
       letters.putIfAbsent(name, setting);
     }
@@ -252,7 +224,7 @@ public final class SourceTopics {
   /** A setting with which Connect would create the topic; empty if the brokers' default applies. */
   String createdWith(String topic, String key) {
     String group =
-        list(CREATION + "groups").stream()
+        settings.list(CREATION + "groups").stream()
             .filter(
                 name ->
                     !name.equals("default")
@@ -260,25 +232,19 @@ public final class SourceTopics {
                         && !matches(topic, name + ".exclude"))
             .findFirst()
             .orElse("default");
-    String value = get(CREATION + group + "." + key);
+    String value = settings.text(CREATION + group + "." + key);
     // A group inherits the partitions, but no topic setting.
-    return value.isEmpty() && key.equals("partitions") ? get(CREATION + "default." + key) : value;
+    return value.isEmpty() && key.equals("partitions")
+        ? settings.text(CREATION + "default." + key)
+        : value;
   }
 
   private boolean matches(String topic, String key) {
     try {
-      return list(CREATION + key).stream().anyMatch(topic::matches);
+      return settings.list(CREATION + key).stream().anyMatch(topic::matches);
     } catch (PatternSyntaxException e) {
       // A placeholder, or a mistake that Connect reports.
       return false;
     }
-  }
-
-  private List<String> list(String key) {
-    return Stream.of(get(key).split(",", -1)).map(String::strip).toList();
-  }
-
-  private String get(String key) {
-    return settings.getOrDefault(key, "").strip();
   }
 }

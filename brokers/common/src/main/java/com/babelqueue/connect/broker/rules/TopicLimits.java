@@ -26,7 +26,7 @@ public record TopicLimits(
 
   /** Of these topics of a source, in alphabetical order. */
   public static List<TopicLimits> read(
-      KafkaAdmin kafka, Map<String, String> source, Collection<String> topics)
+      KafkaAdmin kafka, ConnectorSettings source, Collection<String> topics)
       throws BrokerException, InterruptedException {
     Map<String, Map<String, String>> existing = kafka.topicSettings(topics);
     Map<String, String> defaults =

@@ -58,7 +58,7 @@ public final class TopicReaders {
    * @param own the groups that it is meant for
    * @return empty if it does nothing, as far as this user may see
    */
-  public static Optional<String> warning(KafkaAdmin kafka, String topic, Set<String> own)
+  public static Optional<Finding> warning(KafkaAdmin kafka, String topic, Set<String> own)
       throws BrokerException, InterruptedException {
     List<String> effects = new ArrayList<>();
     Set<String> others = groups(kafka, topic);
@@ -76,8 +76,11 @@ public final class TopicReaders {
     return effects.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "Topic %1$s %2$s. Create %1$s%3$sNAME and add it to the sink's topics; see docs/dead-letters.md"
-                .formatted(topic, String.join(", and ", effects), ReturnAddress.INFIX));
+            Finding.warning(
+                Keys.RETRY_TIERS,
+                "Topic " + topic + " " + String.join(", and ", effects),
+                "Create %s%sNAME and add it to the sink's topics; see docs/dead-letters.md"
+                    .formatted(topic, ReturnAddress.INFIX)));
   }
 
   private static Set<String> groups(KafkaAdmin kafka, String topic)

@@ -1,6 +1,9 @@
 package com.babelqueue.connect.broker.rules;
 
+import static com.babelqueue.connect.broker.rules.Finding.warning;
+
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
@@ -8,8 +11,8 @@ import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.kafka.TopicFacts;
 import com.babelqueue.connect.broker.kafka.TopicFacts.Lookup;
 import com.babelqueue.connect.broker.kafka.TopicState;
+import com.babelqueue.connect.broker.rules.Finding.Severity;
 import com.babelqueue.connect.config.NearestName;
-import com.babelqueue.connect.config.TopicTemplate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -17,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,45 +28,20 @@ import org.jspecify.annotations.Nullable;
  * see other things. Immutable.
  */
 public final class TopicRules {
-  private static final String TOPICS = "topics";
-  private static final String TIERS = "retry.tiers";
-  private static final String MAX_RECORD_BYTES = "max.record.bytes";
-  private static final int DEFAULT_MAX_RECORD_BYTES = 1_048_576;
-
-  /** Who refuses a connector for a finding. */
-  public enum Severity {
-    /** Nobody: the connector may work. */
-    WARNING,
-    /** The command line. A worker must accept what ran before. */
-    PROBLEM,
-    /** A worker's validation too. */
-    REFUSAL
-  }
-
-  /**
-   * What is wrong with a topic.
-   *
-   * @param remedy a sentence; empty where the message has it
-   */
-  public record Finding(String setting, String message, String remedy, Severity severity) {
-    public String line() {
-      return remedy.isEmpty() ? message : message + ". " + remedy;
-    }
-  }
 
   /**
    * @param severity if the topic takes no record at all
    */
   private record Written(String topic, String setting, Severity severity) {}
 
-  private final Map<String, String> settings;
+  private final ConnectorSettings settings;
   private final List<Written> written;
 
   /** Null for a sink. */
   private final @Nullable SourceTopics source;
 
   private TopicRules(
-      Map<String, String> settings, List<Written> written, @Nullable SourceTopics source) {
+      ConnectorSettings settings, List<Written> written, @Nullable SourceTopics source) {
     this.settings = settings;
     this.written = written.stream().distinct().toList();
     this.source = source;
@@ -75,12 +52,11 @@ public final class TopicRules {
    *
    * @param queues those that are known. One queue's topic is only warned of, since others may work.
    */
-  public static TopicRules ofSource(Map<String, String> settings, Collection<String> queues) {
+  public static TopicRules ofSource(ConnectorSettings settings, Collection<String> queues) {
     SourceTopics source = new SourceTopics(settings);
     Map<String, String> fixed =
-        new TransformChain(settings).mayRoute() ? Map.of() : source.named(List.of());
-    Severity ofFixed =
-        fixed.containsValue(SourceTopics.TARGET) ? Severity.REFUSAL : Severity.PROBLEM;
+        settings.transforms().mayRoute() ? Map.of() : source.named(List.of());
+    Severity ofFixed = fixed.containsValue(Keys.KAFKA_TOPIC) ? Severity.REFUSAL : Severity.PROBLEM;
     List<Written> written = new ArrayList<>();
     source
         .named(queues)
@@ -93,33 +69,31 @@ public final class TopicRules {
   }
 
   /** For the dead-letter and retry topics of a sink that reads these topics. */
-  public static TopicRules ofSink(Map<String, String> settings, Collection<String> read) {
+  public static TopicRules ofSink(ConnectorSettings settings, Collection<String> read) {
     return new TopicRules(
         settings, read.stream().flatMap(topic -> besides(settings, topic).stream()).toList(), null);
   }
 
   /** For the topics to which a re-injector returns retries. */
-  public static TopicRules ofReinjector(Map<String, String> settings, Collection<String> work) {
+  public static TopicRules ofReinjector(ConnectorSettings settings, Collection<String> work) {
     return new TopicRules(
         settings,
-        work.stream().map(topic -> new Written(topic, TOPICS, Severity.PROBLEM)).toList(),
+        work.stream().map(topic -> new Written(topic, Keys.TOPICS, Severity.PROBLEM)).toList(),
         null);
   }
 
-  private static List<Written> besides(Map<String, String> sink, String topic) {
+  private static List<Written> besides(ConnectorSettings sink, String topic) {
     List<Written> written = new ArrayList<>();
-    if (!list(sink, KafkaSettings.BOOTSTRAP_SERVERS).isEmpty()
-        && ConverterCheck.firstDecoding(sink).isEmpty()) {
+    if (sink.has(KafkaSettings.BOOTSTRAP_SERVERS) && ConverterCheck.firstDecoding(sink).isEmpty()) {
       String work = RetryTopic.workTopicOf(topic);
-      String template =
-          sink.getOrDefault(SourceTopics.DEAD_LETTERS, TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC)
-              .strip();
-      String usual = template.replace("${topic}", work);
+      String usual = sink.deadLetterTopic(Keys.DEAD_LETTER_TOPIC, work);
       // A sink never writes a dead letter to the topic that it came from.
-      String letters = usual.equals(topic) ? template.replace("${topic}", topic) : usual;
-      written.add(new Written(letters, SourceTopics.DEAD_LETTERS, Severity.REFUSAL));
-      for (int tier = 1; tier <= list(sink, TIERS).size(); tier++) {
-        written.add(new Written(new RetryTopic(work, tier).name(), TIERS, Severity.PROBLEM));
+      String letters =
+          usual.equals(topic) ? sink.deadLetterTopic(Keys.DEAD_LETTER_TOPIC, topic) : usual;
+      written.add(new Written(letters, Keys.DEAD_LETTER_TOPIC, Severity.REFUSAL));
+      for (int tier = 1; tier <= sink.list(Keys.RETRY_TIERS).size(); tier++) {
+        written.add(
+            new Written(new RetryTopic(work, tier).name(), Keys.RETRY_TIERS, Severity.PROBLEM));
       }
     }
     return written;
@@ -144,7 +118,7 @@ public final class TopicRules {
   public void validate(Lookup kafka) throws BrokerException, InterruptedException {
     List<Finding> found =
         atLeast(
-            settings.containsKey(KafkaSettings.CHECK_TOPICS) ? Severity.PROBLEM : Severity.REFUSAL,
+            CheckKey.TOPICS.isAskedIn(settings.asMap()) ? Severity.PROBLEM : Severity.REFUSAL,
             kafka);
     if (!found.isEmpty()) {
       throw BrokerException.misconfigured(found.get(0).setting(), found.get(0).line(), null);
@@ -199,12 +173,15 @@ public final class TopicRules {
       return Optional.empty();
     }
     String fact = subject(one, facts) + " is compacted, so it ";
-    if (one.setting().equals(SourceTopics.TARGET)) {
+    if (one.setting().equals(Keys.KAFKA_TOPIC)) {
       Severity severity = facts.exists() ? one.severity() : Severity.WARNING;
       return source.areKeyless()
           ? Optional.of(
               new Finding(
-                  "kafka.key", fact + "refuses records without a key", "Set kafka.key.", severity))
+                  Keys.KAFKA_KEY,
+                  fact + "refuses records without a key",
+                  "Set kafka.key.",
+                  severity))
           : Optional.empty();
     }
     return Optional.of(
@@ -217,30 +194,25 @@ public final class TopicRules {
   }
 
   private Optional<Finding> tooSmall(SourceTopics source, Written one, TopicFacts facts) {
-    int largest = number(MAX_RECORD_BYTES, DEFAULT_MAX_RECORD_BYTES);
+    long largest = settings.number(Keys.MAX_RECORD_BYTES, Keys.DEFAULT_MAX_RECORD_BYTES).orElse(0);
     int created = source.createdMaxBytes(one.topic());
     int limit = facts.exists() ? facts.maxBytes() : created;
-    boolean ofLetters = !one.setting().equals(SourceTopics.TARGET);
+    boolean ofLetters = !one.setting().equals(Keys.KAFKA_TOPIC);
     // A task splits a dead letter by any limit that it knows.
     if (limit >= largest || (ofLetters && (created <= limit || source.canBeLookedUp()))) {
       return Optional.empty();
     }
     String outcome =
-        !ConverterCheck.toleratesErrors(settings)
+        !settings.toleratesErrors()
             ? "fails the task"
             : ofLetters ? "stays on its queue" : "holds up its queue";
     return Optional.of(
         warning(
-            MAX_RECORD_BYTES,
+            Keys.MAX_RECORD_BYTES,
             "%s takes %d bytes, so a message between that and %d %s"
                 .formatted(subject(one, facts), limit, largest, outcome),
             "Set %s=%d, or raise the topic's max.message.bytes."
-                .formatted(MAX_RECORD_BYTES, limit)));
-  }
-
-  private int number(String key, int otherwise) {
-    String text = settings.getOrDefault(key, "").strip();
-    return text.matches("\\d{1,9}") ? Integer.parseInt(text) : otherwise;
+                .formatted(Keys.MAX_RECORD_BYTES, limit)));
   }
 
   private static String subject(Written one, TopicFacts facts) {
@@ -248,13 +220,13 @@ public final class TopicRules {
   }
 
   /** What the retries and dead letters of a topic that a sink reads would run into. */
-  public static List<Finding> ofInput(Map<String, String> sink, String topic, KafkaAdmin kafka)
+  public static List<Finding> ofInput(ConnectorSettings sink, String topic, KafkaAdmin kafka)
       throws BrokerException, InterruptedException {
     List<Finding> found = new ArrayList<>();
-    ReturnAddress back = ReturnAddress.of(topic, list(sink, TOPICS), ReturnAddress.groupOf(sink));
-    if (!list(sink, TIERS).isEmpty() && !back.topic().contains(ReturnAddress.INFIX)) {
-      TopicReaders.warning(kafka, topic, Set.of(back.group()))
-          .ifPresent(text -> found.add(warning(TIERS, text, "")));
+    ReturnAddress back =
+        ReturnAddress.of(topic, sink.list(Keys.TOPICS), ReturnAddress.groupOf(sink.asMap()));
+    if (sink.has(Keys.RETRY_TIERS) && !back.topic().contains(ReturnAddress.INFIX)) {
+      TopicReaders.warning(kafka, topic, Set.of(back.group())).ifPresent(found::add);
     }
     TopicFacts input = kafka.facts(topic);
     for (var side : kafka.facts(ofSink(sink, List.of(topic)).topics()).entrySet()) {
@@ -262,7 +234,7 @@ public final class TopicRules {
       if (input.hasKnownLimit() && limit < input.maxBytes()) {
         found.add(
             warning(
-                TOPICS,
+                Keys.TOPICS,
                 "Topic %s takes %d bytes, but a record of %s may have %d"
                     .formatted(side.getKey(), limit, topic, input.maxBytes()),
                 "Raise max.message.bytes of " + side.getKey() + "."));
@@ -277,11 +249,10 @@ public final class TopicRules {
    * @param others the existing topics that the sink does not name
    */
   public static Finding ofMissingInput(String topic, Set<String> others) {
-    return new Finding(
-        TOPICS,
+    return Finding.problem(
+        Keys.TOPICS,
         "Kafka has no topic " + topic,
-        misspelt(topic, others).orElse("Create it, or correct topics."),
-        Severity.PROBLEM);
+        misspelt(topic, others).orElse("Create it, or correct topics."));
   }
 
   /** The question to ask if a name looks like a typing mistake for one of these. */
@@ -304,17 +275,6 @@ public final class TopicRules {
                 "Topic "
                     + topic.getKey()
                     + " is compacted, so the redrive would stop at the first dead letter without a key. Leave those out with a filter, or send them to another topic.")
-        .toList();
-  }
-
-  private static Finding warning(String setting, String message, String remedy) {
-    return new Finding(setting, message, remedy, Severity.WARNING);
-  }
-
-  private static List<String> list(Map<String, String> settings, String key) {
-    return Stream.of(settings.getOrDefault(key, "").split(",", -1))
-        .map(String::strip)
-        .filter(entry -> !entry.isEmpty())
         .toList();
   }
 }

@@ -3,11 +3,9 @@ package com.babelqueue.connect.broker.rules;
 import java.text.SimpleDateFormat;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TimeZone;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -65,16 +63,16 @@ public final class TransformChain {
 
   private final List<Step> steps;
 
-  public TransformChain(Map<String, String> props) {
+  TransformChain(ConnectorSettings settings) {
     steps =
-        Stream.of(props.getOrDefault("transforms", "").split(",", -1))
-            .map(alias -> new Step("transforms." + alias.strip() + ".", props))
+        settings.list(Keys.TRANSFORMS).stream()
+            .map(alias -> new Step("transforms." + alias + ".", settings))
             .filter(step -> !step.get("type", "").isEmpty())
             .toList();
   }
 
   /** Whether the value may become something else than the message's body. */
-  boolean changesBody() {
+  public boolean changesBody() {
     return steps.stream().anyMatch(step -> !step.keepsValue() && !WRITE_JSON.contains(step.name()));
   }
 
@@ -83,16 +81,15 @@ public final class TransformChain {
    *
    * @param problems takes the transforms that cannot work on what reaches them
    */
-  Value follow(Value first, BiConsumer<String, String> problems) {
+  Value follow(Value first, List<Finding> problems) {
     Value value = first;
     for (Step step : steps) {
       if (NEED_FIELDS.contains(step.name()) && (value == Value.BYTES || value == Value.TEXT)) {
-        problems.accept(
-            step.prefix + "type",
-            step.name()
-                + " needs a map or Struct and would fail on every record; put "
-                + OURS
-                + "ParseJson before it");
+        problems.add(
+            Finding.refusal(
+                step.prefix + "type",
+                step.name() + " needs a map or Struct and would fail on every record",
+                "put " + OURS + "ParseJson before it"));
       }
       value = step.apply(value);
     }
@@ -161,23 +158,29 @@ public final class TransformChain {
    * Reports the filters that would drop every dead letter, for which ContentMatches is false, or
    * that compare a key which no record has.
    */
-  public void checkFilters(BiConsumer<String, String> problems) {
+  List<Finding> checkFilters() {
+    List<Finding> problems = new ArrayList<>();
     boolean keyUnchanged = true;
     for (Step step : steps) {
       if (keyUnchanged && step.filtersByContent() && step.readsKeyOfKeylessSource()) {
-        problems.accept(
-            "kafka.key",
-            "The predicate %s compares the key, but records have none, so its Filter would drop all messages or none; set kafka.key"
-                .formatted(step.get("predicate", "")));
+        problems.add(
+            Finding.refusal(
+                Keys.KAFKA_KEY,
+                "The predicate %s compares the key, but records have none, so its Filter would drop all messages or none"
+                    .formatted(step.get("predicate", "")),
+                "set kafka.key"));
       }
       keyUnchanged &= step.keepsKey();
       if (step.filtersByContent() && step.is("negate", "", "true")) {
-        problems.accept(
-            step.prefix + "negate",
-            "A Filter that negates ContentMatches would drop dead letters too; remove %snegate, and set predicates.%s.invert=true to keep only the records that match"
-                .formatted(step.prefix, step.get("predicate", "")));
+        problems.add(
+            Finding.refusal(
+                step.prefix + "negate",
+                "A Filter that negates ContentMatches would drop dead letters too",
+                "remove %snegate, and set predicates.%s.invert=true to keep only the records that match"
+                    .formatted(step.prefix, step.get("predicate", ""))));
       }
     }
+    return problems;
   }
 
   private Stream<Step> behindRouting() {
@@ -185,26 +188,28 @@ public final class TransformChain {
   }
 
   /** Reports transforms whose headers the converter cannot write. */
-  void checkHeaders(boolean takesBytes, BiConsumer<String, String> problems) {
+  void checkHeaders(boolean takesBytes, List<Finding> problems) {
     // Backwards, since a later transform may drop or convert the headers.
     for (int i = steps.size() - 1; i >= 0 && !steps.get(i).mayChangeHeaders(); i--) {
       Step step = steps.get(i);
       if (takesBytes
           && (step.name().equals("InsertHeader") || step.name().equals("HeaderFrom$Value"))) {
-        problems.accept(
-            step.prefix + "type",
-            step.name()
-                + " adds a header that ByteArrayConverter cannot write, so every record would fail; set header.converter to org.apache.kafka.connect.storage.StringConverter");
+        problems.add(
+            Finding.refusal(
+                step.prefix + "type",
+                step.name()
+                    + " adds a header that ByteArrayConverter cannot write, so every record would fail",
+                "set header.converter to org.apache.kafka.connect.storage.StringConverter"));
       } else if (step.writesOurHeaders()
           && step.is("header.type", "string", "bytes") != takesBytes) {
-        problems.accept(
-            step.prefix + "header.type",
-            step.name()
-                + " writes headers of a type that header.converter "
-                + (takesBytes ? "fails on; set " : "would garble; set ")
-                + step.prefix
-                + "header.type="
-                + (takesBytes ? "bytes" : "string"));
+        String setting = step.prefix + "header.type";
+        problems.add(
+            Finding.refusal(
+                setting,
+                step.name()
+                    + " writes headers of a type that header.converter "
+                    + (takesBytes ? "fails on" : "would garble"),
+                "set " + setting + (takesBytes ? "=bytes" : "=string")));
       }
     }
   }
@@ -271,10 +276,10 @@ public final class TransformChain {
     return steps;
   }
 
-  record Step(String prefix, Map<String, String> props) {
+  record Step(String prefix, ConnectorSettings settings) {
 
     String get(String key, String fallback) {
-      return props.getOrDefault(prefix + key, fallback).strip();
+      return settings.text(prefix + key, fallback);
     }
 
     boolean is(String key, String fallback, String value) {
@@ -295,15 +300,17 @@ public final class TransformChain {
     }
 
     boolean filtersByContent() {
-      Step predicate = new Step("predicates." + get("predicate", "") + ".", props);
-      return name().equals("Filter") && predicate.name().equals("ContentMatches");
+      return name().equals("Filter") && predicate().name().equals("ContentMatches");
+    }
+
+    Step predicate() {
+      return new Step("predicates." + get("predicate", "") + ".", settings);
     }
 
     boolean readsKeyOfKeylessSource() {
-      Step connector = new Step("", props);
-      return connector.get("connector.class", "").contains("Source")
-          && connector.is("kafka.key", "none", "none")
-          && connector.get("predicates." + get("predicate", "") + ".content", "").contains("${key");
+      return settings.isSource()
+          && !settings.hasKey()
+          && predicate().get("content", "").contains("${key");
     }
 
     boolean makesDeadLetters() {

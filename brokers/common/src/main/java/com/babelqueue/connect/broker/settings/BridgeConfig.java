@@ -5,6 +5,9 @@ import com.babelqueue.connect.broker.RotatableConfig;
 import com.babelqueue.connect.broker.idempotency.IdempotencySettings;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.message.MessageFormat;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.envelope.PoisonRecord;
@@ -12,6 +15,7 @@ import com.babelqueue.connect.envelope.Refusal;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
@@ -34,6 +38,9 @@ public abstract class BridgeConfig extends RotatableConfig {
   /** Senders ask for it with each message, and {@link #originals} copies all settings. */
   private final String connectorName;
 
+  /** See {@link PluginWarnings}. Any thread of a validation adds to them. */
+  final Set<Finding> warnings = new CopyOnWriteArraySet<>();
+
   protected BridgeConfig(ConfigDef definition, Map<String, String> props) {
     super(definition, props, true);
     this.connectorName = props.getOrDefault("name", "unnamed");
@@ -51,7 +58,7 @@ public abstract class BridgeConfig extends RotatableConfig {
 
   protected static Setting<String> deadLetterTopicSetting(Set<String> variables, String doc) {
     return Setting.text(
-            "dead.letter.topic",
+            Keys.DEAD_LETTER_TOPIC,
             TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC,
             new TopicTemplate.Validator(variables))
         .medium("Dead-letter topic", doc);
@@ -102,7 +109,7 @@ public abstract class BridgeConfig extends RotatableConfig {
 
   /** Whether the connector has transforms. */
   public final boolean hasTransforms() {
-    return !originalsStrings().getOrDefault("transforms", "").isBlank();
+    return ConnectorSettings.of(this).has(Keys.TRANSFORMS);
   }
 
   /** Whether a dead letter with this reason code is written as a {@link PoisonRecord}. */

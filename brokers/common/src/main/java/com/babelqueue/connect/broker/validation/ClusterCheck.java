@@ -1,17 +1,18 @@
 package com.babelqueue.connect.broker.validation;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
-import com.babelqueue.connect.broker.rules.SourceTopics;
+import com.babelqueue.connect.broker.rules.Keys;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.Config;
-import org.apache.kafka.common.config.ConfigValue;
 
 /**
  * Tells the command line whether {@code kafka.bootstrap.servers} is another cluster than the one
@@ -19,14 +20,6 @@ import org.apache.kafka.common.config.ConfigValue;
  * secrets and network. Stateless.
  */
 public final class ClusterCheck {
-  /**
-   * No setting: the id of the worker's cluster, which a plugin cannot see. Releases up to 1.3.0
-   * ignore it.
-   */
-  public static final String WORKER_KEY = "cli.check.cluster";
-
-  /** No setting: a validation's result has this key if the clusters differ. */
-  public static final String MISMATCH_KEY = "cli.check.cluster.mismatch";
 
   private static final String SERVERS = "bootstrap.servers";
 
@@ -34,7 +27,7 @@ public final class ClusterCheck {
 
   /** Adds nothing unless the command line asks, and both ids can be read in time. */
   static void addTo(Config result, AbstractConfig parsed) {
-    if (!parsed.originals().containsKey(WORKER_KEY) || !new KafkaSettings(parsed).isPresent()) {
+    if (!CheckKey.CLUSTER.isAskedIn(parsed.originals()) || !new KafkaSettings(parsed).isPresent()) {
       return;
     }
     // The command line's wait also covers the broker's check.
@@ -49,18 +42,18 @@ public final class ClusterCheck {
         KafkaSettings.BOOTSTRAP_SERVERS,
         limit);
     if (differ.get()) {
-      result.configValues().add(new ConfigValue(MISMATCH_KEY));
+      result.configValues().add(CheckKey.CLUSTER_MISMATCH.answer(List.of()));
     }
   }
 
   private static String clusterOfConnect(AbstractConfig parsed, Duration limit)
       throws BrokerException, InterruptedException {
-    boolean source = parsed.values().containsKey(SourceTopics.TARGET);
+    boolean source = parsed.values().containsKey(Keys.KAFKA_TOPIC);
     Map<String, Object> overrides =
         parsed.originalsWithPrefix(source ? "producer.override." : "consumer.override.");
     Object address = overrides.get(SERVERS);
     return address == null
-        ? String.valueOf(parsed.originals().get(WORKER_KEY))
+        ? String.valueOf(parsed.originals().get(CheckKey.CLUSTER.key()))
         : idOf(KafkaSettings.of(address.toString(), overrides), limit);
   }
 

@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker.validation;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.EnvironmentFault;
 import com.babelqueue.connect.broker.LogContext;
@@ -18,18 +19,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.config.Config;
-import org.apache.kafka.common.config.ConfigValue;
 
 /**
  * Tries a broker during validation without letting it hold up the worker's REST interface: whatever
  * the client does, the answer is there within a bound.
  */
 public final class ConnectionCheck {
-  /**
-   * No setting: a validation whose connection fails then gives a {@link Code} as this key's value.
-   * Releases up to 1.2.0 ignore it.
-   */
-  public static final String CODE_KEY = "cli.check.connection";
 
   /** How an attempt failed. The command line reads these names, so they must stay. */
   public enum Code {
@@ -262,10 +257,8 @@ public final class ConnectionCheck {
 
     /** Adds the code to a validation's result, if its settings ask for that. */
     void addCode(Map<String, String> settings, Config result) {
-      if (settings.containsKey(CODE_KEY)) {
-        ConfigValue value = new ConfigValue(CODE_KEY);
-        value.value(code.name());
-        result.configValues().add(value);
+      if (CheckKey.CONNECTION.isAskedIn(settings)) {
+        result.configValues().add(CheckKey.CONNECTION.answer(List.of(code.name())));
       }
     }
   }

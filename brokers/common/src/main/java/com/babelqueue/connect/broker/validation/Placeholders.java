@@ -1,10 +1,9 @@
 package com.babelqueue.connect.broker.validation;
 
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
@@ -13,32 +12,24 @@ import org.apache.kafka.common.config.ConfigDef;
  */
 final class Placeholders {
 
-  /** Templates of ours have the same form, such as {@code ${header:name}}. */
-  private static final Pattern PLACEHOLDER =
-      Pattern.compile(
-          "\\$\\{(?!(?:headers?|field|key|value|property|body|json|data):)([\\w.-]{1,64}):[^}]*}");
-
   private Placeholders() {}
 
   /** A message for each such key; it names the provider and nothing else of the value. */
   static Map<String, String> unresolved(
-      Map<String, String> props, ConfigDef def, List<String> prefixes) {
+      ConnectorSettings settings, ConfigDef def, List<String> prefixes) {
     Map<String, String> found = new TreeMap<>();
-    props.forEach(
-        (key, value) -> {
-          Matcher placeholder = PLACEHOLDER.matcher(value);
-          if ((def.names().contains(key) || prefixes.stream().anyMatch(key::startsWith))
-              && placeholder.find()) {
-            found.put(
-                key,
-                key
-                    + " has a placeholder ${"
-                    + placeholder.group(1)
-                    + ":...} that the worker did not resolve; add "
-                    + placeholder.group(1)
-                    + " to config.providers of every worker, and check the placeholder's path and key");
-          }
-        });
+    for (String key : settings.asMap().keySet()) {
+      if (def.names().contains(key) || prefixes.stream().anyMatch(key::startsWith)) {
+        settings
+            .provider(key)
+            .ifPresent(
+                provider ->
+                    found.put(
+                        key,
+                        "%s has a placeholder ${%s:...} that the worker did not resolve; add %2$s to config.providers of every worker, and check the placeholder's path and key"
+                            .formatted(key, provider)));
+      }
+    }
     return found;
   }
 }

@@ -1,8 +1,10 @@
 package com.babelqueue.connect.broker.validation;
 
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterCheck;
-import com.babelqueue.connect.broker.rules.SourceTopics;
+import com.babelqueue.connect.broker.rules.Keys;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -14,7 +16,6 @@ import org.apache.kafka.common.config.ConfigValue;
  * Completes a refusal for those who have only Connect's REST API, an operator or a UI. Stateless.
  */
 final class RestErrors {
-  private static final String CLASS = "connector.class";
 
   /** Those of Connect's settings that our rules blame, and that every worker defines. */
   private static final Pattern CONNECTS =
@@ -32,13 +33,13 @@ final class RestErrors {
   static void complete(Config checked, Map<String, String> props, ConfigDef def) {
     List<ConfigValue> wrong =
         checked.configValues().stream().filter(value -> !value.errorMessages().isEmpty()).toList();
-    if (wrong.isEmpty() || props.keySet().stream().anyMatch(key -> key.startsWith("cli.check."))) {
+    if (wrong.isEmpty() || props.keySet().stream().anyMatch(CheckKey::isOne)) {
       return;
     }
     if (wrong.stream()
         .noneMatch(value -> value.errorMessages().toString().contains("message.format"))) {
       List<String> errors = wrong.get(0).errorMessages();
-      ConverterCheck.lackingFormat(props)
+      ConverterCheck.lackingFormat(new ConnectorSettings(props))
           .ifPresent(
               json ->
                   errors.set(
@@ -47,8 +48,7 @@ final class RestErrors {
                           errors.get(0),
                           "Unless all messages are BabelQueue envelopes, also add " + json)));
     }
-    Pattern ofType =
-        def.names().contains(SourceTopics.TARGET) ? CONNECTS_OF_SOURCE : CONNECTS_OF_SINK;
+    Pattern ofType = def.names().contains(Keys.KAFKA_TOPIC) ? CONNECTS_OF_SOURCE : CONNECTS_OF_SINK;
     for (ConfigValue value : wrong) {
       String key = value.name();
       // Connect gives any other key a null definition, on which some tools fail.
@@ -80,7 +80,7 @@ final class RestErrors {
         .map(found -> found.group())
         .filter(def.names()::contains)
         .findFirst()
-        .orElse(CLASS);
+        .orElse(Keys.CLASS);
   }
 
   private static void attach(
@@ -95,7 +95,7 @@ final class RestErrors {
           ConfigDef.parseType(
               setting,
               props.get(setting),
-              setting.equals(CLASS) ? ConfigDef.Type.STRING : ConfigDef.Type.LIST));
+              setting.equals(Keys.CLASS) ? ConfigDef.Type.STRING : ConfigDef.Type.LIST));
       values.add(value);
     }
     value.addErrorMessage(error);

@@ -1,18 +1,21 @@
 package com.babelqueue.connect.broker.validation;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.ConnectionKeys;
-import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.kafka.WorkerVersion;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.SettingRules;
+import com.babelqueue.connect.broker.settings.PluginWarnings;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.Config;
@@ -44,22 +47,36 @@ public final class SettingsValidation {
       Map<String, String> posted, ConfigDef def, Rules<T> rules) {
     Map<String, String> props = new HashMap<>(posted);
     props.values().removeIf(Objects::isNull);
-    Config checked = check(posted, props, def, rules);
+    List<Finding> findings = new ArrayList<>(SettingRules.of(rules.asPosted(props), isOldWorker()));
+    Config checked = check(posted, props, def, rules, findings);
     MisreadValues.explain(
         MisreadValues.in(posted, def, rules.passThroughPrefixes()), checked.configValues());
     RestErrors.complete(checked, props, def);
     checked
         .configValues()
         .addAll(UnknownSettings.requested(props, def, rules.passThroughPrefixes()));
+    if (CheckKey.WARNINGS.isAskedIn(props)) {
+      findings.addAll(ignored(def, props));
+      findings.removeIf(finding -> finding.severity() == Finding.Severity.REFUSAL);
+      checked.configValues().add(PluginWarnings.answer(findings));
+    }
     return checked;
   }
 
+  /**
+   * @param findings those of the settings; receives those of the plugin
+   */
   private static <T extends AbstractConfig> Config check(
-      Map<String, String> posted, Map<String, String> props, ConfigDef def, Rules<T> rules) {
+      Map<String, String> posted,
+      Map<String, String> props,
+      ConfigDef def,
+      Rules<T> rules,
+      List<Finding> findings) {
+    ConnectorSettings settings = new ConnectorSettings(props);
 
     Config byKey = new Config(def.validate(props));
     Map<String, String> unresolved =
-        Placeholders.unresolved(props, def, rules.passThroughPrefixes());
+        Placeholders.unresolved(settings, def, rules.passThroughPrefixes());
     // What a validator says of a placeholder's own text would only mislead.
     byKey.configValues().stream()
         .filter(value -> unresolved.containsKey(value.name()))
@@ -74,14 +91,15 @@ public final class SettingsValidation {
     UnknownSettings.in(props, def, rules.passThroughPrefixes()).stream()
         .filter(UnknownSettings.Unknown::isMistake)
         .forEach(unknown -> problems.add(unknown.key(), unknown.message()));
-    TransformCheck.check(props, problems);
-    if (Boolean.parseBoolean(props.getOrDefault(AUTO_COMMIT, "").strip())) {
+    Finding.refuse(findings, problems);
+    TransformCheck.check(settings, problems);
+    if (settings.is(AUTO_COMMIT, "true")) {
       problems.add(
           AUTO_COMMIT, "would commit offsets of records that are still in flight; set it to false");
     }
     // A converter does not keep the settings from being parsed, so one answer can have all errors.
     boolean parsable = !problems.any();
-    rules.checkRaw(props, problems);
+    Finding.refuse(rules.checkRaw(settings), problems);
     if (!parsable) {
       return byKey;
     }
@@ -104,12 +122,12 @@ public final class SettingsValidation {
                 // Newer workers withhold the error of a setting that a config provider has filled.
                 LOG.info(
                     "The connection check of {} failed: {}",
-                    props.getOrDefault("name", "a connector"),
+                    settings.text("name", "a connector"),
                     failure.message());
                 // Skipping the check is no remedy for a running connector, about which status asks.
                 problems.add(
                     failure.setting(),
-                    props.containsKey(ConnectionKeys.CHECK_TASKS)
+                    CheckKey.TASKS.isAskedIn(props)
                         ? failure.message()
                         : RestErrors.joined(failure.message(), SKIP_CHECK));
                 failure.addCode(props, byKey);
@@ -118,6 +136,7 @@ public final class SettingsValidation {
         ClusterCheck.addTo(byKey, parsed);
       }
     }
+    findings.addAll(PluginWarnings.of(parsed));
     return byKey;
   }
 
@@ -130,32 +149,33 @@ public final class SettingsValidation {
   }
 
   static List<String> warnings(Map<String, String> props, ConfigDef def, List<String> prefixes) {
-    List<String> warnings = new ArrayList<>(Placeholders.unresolved(props, def, prefixes).values());
+    ConnectorSettings settings = new ConnectorSettings(props);
+    List<String> warnings =
+        new ArrayList<>(Placeholders.unresolved(settings, def, prefixes).values());
     UnknownSettings.in(props, def, prefixes).forEach(unknown -> warnings.add(unknown.message()));
     IntendedValues.check(def, props, (key, message) -> warnings.add(message));
     warnings.addAll(MisreadValues.in(props, def, prefixes).values());
-    warnings.addAll(ConfigSection.ignored(def, props));
-    warnings.addAll(advice(props).values());
+    ignored(def, props).forEach(finding -> warnings.add(finding.line()));
+    SettingRules.ofConnector(settings, isOldWorker())
+        .forEach(finding -> warnings.add(finding.line()));
     return warnings;
   }
 
-  /** The warnings that need no definition, so that {@code check} has them too, by setting. */
-  public static Map<String, String> advice(Map<String, String> props) {
-    Map<String, String> advice = new LinkedHashMap<>();
-    if (ConverterCheck.lackingFormat(props).isPresent()) {
-      advice.put(
-          "message.format",
-          "message.format is not set, so every message that is no BabelQueue envelope is poison. Set raw for ordinary messages, babelqueue for envelopes, or auto for both.");
-    }
-    if (props.getOrDefault("connector.class", "").matches(".*(Redis|Pulsar)Sink.*")
-        && props.getOrDefault("delivery.guarantee", "").strip().matches("(?i)effectively.once")) {
-      advice.put(
-          "delivery.guarantee",
-          "delivery.guarantee=effectively-once removes no duplicates on Redis and Pulsar, so a record can arrive twice. Set exactly-once; docs/exactly-once.md says what that needs");
-    }
-    unusedTasks(props).ifPresent(warning -> advice.put("tasks.max", warning));
-    advice.putAll(ConverterCheck.warnings(props));
-    return advice;
+  private static List<Finding> ignored(ConfigDef def, Map<String, String> props) {
+    List<Finding> found = new ArrayList<>();
+    ConfigSection.ignored(def, props)
+        .forEach(
+            (key, others) ->
+                found.add(
+                    Finding.warning(
+                        key,
+                        key + " has no effect with the current " + String.join(" and ", others),
+                        "change that, or remove " + key)));
+    return found;
+  }
+
+  private static boolean isOldWorker() {
+    return WorkerVersion.isBefore42(WorkerVersion.current());
   }
 
   /**
@@ -178,8 +198,15 @@ public final class SettingsValidation {
     /** Prefixes, with their dot, of keys that go to the client's own loader unseen. */
     List<String> passThroughPrefixes();
 
-    /** Adds what can be seen before anything is parsed. */
-    void checkRaw(Map<String, String> props, ConfigErrors problems);
+    /**
+     * The user's own settings, where those that are validated have examples in place of wildcards.
+     */
+    default ConnectorSettings asPosted(Map<String, String> validated) {
+      return new ConnectorSettings(validated);
+    }
+
+    /** The refusals that can be seen before anything is parsed. */
+    List<Finding> checkRaw(ConnectorSettings settings);
 
     /**
      * Parses settings whose keys are good one by one.
@@ -212,26 +239,5 @@ public final class SettingsValidation {
     default String address(T parsed) {
       return address();
     }
-  }
-
-  /** The warning for a source that has fewer queues to assign than {@code tasks.max}. */
-  private static Optional<String> unusedTasks(Map<String, String> props) {
-    String tasks = props.getOrDefault("tasks.max", "1").strip();
-    String readers = props.getOrDefault("consumers.per.queue", "1").strip();
-    if (!(tasks + " " + readers).matches("\\d{1,6} \\d{1,3}")) {
-      return Optional.empty();
-    }
-    return props.entrySet().stream()
-        .filter(
-            one ->
-                one.getKey().matches("(?!redrive)\\w+\\.queues|pulsar\\.topics")
-                    && !one.getValue().matches("(?s).*[*$].*"))
-        .map(one -> one.getValue().split(",", -1).length * Integer.parseInt(readers))
-        .filter(used -> used < Integer.parseInt(tasks))
-        .findFirst()
-        .map(
-            used ->
-                "tasks.max is %s, but only %d can run, since each needs a queue. To let tasks share a queue, at the cost of its order, raise consumers.per.queue"
-                    .formatted(tasks, used));
   }
 }

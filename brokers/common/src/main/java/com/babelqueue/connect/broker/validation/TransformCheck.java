@@ -1,7 +1,8 @@
 package com.babelqueue.connect.broker.validation;
 
 import com.babelqueue.connect.broker.ConfigErrors;
-import com.babelqueue.connect.broker.rules.TransformChain;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Keys;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
@@ -12,19 +13,19 @@ import org.apache.kafka.connect.transforms.Transformation;
  * their keys one by one; what needs several of them would fail the task when it starts. Stateless.
  */
 final class TransformCheck {
-  private static final String CHAIN = "transforms";
+
   private static final String OURS = "com.babelqueue.connect.transforms.";
 
   private TransformCheck() {}
 
-  static void check(Map<String, String> props, ConfigErrors problems) {
-    new TransformChain(props).checkFilters(problems::add);
-    for (String entry : props.getOrDefault(CHAIN, "").split(",", -1)) {
-      String prefix = CHAIN + "." + entry.strip() + ".";
-      String type = props.getOrDefault(prefix + "type", "").strip();
+  static void check(ConnectorSettings connector, ConfigErrors problems) {
+    for (String alias : connector.list(Keys.TRANSFORMS)) {
+      String prefix = Keys.TRANSFORMS + "." + alias + ".";
+      String type = connector.text(prefix + "type");
       // Connect takes a plugin's simple name, too.
       if (type.startsWith(OURS) || (!type.isEmpty() && type.indexOf('.') < 0)) {
-        check(OURS + type.substring(type.lastIndexOf('.') + 1), prefix, props, problems);
+        check(
+            OURS + type.substring(type.lastIndexOf('.') + 1), prefix, connector.asMap(), problems);
       }
     }
   }

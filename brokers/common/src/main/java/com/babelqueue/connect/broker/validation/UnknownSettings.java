@@ -1,7 +1,9 @@
 package com.babelqueue.connect.broker.validation;
 
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.message.MessageFormat;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.config.NearestName;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,12 +27,6 @@ import org.apache.kafka.common.config.ConfigValue;
  * Connect's. Any other may belong to a platform or a tool, and deserves only a warning. Stateless.
  */
 public final class UnknownSettings {
-
-  /**
-   * With this key, {@code check} asks a validation for the warnings. Each is the value of an entry
-   * whose name is this key, a dot and the unknown key.
-   */
-  public static final String CHECK = "cli.check.unknown";
 
   /** Connect's own, and those that Confluent Cloud adds to a custom connector. */
   private static final Set<String> FRAMEWORK =
@@ -112,7 +108,7 @@ public final class UnknownSettings {
       if (!known.contains(key) && prefixes.stream().noneMatch(key::startsWith)) {
         Unknown unknown = judge(key, def.names(), known, prefixes);
         found.add(
-            ForeignSettings.ours(key, known.contains("kafka.topic"))
+            ForeignSettings.ours(key, known.contains(Keys.KAFKA_TOPIC))
                 .filter(known::contains)
                 .map(
                     ours ->
@@ -142,20 +138,18 @@ public final class UnknownSettings {
   }
 
   /**
-   * The response to {@link #CHECK}, without unlisted transforms, which the command finds itself.
+   * The answers to {@link CheckKey#UNKNOWN}, without unlisted transforms, which the command finds
+   * itself.
    */
   static List<ConfigValue> requested(
       Map<String, String> props, ConfigDef def, Collection<String> allowed) {
-    if (!props.containsKey(CHECK)) {
+    if (!CheckKey.UNKNOWN.isAskedIn(props)) {
       return List.of();
     }
     return in(props, def, allowed).stream()
-        .filter(unknown -> !unknown.isMistake() && !unknown.key().startsWith("cli.check."))
+        .filter(unknown -> !unknown.isMistake() && !CheckKey.isOne(unknown.key()))
         .filter(unknown -> unlisted(unknown.key(), props).isEmpty())
-        .map(
-            unknown ->
-                new ConfigValue(
-                    CHECK + "." + unknown.key(), unknown.message(), List.of(), new ArrayList<>()))
+        .map(unknown -> CheckKey.UNKNOWN.answerOn(unknown.key(), unknown.message()))
         .toList();
   }
 
@@ -182,7 +176,7 @@ public final class UnknownSettings {
           segment(key, 0).equals("kafka"),
           "use " + KafkaSettings.CLIENT_PREFIX + plain.replaceFirst("^kafka\\.", ""));
     }
-    if (plain.equals("topic") && ours.contains("kafka.topic")) {
+    if (plain.equals("topic") && ours.contains(Keys.KAFKA_TOPIC)) {
       return new Unknown(key, false, "records go to kafka.topic, so remove it");
     }
     String nearest = Objects.requireNonNull(NearestName.of(plain, known));

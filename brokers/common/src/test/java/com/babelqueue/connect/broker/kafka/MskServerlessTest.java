@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.RequestsInFlight;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.contract.SystemTest;
@@ -81,7 +82,8 @@ class MskServerlessTest {
       assertThat(topics.brokerSettings()).isEmpty();
       assertThatThrownBy(
               () ->
-                  TopicRules.ofSource(Map.of("kafka.topic", "orders"), List.of())
+                  TopicRules.ofSource(
+                          new ConnectorSettings(Map.of("kafka.topic", "orders")), List.of())
                       .validate(topics::factsForWriter))
           .hasMessageContainingAll("dead.letter.topic", "no topic orders.dlq", "Create it");
     }

@@ -7,9 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.apache.kafka.common.config.Config;
-import org.apache.kafka.common.config.ConfigValue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,10 +38,8 @@ class ConverterCheckTest {
     return props;
   }
 
-  private static List<String> blamed(Consumer<ConfigErrors> check) {
-    Config found = new Config(new ArrayList<>());
-    check.accept(new ConfigErrors(found));
-    return found.configValues().stream().map(ConfigValue::name).toList();
+  private static List<String> blamed(List<Finding> found) {
+    return found.stream().map(Finding::setting).distinct().toList();
   }
 
   @ParameterizedTest
@@ -83,7 +79,8 @@ class ConverterCheckTest {
       props.put(pair.split("=", -1)[0], pair.split("=", -1)[1]);
     }
 
-    assertThat(String.join(" ", ConverterCheck.warnings(props).keySet())).isEqualTo(warned);
+    assertThat(String.join(" ", blamed(ConverterCheck.warnings(new ConnectorSettings(props)))))
+        .isEqualTo(warned);
   }
 
   @ParameterizedTest
@@ -93,7 +90,8 @@ class ConverterCheckTest {
     "org.apache.kafka.connect.json.JsonConverter, true"
   })
   void withoutTransformsOnlyAKnownFormatIsTyped(String converter, boolean typed) {
-    assertThat(ConverterCheck.isTyped(Map.of("value.converter", converter))).isEqualTo(typed);
+    assertThat(ConverterCheck.isTyped(new ConnectorSettings(Map.of("value.converter", converter))))
+        .isEqualTo(typed);
   }
 
   @ParameterizedTest
@@ -110,8 +108,7 @@ class ConverterCheckTest {
   })
   void aSourceThatCannotWorkIsRefused(String chain, String value, String header, String key) {
     Map<String, String> props = settings(chain, value, header);
-    assertThat(blamed(problems -> ConverterCheck.source(props, false, problems)))
-        .containsExactly(key);
+    assertThat(blamed(ConverterCheck.source(new ConnectorSettings(props)))).containsExactly(key);
   }
 
   @ParameterizedTest
@@ -126,9 +123,7 @@ class ConverterCheckTest {
     "com.example.Decode > ExtractField$Value, ByteArray, ByteArray"
   })
   void aSourceThatCanWorkPasses(String chain, String value, String header) {
-    assertThat(
-            blamed(
-                problems -> ConverterCheck.source(settings(chain, value, header), false, problems)))
+    assertThat(blamed(ConverterCheck.source(new ConnectorSettings(settings(chain, value, header)))))
         .isEmpty();
   }
 
@@ -140,14 +135,14 @@ class ConverterCheckTest {
   })
   void aSinksTransformsMustMatchWhatItsConverterReads(String chain, String value, int errors) {
     assertThat(
-            blamed(problems -> ConverterCheck.sink(settings(chain, value, "ByteArray"), problems)))
+            blamed(ConverterCheck.sink(new ConnectorSettings(settings(chain, value, "ByteArray")))))
         .hasSize(errors);
   }
 
   @Test
   void oneErrorNamesAllMissingConverters() {
     Config found = new Config(new ArrayList<>());
-    ConverterCheck.source(Map.of(), false, new ConfigErrors(found));
+    Finding.refuse(ConverterCheck.source(new ConnectorSettings(Map.of())), new ConfigErrors(found));
 
     assertThat(found.configValues().get(0).errorMessages().get(0))
         .startsWith("value.converter is not set")

@@ -134,6 +134,7 @@ class ProducerSettingsTest {
       String[] parts = pair.replace("~", ProducerSettings.PREFIX).split("=", 2);
       settings.put(parts[0], parts[1]);
     }
-    return ProducerSettings.of(settings, new SourceTopics(settings).queues(), List.of(topics));
+    ConnectorSettings source = new ConnectorSettings(settings);
+    return ProducerSettings.of(source, source.queues(), List.of(topics));
   }
 }

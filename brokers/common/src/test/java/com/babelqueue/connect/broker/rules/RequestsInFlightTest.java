@@ -20,7 +20,11 @@ class RequestsInFlightTest {
     Map<String, String> settings =
         Map.of(RequestsInFlight.IN_FLIGHT, requests, "exactly.once.support", support);
 
-    assertThat(RequestsInFlight.warning(settings, WorkerVersion.isBefore42(worker)).orElse(""))
+    assertThat(
+            RequestsInFlight.warning(
+                    new ConnectorSettings(settings), WorkerVersion.isBefore42(worker))
+                .map(Finding::line)
+                .orElse(""))
         .matches(warning);
   }
 }

@@ -40,12 +40,13 @@ class SourceWarningsTest {
           topic.creation.default.cleanup.policy=compact topic.creation.groups=g topic.creation.g.include=.*dlq topic.creation.g.cleanup.policy=delete |
           """)
   void warnsOnAWorkerWithoutJmx(String pairs, String expected) throws Exception {
-    Map<String, String> settings = settings(pairs);
-    List<String> warnings = new ArrayList<>(SourceWarnings.of(settings).values());
-    SourceWarnings.withoutJmx(settings).ifPresent(warnings::add);
-    TopicRules.ofSource(settings, List.of())
-        .findings(topic -> topic.equals("orders") ? TopicFacts.EXISTING : TopicFacts.UNKNOWN)
-        .forEach(finding -> warnings.add(finding.line()));
+    ConnectorSettings settings = settings(pairs);
+    List<Finding> found = new ArrayList<>(SourceWarnings.of(settings));
+    SourceWarnings.withoutJmx(settings).ifPresent(found::add);
+    found.addAll(
+        TopicRules.ofSource(settings, List.of())
+            .findings(topic -> topic.equals("orders") ? TopicFacts.EXISTING : TopicFacts.UNKNOWN));
+    List<String> warnings = found.stream().map(Finding::line).toList();
 
     assertThat(warnings).hasSize(expected == null ? 0 : 1).allMatch(one -> one.contains(expected));
   }
@@ -108,20 +109,22 @@ class SourceWarningsTest {
   }
 
   /** The keys of the transforms a and b lack their prefix. */
-  private static Map<String, String> settings(String pairs) {
+  private static ConnectorSettings settings(String pairs) {
     Map<String, String> settings = new HashMap<>(Map.of("kafka.topic", "orders"));
     for (String pair : pairs.split(" ", -1)) {
       String[] parts = pair.replaceFirst("^[ab]\\.", "transforms.$0").split("=", 2);
       settings.put(parts[0], parts[1]);
     }
     settings.put("transforms", pairs.contains("a.type") ? "a,b" : "");
-    return settings;
+    return new ConnectorSettings(settings);
   }
 
   @Test
   void aSinkOfDeadLettersNeedsATopicOfItsOwn() {
     assertThat(
-            TopicRules.ofSink(Map.of("kafka.bootstrap.servers", "k:1"), List.of("orders.dlq"))
+            TopicRules.ofSink(
+                    new ConnectorSettings(Map.of("kafka.bootstrap.servers", "k:1")),
+                    List.of("orders.dlq"))
                 .topics())
         .containsExactly("orders.dlq.dlq");
   }
@@ -130,17 +133,18 @@ class SourceWarningsTest {
   void aRouterIsFollowedForNamedQueues() {
     SourceTopics topics =
         new SourceTopics(
-            Map.of(
-                "kafka.topic",
-                "${queue}",
-                "transforms",
-                "r",
-                "transforms.r.type",
-                "org.apache.kafka.connect.transforms.RegexRouter",
-                "transforms.r.regex",
-                "(.+)",
-                "transforms.r.replacement",
-                "in.$1"));
+            new ConnectorSettings(
+                Map.of(
+                    "kafka.topic",
+                    "${queue}",
+                    "transforms",
+                    "r",
+                    "transforms.r.type",
+                    "org.apache.kafka.connect.transforms.RegexRouter",
+                    "transforms.r.regex",
+                    "(.+)",
+                    "transforms.r.replacement",
+                    "in.$1")));
 
     assertThat(topics.followsAllRouters(List.of("a"))).isTrue();
     assertThat(topics.deadLetterTemplates(List.of("a"))).contains("in.a.dlq");

@@ -8,6 +8,8 @@ import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.idempotency.IdempotencySettings;
 import com.babelqueue.connect.broker.kafka.RetryTiers;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.harness.LogCapture;
 import java.util.List;
@@ -93,7 +95,9 @@ class SettingsValidationTest {
     }
 
     @Override
-    public void checkRaw(Map<String, String> props, ConfigErrors problems) {}
+    public List<Finding> checkRaw(ConnectorSettings settings) {
+      return List.of();
+    }
 
     @Override
     public AbstractConfig parse(Map<String, String> props) {

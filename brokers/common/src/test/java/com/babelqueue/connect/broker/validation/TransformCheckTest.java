@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.SettingRules;
 import com.babelqueue.connect.transforms.ContentMatches;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -66,9 +69,7 @@ class TransformCheckTest {
     props.put("predicates.p.type", "ContentMatches");
     props.put("predicates.p.content", "${key}");
     props.put(setting, value);
-    Config found = new Config(new ArrayList<>());
-    TransformCheck.check(props, new ConfigErrors(found));
-    return found.configValues().stream().map(ConfigValue::name).toList();
+    return blamed(new ConnectorSettings(props));
   }
 
   /** The predicate has its own list of them, since its module cannot see this one. */
@@ -84,13 +85,18 @@ class TransformCheckTest {
     }
   }
 
+  private static List<String> blamed(ConnectorSettings settings) {
+    Config found = new Config(new ArrayList<>());
+    Finding.refuse(SettingRules.of(settings, false), new ConfigErrors(found));
+    TransformCheck.check(settings, new ConfigErrors(found));
+    return found.configValues().stream().map(ConfigValue::name).toList();
+  }
+
   private static List<String> blamed(String type, Map<String, String> settings) {
     Map<String, String> props = new HashMap<>(Map.of("transforms", " x , y"));
     props.put("predicates.content.type", ContentMatches.class.getName());
     props.put("transforms.x.type", type);
     settings.forEach((key, value) -> props.put("transforms.x." + key, value));
-    Config found = new Config(new ArrayList<>());
-    TransformCheck.check(props, new ConfigErrors(found));
-    return found.configValues().stream().map(ConfigValue::name).toList();
+    return blamed(new ConnectorSettings(props));
   }
 }

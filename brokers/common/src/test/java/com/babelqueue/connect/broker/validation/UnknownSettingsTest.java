@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker.validation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.validation.UnknownSettings.Unknown;
 import com.babelqueue.connect.config.Setting;
 import java.util.List;
@@ -83,7 +84,7 @@ class UnknownSettingsTest {
     ConfigDef def = new ConfigDef();
     Map<String, String> asked =
         Map.of(
-            UnknownSettings.CHECK,
+            CheckKey.UNKNOWN.key(),
             "true",
             "filter.condition",
             "x",

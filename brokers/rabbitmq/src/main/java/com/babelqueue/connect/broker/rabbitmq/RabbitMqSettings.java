@@ -6,10 +6,11 @@ import com.babelqueue.connect.broker.OAuth2Login;
 import com.babelqueue.connect.broker.OAuth2Settings;
 import com.babelqueue.connect.broker.rabbitmq.internal.InboundFrames;
 import com.babelqueue.connect.broker.rabbitmq.internal.OversizeBodies;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.settings.PluginWarnings;
 import com.babelqueue.connect.broker.tls.TlsClient;
 import com.babelqueue.connect.broker.tls.TlsSettings;
 import com.babelqueue.connect.config.Setting;
-import com.babelqueue.connect.logging.EscapingLogger;
 import com.rabbitmq.client.Address;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.DefaultSaslConfig;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable; for any thread.
  */
 public final class RabbitMqSettings {
-  private static final EscapingLogger LOG = EscapingLogger.of(RabbitMqSettings.class);
 
   /** The prefix under which the client's own settings pass through. */
   public static final String CLIENT_PREFIX = ClientSettings.PREFIX;
@@ -182,7 +182,12 @@ public final class RabbitMqSettings {
    */
   public void warnOfUnsupportedStreams(String setting) {
     if (isOn(ManagedService.AMAZON_MQ)) {
-      LOG.warn("Amazon MQ does not support streams, which {} asks for; use quorum queues", setting);
+      PluginWarnings.report(
+          config,
+          Finding.warning(
+              setting,
+              "Amazon MQ does not support streams, which " + setting + " asks for",
+              "use quorum queues"));
     }
   }
 

@@ -2,6 +2,11 @@ package com.babelqueue.connect.broker.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.babelqueue.connect.broker.rules.BrokerFacts;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.settings.BridgeConfig;
+import com.babelqueue.connect.broker.settings.PluginWarnings;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.util.List;
 import java.util.Optional;
@@ -54,16 +59,19 @@ public final class ServerRules {
   }
 
   /** Warns if a full server deletes queues, which never expire. */
-  public static void warnOfEvictedQueues(Connection connection, String connector) {
+  public static void warnOfEvictedQueues(Connection connection, BridgeConfig config) {
     evictionPolicy(connection)
         .filter(policy -> policy.startsWith("allkeys"))
         .ifPresent(
             policy ->
-                LOG.warn(
-                    "The Redis of connector {} has the eviction policy {}, so it deletes whole queues"
-                        + " when it is full. Set maxmemory-policy to noeviction",
-                    connector,
-                    policy));
+                PluginWarnings.report(
+                    config,
+                    Finding.warning(
+                        BrokerFacts.named("redis")
+                            .queueKey(ConnectorSettings.of(config).isSource()),
+                        "The Redis of connector %s has the eviction policy %s, so it deletes whole queues when it is full"
+                            .formatted(config.connectorName(), policy),
+                        "Set maxmemory-policy to noeviction")));
   }
 
   /** Warns if a full server deletes the ids of an idempotency store before they expire. */

@@ -6,9 +6,9 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.redis.LaravelQueue;
 import com.babelqueue.connect.broker.redis.ListEnd;
 import com.babelqueue.connect.broker.rules.JobIdLists;
+import com.babelqueue.connect.broker.settings.PluginWarnings;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
-import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.Send;
 import java.time.Duration;
@@ -21,7 +21,7 @@ import redis.clients.jedis.Connection;
 
 /** Adds jobs to a queue of Laravel's, at once or when their delay is over (RED-9). */
 final class LaravelPush extends ListPush {
-  private static final EscapingLogger LOG = EscapingLogger.of(LaravelPush.class);
+
   private static final EnvelopeScanner SCANNER = new EnvelopeScanner();
 
   private final List<byte[]> jobs = new ArrayList<>();
@@ -34,7 +34,7 @@ final class LaravelPush extends ListPush {
   static void warnOfKey(RedisSinkConfig config) {
     if (config.isLaravel() && config.destination().isFixed()) {
       JobIdLists.warningOfLaravelKey(RedisSinkConfig.QUEUE.key(), RedisSinkConfig.QUEUE.of(config))
-          .ifPresent(warning -> LOG.warn("{}", warning));
+          .ifPresent(warning -> PluginWarnings.report(config, warning));
     }
   }
 

@@ -119,7 +119,7 @@ final class ListSender implements Sender {
       if (laravel && fixed) {
         LaravelPush.requireOneSlot(connection, list);
       }
-      ServerRules.warnOfEvictedQueues(connection, config.connectorName());
+      ServerRules.warnOfEvictedQueues(connection, config);
     } catch (JedisException e) {
       throw failed("checking the server's rules", e);
     }

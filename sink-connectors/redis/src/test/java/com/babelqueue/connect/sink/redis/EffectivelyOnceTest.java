@@ -3,9 +3,12 @@ package com.babelqueue.connect.sink.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.babelqueue.connect.broker.validation.SettingsValidation;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.SettingRules;
 import java.util.Collections;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
@@ -13,10 +16,8 @@ import org.junit.jupiter.api.Test;
 class EffectivelyOnceTest {
   @Test
   void getsAWarning() {
-    assertThat(SettingsValidation.advice(with("effectively-once")).get("delivery.guarantee"))
-        .contains("Set exactly-once");
-    assertThat(SettingsValidation.advice(with("exactly-once")))
-        .doesNotContainKey("delivery.guarantee");
+    assertThat(advice("effectively-once").get("delivery.guarantee")).contains("Set exactly-once");
+    assertThat(advice("exactly-once")).doesNotContainKey("delivery.guarantee");
   }
 
   @Test
@@ -28,6 +29,11 @@ class EffectivelyOnceTest {
     assertThat(connector.alterOffsets(with("effectively-once"), reset)).isTrue();
     assertThatThrownBy(() -> connector.alterOffsets(with("exactly-once"), reset))
         .hasMessageContaining("would drop the replayed records");
+  }
+
+  private static Map<String, String> advice(String guarantee) {
+    return SettingRules.of(new ConnectorSettings(with(guarantee)), false).stream()
+        .collect(Collectors.toMap(Finding::setting, Finding::line));
   }
 
   private static Map<String, String> with(String guarantee) {

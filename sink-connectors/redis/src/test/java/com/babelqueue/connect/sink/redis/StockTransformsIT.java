@@ -155,13 +155,15 @@ ValueToKey ReplaceField$Key HeaderFrom$Key MaskField$Key TimestampConverter$Key 
   private static List<String> advice(Map<String, String> settings) throws Exception {
     List<String> advice = new ArrayList<>();
     // What check prints. The product is only in the jar, not on this class path.
-    Map<?, ?> warnings =
-        (Map<?, ?>)
-            plugin
-                .loadClass("com.babelqueue.connect.broker.rules.ConverterCheck")
-                .getMethod("warnings", Map.class)
-                .invoke(null, settings);
-    warnings.values().forEach(text -> advice.add(text.toString()));
+    Class<?> view = plugin.loadClass("com.babelqueue.connect.broker.rules.ConnectorSettings");
+    Object warnings =
+        plugin
+            .loadClass("com.babelqueue.connect.broker.rules.ConverterCheck")
+            .getMethod("warnings", view)
+            .invoke(null, view.getConstructor(Map.class).newInstance(settings));
+    for (Object finding : (List<?>) warnings) {
+      advice.add(finding.getClass().getMethod("line").invoke(finding).toString());
+    }
     connect
         .rest()
         .validate(settings.get("connector.class"), settings)

@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
+import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.TopicReaders;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -148,6 +149,7 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
       if (config.selection().dryRun()) {
         for (String work : config.workTopics()) {
           TopicReaders.warning(reader, work, Set.of())
+              .map(Finding::line)
               .ifPresent(warning -> LOG.warn("{}", warning));
         }
       }

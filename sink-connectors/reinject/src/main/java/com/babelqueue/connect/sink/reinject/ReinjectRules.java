@@ -6,7 +6,9 @@ import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
@@ -24,8 +26,8 @@ final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
   }
 
   @Override
-  public void checkRaw(Map<String, String> props, ConfigErrors problems) {
-    ConverterCheck.carried(props, problems);
+  public List<Finding> checkRaw(ConnectorSettings settings) {
+    return ConverterCheck.carried(settings);
   }
 
   @Override
@@ -137,7 +139,7 @@ final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
             null);
       }
       if (parsed.mode() == ReinjectConfig.Mode.RETRY) {
-        TopicRules.ofReinjector(parsed.originalsStrings(), parsed.workTopics())
+        TopicRules.ofReinjector(ConnectorSettings.of(parsed), parsed.workTopics())
             .validate(topics::factsForWriter);
       }
     }

@@ -1,11 +1,12 @@
 package com.babelqueue.connect.sink.errors;
 
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.sink.SinkConfig;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.Future;
@@ -51,17 +52,17 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
     this.task = task;
     this.reporter = reporter;
     this.keeps = config.keepsFaultyRecords();
-    this.remedy = remedy(config.originalsStrings());
+    this.remedy = remedy(ConnectorSettings.of(config));
     this.unwritten = unwritten;
   }
 
-  private static String remedy(Map<String, String> settings) {
+  private static String remedy(ConnectorSettings settings) {
     List<String> missing = new ArrayList<>();
-    if (!settings.getOrDefault("errors.tolerance", "").strip().equalsIgnoreCase("all")) {
+    if (!settings.toleratesErrors()) {
       missing.add("errors.tolerance=all");
     }
-    if (settings.getOrDefault("errors.deadletterqueue.topic.name", "").isBlank()) {
-      missing.add("errors.deadletterqueue.topic.name");
+    if (!settings.has(Keys.ERRORS_TOPIC)) {
+      missing.add(Keys.ERRORS_TOPIC);
     }
     return missing.isEmpty()
         ? "Connect could not dead-letter it; see the worker's log"

@@ -2,6 +2,7 @@ package com.babelqueue.connect.sink.errors;
 
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.retry.RepeatedWarnings;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterCheck;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -79,7 +80,7 @@ public final class ErrantRecords {
       LongSupplier ticker) {
     // Only Connect still has the bytes of a record that a converter has decoded.
     if (!writes.arePossible()
-        || ConverterCheck.firstDecoding(config.originalsStrings()).isPresent()) {
+        || ConverterCheck.firstDecoding(ConnectorSettings.of(config)).isPresent()) {
       return new ErrantRecords(
           task,
           new ConnectErrorReporter(

@@ -1,7 +1,9 @@
 package com.babelqueue.connect.sink.errors;
 
 import com.babelqueue.connect.broker.kafka.RetryTopic;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.sink.SinkConfig;
 import java.util.Collection;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OwnTopics {
   /** Connect's own setting, absent where {@code topics} stands. */
-  public static final String TOPICS_REGEX = "topics.regex";
+  public static final String TOPICS_REGEX = Keys.TOPICS_REGEX;
 
   /** Stands for a topic's name in that of its dead letters; no name may hold it. */
   private static final String MARK = "\0";
@@ -31,7 +33,7 @@ public final class OwnTopics {
     String regex = config.originalsStrings().getOrDefault(TOPICS_REGEX, "");
     boolean writes =
         config.kafka().isPresent()
-            && ConverterCheck.firstDecoding(config.originalsStrings()).isEmpty();
+            && ConverterCheck.firstDecoding(ConnectorSettings.of(config)).isEmpty();
     this.read = regex.isBlank() || !writes ? null : pattern(regex);
     this.deadLetters = config.deadLetterTopic();
   }

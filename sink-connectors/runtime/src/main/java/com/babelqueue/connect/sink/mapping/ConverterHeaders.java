@@ -1,6 +1,8 @@
 package com.babelqueue.connect.sink.mapping;
 
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.sink.SinkConfig;
 import java.util.List;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -16,13 +18,13 @@ final class ConverterHeaders {
   private final List<String> wanted;
 
   ConverterHeaders(SinkConfig config) {
-    this.decodesKeys = decodes(config, "key.converter");
-    this.decodesValues = decodes(config, "value.converter");
+    this.decodesKeys = decodes(config, Keys.KEY_CONVERTER);
+    this.decodesValues = decodes(config, Keys.VALUE_CONVERTER);
     this.wanted = SinkConfig.HEADERS_INCLUDE.of(config);
   }
 
   private static boolean decodes(SinkConfig config, String setting) {
-    String converter = config.originals().get(setting) instanceof String name ? name.strip() : "";
+    String converter = ConnectorSettings.of(config).text(setting);
     return !converter.isEmpty()
         && !ConverterCheck.isOne(converter, "ByteArrayConverter")
         && !ConverterCheck.isOne(converter, "StringConverter");

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink.mapping;
 
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.TransformChain;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.sink.SinkConfig;
@@ -30,7 +31,7 @@ final class PositionTemplates {
   PositionTemplates(SinkConfig config) {
     workTopics =
         config.topics().stream().filter(topic -> !topic.contains(ReturnAddress.INFIX)).toList();
-    TransformChain transforms = new TransformChain(config.originalsStrings());
+    TransformChain transforms = ConnectorSettings.of(config).transforms();
     for (String topic : workTopics) {
       topicsByName.computeIfAbsent(topic, name -> new HashSet<>()).add(topic);
       for (String routed : renames(transforms, topic)) {

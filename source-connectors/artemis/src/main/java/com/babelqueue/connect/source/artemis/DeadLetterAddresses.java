@@ -2,6 +2,9 @@ package com.babelqueue.connect.source.artemis;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.settings.PluginWarnings;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.SourceConfig;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -47,11 +50,15 @@ final class DeadLetterAddresses {
         }
       }
     } catch (JMSException e) {
-      LOG.warn(
-          "The user may not ask {} for the dead-letter addresses of {}; where there is none, "
-              + "Artemis throws away what is rejected",
-          BrokerManagement.ADDRESS,
-          queues);
+      PluginWarnings.report(
+          config,
+          Finding.warning(
+              Keys.POISON_POLICY,
+              "The user may not ask "
+                  + BrokerManagement.ADDRESS
+                  + " for the dead-letter addresses of "
+                  + queues,
+              "where there is none, Artemis throws away what is rejected"));
       LOG.debug("This is what the broker says", e);
     }
   }

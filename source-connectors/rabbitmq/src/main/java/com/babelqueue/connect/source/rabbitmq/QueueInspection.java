@@ -6,6 +6,8 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.SideBySide;
 import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.settings.PluginWarnings;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.flow.ByteBudget;
@@ -83,10 +85,12 @@ final class QueueInspection {
     }
     warnOfDrops(limits);
     if (!untold.isEmpty()) {
-      LOG.warn(
-          "The broker does not tell whether queues {} have a dead-letter exchange; without one it drops what {} rejects",
-          untold,
-          config.rejectingSetting());
+      PluginWarnings.report(
+          config,
+          Finding.warning(
+              config.rejectingSetting(),
+              "The broker does not tell whether queues " + untold + " have a dead-letter exchange",
+              "without one it drops what " + config.rejectingSetting() + " rejects"));
     }
     return limits;
   }
@@ -109,7 +113,7 @@ final class QueueInspection {
         all, QueueChannels.leftForInspection(connection), "rabbitmq-look", question);
   }
 
-  private static void warnOfDrops(Map<String, DeliveryLimit> limits) {
+  private void warnOfDrops(Map<String, DeliveryLimit> limits) {
     List<String> dropping =
         limits.entrySet().stream()
             .filter(queue -> queue.getValue().drops())
@@ -119,14 +123,16 @@ final class QueueInspection {
       return;
     }
     int named = Math.min(dropping.size(), NAMED_IN_WARNING);
-    LOG.warn(
-        "Messages can be lost: RabbitMQ drops a message that exceeds the delivery limit of a quorum"
-            + " queue, for example through repeated crashes, and no dead-letter exchange was found for {}{}."
-            + " Declare the queue with {}, or set dead-letter-exchange in a policy and {}=true",
-        String.join(", ", dropping.subList(0, named)),
-        named < dropping.size() ? " and " + (dropping.size() - named) + " more" : "",
-        DEAD_LETTER_EXCHANGE,
-        RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY);
+    String more = named < dropping.size() ? " and " + (dropping.size() - named) + " more" : "";
+    PluginWarnings.report(
+        config,
+        Finding.warning(
+            RabbitMqSourceConfig.QUEUES.key(),
+            "Messages can be lost: RabbitMQ drops a message that exceeds the delivery limit of a quorum queue, for example through repeated crashes, and no dead-letter exchange was found for "
+                + String.join(", ", dropping.subList(0, named))
+                + more,
+            "Declare the queue with %s, or set dead-letter-exchange in a policy and %s=true"
+                .formatted(DEAD_LETTER_EXCHANGE, RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY)));
   }
 
   /** The quorum queues that {@link #run} has found. */

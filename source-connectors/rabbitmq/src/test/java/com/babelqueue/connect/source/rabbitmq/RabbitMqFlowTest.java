@@ -3,7 +3,7 @@ package com.babelqueue.connect.source.rabbitmq;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
@@ -251,7 +251,7 @@ class RabbitMqFlowTest extends ReceiverFixture {
       RabbitMqSourceConnector connector = new RabbitMqSourceConnector();
       assertThat(ConfigErrors.byKey(connector, settings)).as("a full validation").isNotEmpty();
 
-      settings.put(ConnectionKeys.CHECK_TASKS, "test");
+      settings.put(CheckKey.TASKS.key(), "test");
       assertThat(ConfigErrors.byKey(connector, settings)).isEmpty();
 
       channel.queueDelete(queue);

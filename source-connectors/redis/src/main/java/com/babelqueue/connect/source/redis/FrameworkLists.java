@@ -3,8 +3,9 @@ package com.babelqueue.connect.source.redis;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.babelqueue.connect.broker.redis.ListEnd;
+import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.JobIdLists;
-import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.broker.settings.PluginWarnings;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,7 +17,6 @@ import java.util.regex.Pattern;
  * other keys. Thread-safe.
  */
 final class FrameworkLists {
-  private static final EscapingLogger LOG = EscapingLogger.of(FrameworkLists.class);
 
   /** The default queue, and its lists for priorities. */
   private static final Pattern CELERY = Pattern.compile("celery(\\x06\\x16\\d)?");
@@ -45,29 +45,29 @@ final class FrameworkLists {
         .map(queue -> EXAMPLE.matcher(queue).replaceAll("*"))
         .distinct()
         .flatMap(queue -> ofKey(queue).stream())
-        .forEach(FrameworkLists::warn);
+        .forEach(this::warn);
   }
 
   /** Judges the queues that a task reads now, before anything is taken from them. */
   void checkKeys() {
     judged.retainAll(Set.copyOf(config.queues()));
     for (String queue : config.queues()) {
-      ofKey(queue).filter(warning -> judged.add(queue)).ifPresent(FrameworkLists::warn);
+      ofKey(queue).filter(warning -> judged.add(queue)).ifPresent(this::warn);
     }
   }
 
   /** Judges a queue whose key said nothing by the first element that it gives. */
   void checkElement(String queue, byte[] element) {
     if (judged.add(queue)) {
-      ofElement(queue, element).ifPresent(FrameworkLists::warn);
+      ofElement(queue, element).ifPresent(this::warn);
     }
   }
 
-  private static void warn(String warning) {
-    LOG.warn("{}", warning);
+  private void warn(Finding warning) {
+    PluginWarnings.report(config, warning);
   }
 
-  private Optional<String> ofKey(String queue) {
+  private Optional<Finding> ofKey(String queue) {
     if (config.isLaravel()) {
       return JobIdLists.warningOfLaravelKey(RedisSourceConfig.QUEUES.key(), queue);
     }
@@ -75,7 +75,7 @@ final class FrameworkLists {
         .or(() -> CELERY.matcher(queue).matches() ? pushedLeft(queue, "Celery") : Optional.empty());
   }
 
-  private Optional<String> ofElement(String queue, byte[] element) {
+  private Optional<Finding> ofElement(String queue, byte[] element) {
     int length = Math.min(element.length, SEARCHED_BYTES);
     String start = new String(element, 0, length, ISO_8859_1);
     if (queue.contains(":") && UUID.matcher(start).matches()) {
@@ -90,12 +90,14 @@ final class FrameworkLists {
         : Optional.empty();
   }
 
-  private Optional<String> pushedLeft(String queue, String framework) {
+  private Optional<Finding> pushedLeft(String queue, String framework) {
     return ListEnd.PUSH.of(config) == ListEnd.LEFT
         ? Optional.empty()
         : Optional.of(
-            ("List %s looks like a queue of %s, which pushes with LPUSH, so the source reads the"
-                    + " newest job first. Set %s=left")
-                .formatted(queue, framework, ListEnd.PUSH.key()));
+            Finding.warning(
+                ListEnd.PUSH.key(),
+                "List %s looks like a queue of %s, which pushes with LPUSH, so the source reads the newest job first"
+                    .formatted(queue, framework),
+                "Set " + ListEnd.PUSH + "=left"));
   }
 }

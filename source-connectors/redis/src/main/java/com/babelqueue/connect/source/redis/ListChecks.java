@@ -5,7 +5,8 @@ import com.babelqueue.connect.broker.redis.LaravelQueue;
 import com.babelqueue.connect.broker.redis.ListEnd;
 import com.babelqueue.connect.broker.redis.RedisMode;
 import com.babelqueue.connect.broker.redis.ServerRules;
-import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.settings.PluginWarnings;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,6 @@ import redis.clients.jedis.Connection;
  * both read and written, and a cluster keeps a queue's lists on one node. Stateless.
  */
 final class ListChecks {
-  private static final EscapingLogger LOG = EscapingLogger.of(ListChecks.class);
 
   private static final String PROCESSING_END = ":processing:${connector}-${reader}";
   private static final String DEAD_LETTER_END = ".dlq";
@@ -99,10 +99,14 @@ final class ListChecks {
       keptApart(connection, some, QueueLists::deadLetter)
           .ifPresent(
               lists ->
-                  LOG.warn(
-                      "{}: rejecting a message will fail the task. {}",
-                      RedisSourceConfig.DEAD_LETTER_LIST.key(),
-                      apart(lists, lists.deadLetter(), DEAD_LETTER_END)));
+                  PluginWarnings.report(
+                      config,
+                      Finding.warning(
+                          RedisSourceConfig.DEAD_LETTER_LIST.key(),
+                          RedisSourceConfig.DEAD_LETTER_LIST
+                              + ": rejecting a message will fail the task. "
+                              + apart(lists, lists.deadLetter(), DEAD_LETTER_END),
+                          "")));
     }
     Optional<QueueLists> apart =
         config.readsStreams()

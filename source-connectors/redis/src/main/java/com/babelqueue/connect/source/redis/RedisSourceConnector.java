@@ -99,7 +99,7 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
               ListChecks.probeSlots(connection, config, some);
             }
             if (some.contains(all.get(0))) {
-              ServerRules.warnOfEvictedQueues(connection, config.connectorName());
+              ServerRules.warnOfEvictedQueues(connection, config);
             }
           } catch (JedisException e) {
             throw connections

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ProducerSettings;
 import com.babelqueue.connect.broker.rules.RequestsInFlight;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -83,16 +84,17 @@ final class ProducerWatch {
 
   ProducerWatch(
       String task,
-      Map<String, String> settings,
+      Map<String, String> posted,
       RecordHandoff handoff,
       SourceMetrics metrics,
       LongSupplier ticker) {
-    if (!settings.containsKey(BATCH_SIZE)) {
+    ConnectorSettings settings = new ConnectorSettings(posted);
+    if (!settings.has(BATCH_SIZE)) {
       advice.add(
           "Set %s=%s, if the topic's max.message.bytes is at least that."
               .formatted(BATCH_SIZE, ProducerSettings.EXAMPLE_BATCH));
     }
-    if (!advice.isEmpty() || !settings.containsKey(ProducerSettings.COMPRESSION)) {
+    if (!advice.isEmpty() || !settings.has(ProducerSettings.COMPRESSION)) {
       advice.add("babelqueue-connect status prints the fastest settings for its topics.");
       advice.add(
           "Where the worker forbids overrides, use the prefix producer. in its configuration.");
@@ -102,7 +104,9 @@ final class ProducerWatch {
       RequestsInFlight.moreRequests(settings).ifPresent(advice::add);
     }
     this.risk =
-        RequestsInFlight.warning(settings, oldWorker).map(text -> ". Also, " + text).orElse("");
+        RequestsInFlight.warning(settings, oldWorker)
+            .map(found -> ". Also, " + found.line())
+            .orElse("");
     this.task = task;
     this.handoff = handoff;
     this.metrics = metrics;

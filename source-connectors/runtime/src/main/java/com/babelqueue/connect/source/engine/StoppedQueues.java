@@ -1,6 +1,6 @@
 package com.babelqueue.connect.source.engine;
 
-import com.babelqueue.connect.broker.rules.TransformChain;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.engine.InFlightMessage.State;
@@ -37,7 +37,7 @@ final class StoppedQueues {
     this.handoff = handoff;
     // A router may merge two topics, whose records then have an order.
     this.byTopic =
-        config.messagesChooseTopics() && new TransformChain(config.originalsStrings()).keepsTopic();
+        config.messagesChooseTopics() && ConnectorSettings.of(config).transforms().keepsTopic();
     this.ticker = ticker;
   }
 

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.source.engine;
 
-import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.metrics.Intake;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
 import com.babelqueue.connect.broker.metrics.Stall;
@@ -12,12 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.config.Config;
-import org.apache.kafka.common.config.ConfigValue;
 
 /**
- * Tells the command line's {@code status} why a source's tasks on this worker stall. A validation
- * is the only request that a worker without extensions passes to a plugin, and a source has no
- * commit to which it could add a report. Stateless.
+ * Tells the command line's {@code status} why a source's tasks on this worker stall. A source has
+ * no commit to which it could add a report. Stateless.
  */
 public final class TaskStalls {
   /** Long enough for Kafka to elect another leader. */
@@ -31,19 +29,18 @@ public final class TaskStalls {
 
   private TaskStalls() {}
 
-  /** Empty unless the settings have {@link ConnectionKeys#CHECK_TASKS} and a task stalls. */
+  /** Empty unless the settings have {@link CheckKey#TASKS} and a task stalls. */
   public static Optional<Config> asValidation(Map<String, String> settings) {
-    String connector = settings.get(ConnectionKeys.CHECK_TASKS);
+    String connector = settings.get(CheckKey.TASKS.key());
     // A command line that asks for the depth also asks for the reports, which have codes.
-    if (connector == null || settings.containsKey(TaskReport.DEPTH_KEY)) {
+    if (connector == null || CheckKey.DEPTH.isAskedIn(settings)) {
       return Optional.empty();
     }
     for (var task : MetricsRegistration.shown(connector, SourceMetrics.class).entrySet()) {
       Optional<String> stall = of(task.getValue());
       if (stall.isPresent()) {
-        ConfigValue report = new ConfigValue(ConnectionKeys.CHECK_TASKS);
-        report.addErrorMessage("task " + task.getKey() + " " + stall.get());
-        return Optional.of(new Config(List.of(report)));
+        String line = "task " + task.getKey() + " " + stall.get();
+        return Optional.of(new Config(List.of(CheckKey.TASKS.answer(List.of(line)))));
       }
     }
     return Optional.empty();

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.mapping;
 
 import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.SourceTopics;
 import com.babelqueue.connect.broker.rules.TransformChain;
 import com.babelqueue.connect.envelope.DeadLetter;
@@ -67,8 +68,8 @@ final class DeadLetters {
     this.key = config.key();
     this.keyFormat = config.keyFormat();
     this.maxRecordBytes = SourceConfig.MAX_RECORD_BYTES.of(config);
-    this.creation = new SourceTopics(config.originalsStrings());
-    this.chain = new TransformChain(config.originalsStrings());
+    this.creation = new SourceTopics(ConnectorSettings.of(config));
+    this.chain = ConnectorSettings.of(config).transforms();
     this.hasTransforms = config.hasTransforms();
     this.sequence = new AtomicLong(Math.multiplyExact(clock.millis(), 1_000_000L));
   }

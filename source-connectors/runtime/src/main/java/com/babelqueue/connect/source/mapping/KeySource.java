@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.mapping;
 
 import com.babelqueue.connect.broker.message.BodyPath;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.MemberPath;
 import com.babelqueue.connect.envelope.PayloadReader;
@@ -15,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class KeySource {
 
   /** The setting that {@link #parse} reads. */
-  public static final String SETTING_KEY = "kafka.key";
+  public static final String SETTING_KEY = Keys.KAFKA_KEY;
 
   /** No record has a key. */
-  public static final String NONE = "none";
+  public static final String NONE = Keys.NO_KEY;
 
   private static final String HEADER_PREFIX = "header:";
   private static final String PROPERTY_PREFIX = "property:";

@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.idempotency.IdempotencyKeys;
 import com.babelqueue.connect.broker.kafka.TopicStates;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.TransformChain;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
@@ -88,7 +89,7 @@ public final class RecordMapper implements RecordOrigin {
     this.format = config.messageFormat();
     this.scanner = MessageFormat.scanner(config);
     this.hasTransforms = config.hasTransforms();
-    this.chain = new TransformChain(config.originalsStrings());
+    this.chain = ConnectorSettings.of(config).transforms();
 
     this.values = new RecordValues(config);
     this.deadLetters = new DeadLetters(config, headers, topics, values, clock);

@@ -1,6 +1,8 @@
 package com.babelqueue.connect.source.mapping;
 
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.Refusal;
 import com.babelqueue.connect.logging.ConnectErrors;
@@ -52,11 +54,9 @@ final class RecordValues {
   private final boolean mayWriteToString;
 
   RecordValues(SourceConfig config) {
-    Map<String, String> settings = config.originalsStrings();
-    this.textLetters =
-        ConverterCheck.isOne(
-            settings.getOrDefault("value.converter", "").strip(), "StringConverter");
-    this.textRecords = textLetters && !ConverterCheck.changesBodies(settings);
+    ConnectorSettings settings = ConnectorSettings.of(config);
+    this.textLetters = ConverterCheck.isOne(settings.text(Keys.VALUE_CONVERTER), "StringConverter");
+    this.textRecords = textLetters && !settings.transforms().changesBody();
     this.mayWriteToString = ConverterCheck.mayWriteAddresses(settings);
     this.wrapsLetters = ConverterCheck.isGlue(settings);
     this.typed = ConverterCheck.isTyped(settings);

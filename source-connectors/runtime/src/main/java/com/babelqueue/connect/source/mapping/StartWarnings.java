@@ -3,13 +3,14 @@ package com.babelqueue.connect.source.mapping;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.TopicFacts;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.SourceTopics;
 import com.babelqueue.connect.broker.rules.SourceWarnings;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.SourceConfig;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -23,19 +24,19 @@ public final class StartWarnings {
   private static final int MOST_QUEUES = 10;
 
   private final SourceConfig config;
-  private final Map<String, String> settings;
+  private final ConnectorSettings settings;
   private final List<String> queues;
 
   /** Takes the task's queues as far as they are known at its start. */
   public StartWarnings(SourceConfig config, List<String> queues) {
     this.config = config;
-    this.settings = config.originalsStrings();
+    this.settings = ConnectorSettings.of(config);
     this.queues = queues.stream().limit(MOST_QUEUES).toList();
   }
 
   /** Those that need no request to Kafka. */
   public void ofSettings() {
-    SourceWarnings.of(settings).values().forEach(this::warn);
+    SourceWarnings.of(settings).forEach(this::warn);
     if (new ErrorCounter(config.connectorName(), config.taskId(), "total-record-errors")
         .count()
         .isEmpty()) {
@@ -59,7 +60,7 @@ public final class StartWarnings {
   /** Those of the topics, by what Kafka says of each. */
   public void ofTopics(TopicFacts.Lookup kafka) {
     try {
-      TopicRules.ofSource(settings, queues).findings(kafka).forEach(found -> warn(found.line()));
+      TopicRules.ofSource(settings, queues).findings(kafka).forEach(this::warn);
     } catch (BrokerException e) {
       LOG.debug("The topics were not checked", e);
     } catch (InterruptedException e) {
@@ -67,7 +68,7 @@ public final class StartWarnings {
     }
   }
 
-  private void warn(String warning) {
-    LOG.warn("Task {} of {}: {}", config.taskId(), config.connectorName(), warning);
+  private void warn(Finding warning) {
+    LOG.warn("Task {} of {}: {}", config.taskId(), config.connectorName(), warning.line());
   }
 }

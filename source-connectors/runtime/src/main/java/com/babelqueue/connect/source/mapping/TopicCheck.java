@@ -4,10 +4,14 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.ProducerSettings;
 import com.babelqueue.connect.broker.rules.SourceTopics;
 import com.babelqueue.connect.broker.rules.TopicLimits;
 import com.babelqueue.connect.broker.rules.TopicRules;
+import com.babelqueue.connect.broker.settings.PluginWarnings;
 import com.babelqueue.connect.config.AllowedNames;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -57,13 +61,14 @@ public final class TopicCheck {
 
   /** Whether Kafka knows the topics by the names that records have here. */
   public static boolean canAsk(SourceConfig config) {
-    return new SourceTopics(config.originalsStrings()).canBeLookedUp();
+    return new SourceTopics(ConnectorSettings.of(config)).canBeLookedUp();
   }
 
   /** Reports what the connector's own producer settings would do to messages. */
   public static void producer(SourceConfig config, BiConsumer<String, String> problems) {
+    ConnectorSettings settings = ConnectorSettings.of(config);
     String acks = ProducerSettings.PREFIX + "acks";
-    if ("0".equals(config.originalsStrings().getOrDefault(acks, "").strip())) {
+    if (settings.is(acks, "0")) {
       problems.accept(
           SourceConfig.TOPIC.key(),
           "cannot be written with "
@@ -71,10 +76,9 @@ public final class TopicCheck {
               + "=0: a message would leave its queue before Kafka has it");
     }
     String largest = ProducerSettings.PREFIX + "max.request.size";
-    String bytes = config.originalsStrings().getOrDefault(largest, "").strip();
     // Connect itself reports what is no number.
-    if (bytes.matches("[0-9]{1,9}")
-        && Integer.parseInt(bytes) < SourceConfig.MAX_RECORD_BYTES.of(config)) {
+    long bytes = settings.number(largest, Integer.MAX_VALUE).orElse(Integer.MAX_VALUE);
+    if (bytes < SourceConfig.MAX_RECORD_BYTES.of(config)) {
       problems.accept(
           SourceConfig.MAX_RECORD_BYTES.key(),
           "must be at most " + largest + "=" + bytes + ", or a larger message stops the task");
@@ -98,7 +102,7 @@ public final class TopicCheck {
       if (canAsk(config)) {
         checkBatchSize(config, topics, existing, WorkerVersion.current());
       }
-      TopicRules.ofSource(config.originalsStrings(), List.of()).validate(topics::factsForWriter);
+      TopicRules.ofSource(ConnectorSettings.of(config), List.of()).validate(topics::factsForWriter);
     } catch (BrokerException e) {
       throw e.isRetriable()
           ? BrokerException.misconfigured(KafkaSettings.BOOTSTRAP_SERVERS, e.getMessage(), e)
@@ -115,8 +119,8 @@ public final class TopicCheck {
   static void checkBatchSize(
       SourceConfig config, KafkaAdmin kafka, Set<String> existing, String worker)
       throws BrokerException, InterruptedException {
-    Map<String, String> settings = config.originalsStrings();
-    if (!settings.containsKey(ProducerSettings.BATCH_SIZE)) {
+    ConnectorSettings settings = ConnectorSettings.of(config);
+    if (!settings.has(ProducerSettings.BATCH_SIZE)) {
       return;
     }
     Set<String> certain = new HashSet<>();
@@ -129,7 +133,7 @@ public final class TopicCheck {
       config.deliveryQueues().forEach(queue -> certain.add(config.topic().render(queue)));
     }
     written.addAll(certain);
-    if (settings.containsKey("topic.creation.groups")) {
+    if (settings.has("topic.creation.groups")) {
       // Workers have always accepted any batch size for a topic that a group may create.
       certain.retainAll(existing);
     }
@@ -144,12 +148,13 @@ public final class TopicCheck {
       return;
     }
     ProducerSettings rule = ProducerSettings.of(settings, config.deliveryQueues(), limits);
-    Optional<String> fault = rule.aboveLimit().map(TopicRules.Finding::line);
+    Optional<Finding> fault = rule.aboveLimit();
     if (WorkerVersion.isBefore42(worker)
         && limits.stream().anyMatch(one -> certain.contains(one.topic()) && rule.exceeds(one))) {
-      throw BrokerException.misconfigured(ProducerSettings.BATCH_SIZE, fault.orElseThrow(), null);
+      throw BrokerException.misconfigured(
+          ProducerSettings.BATCH_SIZE, fault.orElseThrow().line(), null);
     }
-    fault.ifPresent(text -> LOG.warn("Connector {}: {}", config.connectorName(), text));
+    fault.ifPresent(found -> PluginWarnings.report(config, found));
   }
 
   /** A record that a transform routes is looked at by nobody before Connect's producer has it. */
@@ -190,16 +195,13 @@ public final class TopicCheck {
                                             ? queue
                                             : "x"))))
             .toList();
-    String fault =
-        "gives no legal topic name for the queues "
-            + illegal
-            + "; set "
-            + SourceConfig.TOPIC_SANITIZE
-            + "=true";
+    String cause = "gives no legal topic name for the queues " + illegal;
+    String remedy = "set " + SourceConfig.TOPIC_SANITIZE + "=true";
     if (illegal.size() == config.queues().size()) {
-      problems.accept(SourceConfig.TOPIC.key(), fault);
+      problems.accept(Keys.KAFKA_TOPIC, cause + "; " + remedy);
     } else if (!illegal.isEmpty()) {
-      LOG.warn("{} {}", SourceConfig.TOPIC, fault);
+      PluginWarnings.report(
+          config, Finding.warning(Keys.KAFKA_TOPIC, Keys.KAFKA_TOPIC + " " + cause, remedy));
     }
   }
 }

@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.kafka.TopicState;
 import com.babelqueue.connect.broker.kafka.TopicStates;
 import com.babelqueue.connect.broker.message.BodyPath;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.TransformChain;
 import com.babelqueue.connect.config.AllowedNames;
 import com.babelqueue.connect.config.TopicTemplate;
@@ -39,7 +40,7 @@ final class TopicChoice {
     this.allowed = config.allowedTopics();
     this.sanitizes = SourceConfig.TOPIC_SANITIZE.of(config);
     this.states = states;
-    TransformChain chain = new TransformChain(config.originalsStrings());
+    TransformChain chain = ConnectorSettings.of(config).transforms();
     // An unknown transform counts only where no record could be written without its key.
     this.keyedLater =
         chain.setsKey()

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.offsets;
 
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.SourceConfig.DroppedRecords;
 import com.babelqueue.connect.source.settings.ExactlyOnceSettings;
@@ -10,7 +11,7 @@ import java.util.function.BiConsumer;
 /** Checks that the settings allow exactly-once. Stateless. */
 public final class ExactlyOnce {
   /** Connect's own setting: where a transaction ends. */
-  public static final String BOUNDARY = "transaction.boundary";
+  public static final String BOUNDARY = Keys.BOUNDARY;
 
   private ExactlyOnce() {}
 

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.settings;
 
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.config.Setting;
 import java.util.HashMap;
 import java.util.Map;
@@ -10,7 +11,7 @@ import java.util.Map;
  */
 public final class ExactlyOnceSettings {
   /** Connect's own setting. */
-  public static final String SUPPORT = "exactly.once.support";
+  public static final String SUPPORT = Keys.EXACTLY_ONCE;
 
   /**
    * An offset names all that is in flight, and as many more after lost connections, in one record
@@ -19,7 +20,7 @@ public final class ExactlyOnceSettings {
   public static final int MOST_IN_FLIGHT = 10_000;
 
   public static final Setting<IdenticalMessages> IDENTICAL_MESSAGES =
-      Setting.oneOf("identical.messages", IdenticalMessages.MAY_LOSE)
+      Setting.oneOf(Keys.IDENTICAL_MESSAGES, IdenticalMessages.MAY_LOSE)
           .low(
               "Identical messages",
               "With exactly.once.support=required on RabbitMQ queues, Redis lists and Artemis: does"

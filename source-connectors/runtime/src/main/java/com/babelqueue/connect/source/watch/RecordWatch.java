@@ -2,8 +2,9 @@ package com.babelqueue.connect.source.watch;
 
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterCheck;
-import com.babelqueue.connect.broker.rules.TransformChain;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.SourceConfig.DroppedRecords;
@@ -14,7 +15,6 @@ import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -73,18 +73,18 @@ public final class RecordWatch {
 
   /** Watches the records of one task. */
   public RecordWatch(SourceConfig config, DeliveryTracking tracking) {
-    Map<String, String> settings = config.originalsStrings();
+    ConnectorSettings settings = ConnectorSettings.of(config);
     this.tracking = tracking;
-    this.tolerant = ConverterCheck.toleratesErrors(settings);
+    this.tolerant = settings.toleratesErrors();
     boolean mayGarble = ConverterCheck.mayWriteAddresses(settings);
-    this.mayWriteToString = mayGarble && !new TransformChain(settings).endsInText();
+    this.mayWriteToString = mayGarble && !settings.transforms().endsInText();
     this.followsRecords =
         tolerant
             || (mayGarble && config.hasTransforms())
             || ConverterCheck.isGlue(settings)
             || (!config.hasTransforms() && maySkipUncounted());
     this.settlesDrops = config.droppedRecords() == DroppedRecords.SETTLE;
-    this.hasExplicitDropPolicy = settings.containsKey(SourceConfig.DROPPED_RECORDS.key());
+    this.hasExplicitDropPolicy = settings.has(Keys.DROPPED_RECORDS);
     this.readsLogs = config.hasLogs();
     this.offsetsPass = config.isExactlyOnce() || readsLogs;
     this.errors = new ErrorCounter(config.connectorName(), config.taskId(), "total-record-errors");

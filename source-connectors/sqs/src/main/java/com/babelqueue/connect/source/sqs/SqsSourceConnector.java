@@ -3,11 +3,12 @@ package com.babelqueue.connect.source.sqs;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.settings.PluginWarnings;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsFailures;
 import com.babelqueue.connect.broker.sqs.SqsSettings;
-import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.BridgeSourceConnector;
 import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.QueueListing;
@@ -26,7 +27,6 @@ import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
  * <p>Called by the worker's herder threads, one call at a time.
  */
 public final class SqsSourceConnector extends BridgeSourceConnector {
-  private static final EscapingLogger LOG = EscapingLogger.of(SqsSourceConnector.class);
 
   /** Renewals are counted in whole seconds, too. */
   private static final Duration NO_TIME_TO_RENEW = Duration.ofSeconds(1);
@@ -90,12 +90,13 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
         throw clients.failure("deleting from queue " + queue.name(), e);
       }
     }
-    checkRenewal(clients, queue);
+    checkRenewal(config, clients, queue);
     return config.withTimeout(queue);
   }
 
   /** Only a warning, since a source whose Kafka keeps up works without this permission. */
-  private static void checkRenewal(SqsClients clients, ResolvedQueue queue) {
+  private static void checkRenewal(
+      SqsSourceConfig config, SqsClients clients, ResolvedQueue queue) {
     try {
       ChangeMessageVisibilityBatchRequestEntry none =
           ChangeMessageVisibilityBatchRequestEntry.builder()
@@ -108,9 +109,13 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
           .changeMessageVisibilityBatch(request -> request.queueUrl(queue.url()).entries(none));
     } catch (SdkException e) {
       if (SqsFailures.isDenied(e)) {
-        LOG.warn(
-            "SQS denies changing the visibility of messages in queue {}, so those that wait for Kafka are delivered twice, and the task may fail. Grant sqs:ChangeMessageVisibility",
-            queue.name());
+        PluginWarnings.report(
+            config,
+            Finding.warning(
+                config.queuesSetting(),
+                "SQS denies changing the visibility of messages in queue %s, so those that wait for Kafka are delivered twice, and the task may fail"
+                    .formatted(queue.name()),
+                "Grant sqs:ChangeMessageVisibility"));
       }
     }
   }

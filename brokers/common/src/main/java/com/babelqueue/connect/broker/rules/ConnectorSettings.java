@@ -1,0 +1,134 @@
+package com.babelqueue.connect.broker.rules;
+
+import com.babelqueue.connect.config.TopicTemplate;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.AbstractConfig;
+
+/**
+ * A connector's settings as they were posted, for code that cannot use the plugin's own config
+ * class. No reader fails on a wrong value, which validation reports. Immutable.
+ */
+public final class ConnectorSettings {
+  /** Templates of ours have the same form, such as {@code ${header:name}}. */
+  private static final Pattern PLACEHOLDER =
+      Pattern.compile(
+          "\\$\\{(?!(?:headers?|field|key|value|property|body|json|data):)([\\w.-]{1,64}):[^}]*}");
+
+  private final Map<String, String> values = new LinkedHashMap<>();
+  private final TransformChain transforms;
+
+  /** Leaves out the settings that are null. */
+  public ConnectorSettings(Map<String, String> posted) {
+    values.putAll(posted);
+    values.values().removeIf(Objects::isNull);
+    transforms = new TransformChain(this);
+  }
+
+  public static ConnectorSettings of(AbstractConfig parsed) {
+    return new ConnectorSettings(parsed.originalsStrings());
+  }
+
+  public Map<String, String> asMap() {
+    return Collections.unmodifiableMap(values);
+  }
+
+  /** Without surrounding spaces; empty if it is not set. */
+  public String text(String key) {
+    return text(key, "");
+  }
+
+  public String text(String key, String fallback) {
+    return values.getOrDefault(key, fallback).strip();
+  }
+
+  /** Whether it is set, and not blank. */
+  public boolean has(String key) {
+    return !text(key).isEmpty();
+  }
+
+  /** Whether it is one of these words, in upper or lower case. */
+  public boolean is(String key, String... words) {
+    return Stream.of(words).anyMatch(text(key)::equalsIgnoreCase);
+  }
+
+  /** Without empty entries. */
+  public List<String> list(String key) {
+    return Stream.of(text(key).split(",", -1))
+        .map(String::strip)
+        .filter(entry -> !entry.isEmpty())
+        .toList();
+  }
+
+  /** The fallback if it is not set; empty if it is unknown, negative or no whole number. */
+  public OptionalLong number(String key, long fallback) {
+    String text = text(key, Long.toString(fallback));
+    return text.matches("\\d{1,12}") ? OptionalLong.of(Long.parseLong(text)) : OptionalLong.empty();
+  }
+
+  /** The config provider whose placeholder it holds. Only a worker knows such a value. */
+  public Optional<String> provider(String key) {
+    return PLACEHOLDER.matcher(text(key)).results().findFirst().map(found -> found.group(1));
+  }
+
+  public TransformChain transforms() {
+    return transforms;
+  }
+
+  public BrokerFacts broker() {
+    return BrokerFacts.of(this);
+  }
+
+  /** Whether its class is one of this project, which a worker also takes by its short name. */
+  public boolean isOurs() {
+    String type = text(Keys.CLASS);
+    return type.startsWith("com.babelqueue.")
+        || (type.matches("\\w+(Source|Sink)(Connector)?")
+            && (broker().isListed() || isReinjector()));
+  }
+
+  public boolean isReinjector() {
+    return text(Keys.CLASS).matches("(com\\.babelqueue\\..*)?ReinjectSink(Connector)?");
+  }
+
+  /** By its class, or where that does not tell, by whether it reads topics. */
+  public boolean isSource() {
+    String type = text(Keys.CLASS).replaceFirst("Connector$", "");
+    return type.endsWith("Source")
+        || !(type.endsWith("Sink") || has(Keys.TOPICS) || has(Keys.TOPICS_REGEX));
+  }
+
+  /** Whether {@code kafka.key} gives a source's records a key, before any transform. */
+  public boolean hasKey() {
+    return has(Keys.KAFKA_KEY) && !is(Keys.KAFKA_KEY, Keys.NO_KEY);
+  }
+
+  /** Whether Connect drops a record on which a transform, a converter or Kafka fails. */
+  public boolean toleratesErrors() {
+    return is(Keys.TOLERANCE, "all");
+  }
+
+  public boolean isExactlyOnceSource() {
+    return is(Keys.EXACTLY_ONCE, "required");
+  }
+
+  /** The queues that a source's settings name, as {@code ${queue}} gives them. */
+  public List<String> queues() {
+    BrokerFacts broker = broker();
+    return list(broker.queuesKey()).stream()
+        .map(queue -> broker.qualifiesNames() ? queue.replaceFirst("^[^$]*[/:]", "") : queue)
+        .toList();
+  }
+
+  /** The dead-letter topic for a topic, by a setting that holds its template. */
+  public String deadLetterTopic(String setting, String topic) {
+    return text(setting, TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC).replace("${topic}", topic);
+  }
+}

@@ -1,0 +1,70 @@
+package com.babelqueue.connect.broker.rules;
+
+import com.babelqueue.connect.broker.message.MessageFormat;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The rules that need nothing but a connector's settings. Validation refuses by them, a starting
+ * connector logs their findings, and {@code check}, {@code apply} and {@code status} print them.
+ * Stateless.
+ */
+public final class SettingRules {
+  private SettingRules() {}
+
+  /**
+   * All findings, with those that a source's task logs.
+   *
+   * @param oldWorker whether the worker is known to be older than Kafka 4.2
+   */
+  public static List<Finding> of(ConnectorSettings settings, boolean oldWorker) {
+    List<Finding> found = ofConnector(settings, oldWorker);
+    if (settings.isSource()) {
+      found.addAll(SourceWarnings.of(settings));
+    }
+    return found;
+  }
+
+  /** Those that a starting connector logs. */
+  public static List<Finding> ofConnector(ConnectorSettings settings, boolean oldWorker) {
+    List<Finding> found = new ArrayList<>(settings.transforms().checkFilters());
+    if (settings.isSource()) {
+      RequestsInFlight.warning(settings, oldWorker).ifPresent(found::add);
+      unusedTasks(settings).ifPresent(found::add);
+    }
+    if (ConverterCheck.lackingFormat(settings).isPresent()) {
+      found.add(
+          Finding.warning(
+              MessageFormat.SETTING.key(),
+              "message.format is not set, so every message that is no BabelQueue envelope is poison",
+              "Set raw for ordinary messages, babelqueue for envelopes, or auto for both."));
+    }
+    if (settings.is(Keys.DELIVERY, "effectively-once")
+        && settings.broker().skipsByOffsetWith().equals("exactly-once")) {
+      found.add(
+          Finding.warning(
+              Keys.DELIVERY,
+              "delivery.guarantee=effectively-once removes no duplicates on Redis and Pulsar, so a record can arrive twice",
+              "Set exactly-once; docs/exactly-once.md says what that needs"));
+    }
+    found.addAll(ConverterCheck.warnings(settings));
+    return found;
+  }
+
+  /** For a source that has fewer queues to assign than {@code tasks.max}. */
+  private static Optional<Finding> unusedTasks(ConnectorSettings source) {
+    String key = source.broker().queuesKey();
+    long tasks = source.number(Keys.TASKS_MAX, 1).orElse(0);
+    long used = source.list(key).size() * source.number(Keys.CONSUMERS_PER_QUEUE, 1).orElse(0);
+    // A wildcard or a config provider may stand for any number of queues.
+    return used == 0 || used >= tasks || source.text(key).matches("(?s).*[*$].*")
+        ? Optional.empty()
+        : Optional.of(
+            Finding.warning(
+                Keys.TASKS_MAX,
+                "tasks.max is %d, but only %d can run, since each needs a queue"
+                    .formatted(tasks, used),
+                "To let tasks share a queue, at the cost of its order, raise consumers.per.queue"));
+  }
+}

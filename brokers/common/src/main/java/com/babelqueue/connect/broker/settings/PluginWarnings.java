@@ -1,0 +1,58 @@
+package com.babelqueue.connect.broker.settings;
+
+import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.logging.PrintableText;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigValue;
+
+/**
+ * The warnings that only a plugin can find, such as those about the real queue. Connect's
+ * validation has only errors, so they are logged, and reach {@code check} as the answer to {@link
+ * CheckKey#WARNINGS}. For any thread.
+ */
+public final class PluginWarnings {
+  private static final EscapingLogger LOG = EscapingLogger.of(PluginWarnings.class);
+
+  private PluginWarnings() {}
+
+  /** Logs a finding, and keeps it if the command line is validating these settings. */
+  public static void report(AbstractConfig parsed, Finding finding) {
+    LOG.warn("{}", finding.line());
+    if (parsed instanceof BridgeConfig bridge && CheckKey.WARNINGS.isAskedIn(parsed.originals())) {
+      bridge.warnings.add(finding);
+    }
+  }
+
+  /** Those that {@link #report} has kept. */
+  public static Set<Finding> of(AbstractConfig parsed) {
+    return parsed instanceof BridgeConfig bridge ? bridge.warnings : Set.of();
+  }
+
+  /** The entry for a validation's result. Escaped text has neither tabs nor line breaks. */
+  public static ConfigValue answer(Collection<Finding> findings) {
+    return CheckKey.WARNINGS.answer(
+        findings.stream()
+            .map(one -> Stream.of(one.severity().name(), one.setting(), one.cause(), one.remedy()))
+            .map(fields -> fields.map(PrintableText::of).collect(Collectors.joining("\t")))
+            .toList());
+  }
+
+  /** The findings in a validation's result. A severity of a later release counts as a warning. */
+  public static List<Finding> in(List<ConfigValue> result) {
+    return CheckKey.WARNINGS.answerIn(result).orElse(List.of()).stream()
+        .map(line -> line.split("\t", -1))
+        .filter(fields -> fields.length >= 4)
+        .map(
+            fields ->
+                Finding.problem(fields[1], fields[2], fields[3])
+                    .warningIf(!fields[0].equals("PROBLEM")))
+        .toList();
+  }
+}

@@ -1,0 +1,58 @@
+package com.babelqueue.connect.broker.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ConnectorSettingsTest {
+  @Test
+  void aPlaceholderIsUnknownAndNotTheDefault() {
+    ConnectorSettings settings =
+        new ConnectorSettings(Map.of("a", "${env:N}", "b", " 7 ", "c", "${header:n}"));
+
+    assertThat(settings.number("a", 5)).isEmpty();
+    assertThat(settings.number("b", 5)).hasValue(7);
+    assertThat(settings.number("absent", 5)).hasValue(5);
+    assertThat(settings.provider("a")).hasValue("env");
+    assertThat(settings.provider("c")).isEmpty();
+  }
+
+  @Test
+  void aThirdPartysBrokerGetsTheRulesThatNeedNoRow() {
+    ConnectorSettings settings =
+        new ConnectorSettings(
+            Map.of(
+                "connector.class",
+                "com.example.JetStreamReader",
+                "nats.queues",
+                "a, b,",
+                "tasks.max",
+                "3",
+                "message.format",
+                "raw",
+                "exactly.once.support",
+                "required"));
+
+    assertThat(settings.broker().isListed()).isFalse();
+    assertThat(settings.queues()).containsExactly("a", "b");
+    assertThat(SettingRules.of(settings, false))
+        .map(Finding::setting)
+        .containsExactly("tasks.max", "transaction.boundary");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SqsSource, true",
+    "ReinjectSinkConnector, true",
+    "com.babelqueue.connect.source.nats.NatsSourceConnector, true",
+    "io.confluent.connect.sqs.source.SqsSourceConnector, false",
+    "FileStreamSource, false",
+    "Redis, false"
+  })
+  void knowsOurConnectorsAlsoByTheirShortNames(String type, boolean ours) {
+    assertThat(new ConnectorSettings(Map.of("connector.class", type)).isOurs()).isEqualTo(ours);
+  }
+}

@@ -1,0 +1,100 @@
+package com.babelqueue.connect.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigDef;
+import org.junit.platform.commons.support.ReflectionSupport;
+
+/**
+ * Holds a broker's row in {@code BrokerFacts} against its connector. It uses reflection, since the
+ * tests of the module with that table need this one.
+ */
+final class BrokerRow {
+  private final Class<?> connector;
+  private final ConfigDef definition;
+  private final Object row;
+
+  BrokerRow(Class<?> connector, ConfigDef definition) throws ReflectiveOperationException {
+    this.connector = connector;
+    this.definition = definition;
+    this.row = call(view(Map.of("connector.class", connector.getName())), "broker");
+  }
+
+  /** Passes for a third party's broker, which has no row. */
+  void verify(String direction) throws IOException, ReflectiveOperationException {
+    if (call(row, "isListed").equals(false)) {
+      assertThat(connector.getName())
+          .as("a connector without a row")
+          .doesNotStartWith("com.babelqueue.");
+      return;
+    }
+    Map<String, String> example =
+        ConnectorExample.read(call(row, "prefix") + "-" + direction + ".json").settings();
+    example.computeIfPresent("rabbitmq.uri", (key, placeholder) -> "amqp://localhost");
+    for (Object key : (List<?>) call(row, "addressKeys")) {
+      assertThat(definition.names()).contains(key.toString());
+    }
+    if (direction.equals("source")) {
+      verifySource(example);
+    } else {
+      verifySink(example);
+    }
+  }
+
+  private void verifySource(Map<String, String> example) {
+    assertThat(call(configure(example), "queuesSetting")).isEqualTo(call(row, "queuesKey"));
+    String[] stream = call(row, "stream").toString().split("=", -1);
+    String[] subscription = call(row, "subscription").toString().split("=", -1);
+    for (String key : List.of(stream[0], subscription[0])) {
+      assertThat(key.isEmpty() || definition.names().contains(key)).as(key).isTrue();
+    }
+    if (stream.length > 1) {
+      definition.configKeys().get(stream[0]).validator.ensureValid(stream[0], stream[1]);
+    }
+    if (subscription.length > 1) {
+      assertThat(definition.defaultValues()).containsEntry(subscription[0], subscription[1]);
+    }
+  }
+
+  private void verifySink(Map<String, String> example) throws ReflectiveOperationException {
+    assertThat(call(configure(example), "destinationSetting"))
+        .isEqualTo(call(row, "destinationKey"));
+    Enum<?> strongest =
+        (Enum<?>) call(ReflectionSupport.newInstance(connector), "strongestDelivery");
+    for (String guarantee :
+        List.of("at-least-once", "effectively-once", "exactly-once")
+            .subList(0, strongest.ordinal() + 1)) {
+      example.put("delivery.guarantee", guarantee);
+      assertThat(call(row, "skipsByOffset", view(example)))
+          .as(guarantee)
+          .isEqualTo(call(configure(example), "deduplicatesByOffset"));
+    }
+  }
+
+  private Object configure(Map<String, String> settings) {
+    return call(ReflectionSupport.newInstance(connector), "configure", settings);
+  }
+
+  private Object view(Map<String, String> settings) throws ReflectiveOperationException {
+    return connector
+        .getClassLoader()
+        .loadClass("com.babelqueue.connect.broker.rules.ConnectorSettings")
+        .getConstructor(Map.class)
+        .newInstance(settings);
+  }
+
+  private static Object call(Object target, String method, Object... arguments) {
+    Class<?>[] types =
+        Stream.of(arguments)
+            .map(one -> one instanceof Map ? Map.class : one.getClass())
+            .toArray(Class<?>[]::new);
+    return ReflectionSupport.invokeMethod(
+        ReflectionSupport.findMethod(target.getClass(), method, types).orElseThrow(),
+        target,
+        arguments);
+  }
+}
