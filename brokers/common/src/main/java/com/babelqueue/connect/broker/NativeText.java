@@ -1,13 +1,11 @@
 package com.babelqueue.connect.broker;
 
 import com.babelqueue.connect.broker.message.LabeledValue;
+import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.PayloadText;
 import com.babelqueue.connect.envelope.PlainNumbers;
 import com.babelqueue.connect.envelope.StructuredEnvelope;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Date;
 import java.util.Iterator;
@@ -37,7 +35,7 @@ public final class NativeText {
       return of(labeled.value());
     }
     if (value instanceof byte[] bytes) {
-      String decoded = utf8(bytes);
+      String decoded = HeaderText.of(bytes);
       return decoded == null ? Base64.getEncoder().encodeToString(bytes) : decoded;
     }
     if (value instanceof List<?> || value instanceof Map<?, ?> || value instanceof Struct) {
@@ -61,15 +59,6 @@ public final class NativeText {
   }
 
   /** Null when the bytes are not UTF-8. */
-  private static @Nullable String utf8(byte[] bytes) {
-    try {
-      CharBuffer text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
-      return text.toString();
-    } catch (CharacterCodingException e) {
-      return null;
-    }
-  }
-
   private static void appendJson(StringBuilder json, @Nullable Object value) {
     if (value instanceof List<?> list) {
       json.append('[');

@@ -12,13 +12,12 @@ import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.console.Terminal.Style;
 import com.babelqueue.connect.cli.console.Times;
 import com.babelqueue.connect.cli.kafka.Tally;
+import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.sink.reinject.deadletter.Diagnosis;
 import com.babelqueue.connect.sink.reinject.deadletter.StoredDeadLetter;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -144,12 +143,8 @@ final class DeadLetterView {
 
   /** Null for bytes that are not UTF-8, or that hold a NUL as binary formats do. */
   private static @Nullable String text(byte[] bytes) {
-    try {
-      String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-      return text.indexOf('\0') < 0 ? text : null;
-    } catch (CharacterCodingException e) {
-      return null;
-    }
+    String text = HeaderText.of(bytes);
+    return text == null || text.indexOf('\0') >= 0 ? null : text;
   }
 
   /** Null if the body is there, or the record has none. */

@@ -2,6 +2,7 @@ package com.babelqueue.connect.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.config.EnumSetting;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -65,13 +66,15 @@ final class BrokerRow {
         .isEqualTo(call(row, "destinationKey"));
     Enum<?> strongest =
         (Enum<?>) call(ReflectionSupport.newInstance(connector), "strongestDelivery");
-    for (String guarantee :
-        List.of("at-least-once", "effectively-once", "exactly-once")
-            .subList(0, strongest.ordinal() + 1)) {
+    for (Object delivery : strongest.getDeclaringClass().getEnumConstants()) {
+      String guarantee = EnumSetting.text((Enum<?>) delivery);
       example.put("delivery.guarantee", guarantee);
       assertThat(call(row, "skipsByOffset", view(example)))
           .as(guarantee)
           .isEqualTo(call(configure(example), "deduplicatesByOffset"));
+      if (delivery.equals(strongest)) {
+        return;
+      }
     }
   }
 

@@ -1,10 +1,10 @@
 package com.babelqueue.connect.broker.kafka;
 
+import com.babelqueue.connect.broker.BoundedMap;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.retry.OutageLog;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
@@ -28,15 +28,7 @@ public final class TopicStates implements AutoCloseable {
   private final OutageLog outage = new OutageLog(LOG, "Still cannot check topics");
   private final Runnable refused;
   private final LongSupplier ticker;
-  private final Map<String, Seen> seen =
-      new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Seen> eldest) {
-          return size() > MOST_TOPICS;
-        }
-      };
+  private final Map<String, Seen> seen = BoundedMap.byInsertion(MOST_TOPICS);
 
   private boolean away;
   private boolean closed;

@@ -1,16 +1,14 @@
 package com.babelqueue.connect.broker.validation;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.ProtocolProbe;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
-import java.net.Proxy;
-import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out whether anything takes connections at a broker's address. That comes first where a
@@ -18,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * an outage once. Stateless.
  */
 public final class PortCheck {
-  private static final int LIMIT_MS = 2_000;
+  private static final Duration LIMIT = Duration.ofSeconds(2);
 
   private PortCheck() {}
 
@@ -34,18 +32,15 @@ public final class PortCheck {
   public static void check(String setting, List<InetSocketAddress> addresses)
       throws BrokerException {
     IOException refusal = null;
-    try {
-      for (InetSocketAddress address : addresses) {
-        // Some clients go on to the next one, too.
-        for (InetAddress one : InetAddress.getAllByName(address.getHostString())) {
-          refusal = refusal(new InetSocketAddress(one, address.getPort()));
-          if (refusal == null) {
-            return;
-          }
-        }
+    for (InetSocketAddress address : addresses) {
+      try {
+        ProtocolProbe.connect(address, LIMIT).close();
+        return;
+      } catch (ConnectException | NoRouteToHostException | SocketTimeoutException e) {
+        refusal = e;
+      } catch (IOException e) {
+        return;
       }
-    } catch (IOException e) {
-      return;
     }
     if (refusal != null) {
       throw BrokerException.outage(
@@ -55,17 +50,6 @@ public final class PortCheck {
               + refusal.getClass().getSimpleName()
               + ")",
           refusal);
-    }
-  }
-
-  /** Null when there is none. */
-  private static @Nullable IOException refusal(InetSocketAddress address) throws IOException {
-    // As the clients do, which do not ask for the JVM's proxy either.
-    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      socket.connect(address, LIMIT_MS);
-      return null;
-    } catch (ConnectException | NoRouteToHostException | SocketTimeoutException e) {
-      return e;
     }
   }
 }

@@ -6,13 +6,11 @@ import com.babelqueue.connect.broker.message.LabeledValue;
 import com.babelqueue.connect.broker.rabbitmq.internal.BinaryStrings;
 import com.babelqueue.connect.broker.rabbitmq.internal.ExactTables;
 import com.babelqueue.connect.broker.rabbitmq.internal.ReadableHeaders;
+import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.PlainNumbers;
 import com.rabbitmq.client.LongString;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -21,6 +19,7 @@ import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -89,11 +88,7 @@ public final class RabbitMqHeaders {
 
   /** AMQP's long strings are bytes by definition; those that are no text stay bytes. */
   static Object text(byte[] bytes) {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException e) {
-      return bytes;
-    }
+    return Objects.requireNonNullElse(HeaderText.of(bytes), bytes);
   }
 
   /** Whether a header is read back with the same value and type. */

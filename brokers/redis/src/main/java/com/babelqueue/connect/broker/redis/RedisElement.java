@@ -3,19 +3,17 @@ package com.babelqueue.connect.broker.redis;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.envelope.HeaderText;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes list elements: the bare body, or a frame around it where headers have to travel (RED-1,
@@ -42,14 +40,14 @@ public final class RedisElement {
   public static byte[] of(byte[] body, List<NativeHeader> headers) {
     Map<String, String> texts = texts(headers);
     boolean bare = texts.isEmpty() && !passesForFrame(body);
-    String text = bare ? null : text(body);
+    String text = bare ? null : HeaderText.of(body);
     return text == null ? body : frame("body", text, texts);
   }
 
   /** The same for an ordinary message, whose body is framed as Base64 where it is no UTF-8. */
   public static byte[] ofAny(byte[] body, List<NativeHeader> headers) {
     Map<String, String> texts = texts(headers);
-    return texts.isEmpty() || text(body) != null
+    return texts.isEmpty() || HeaderText.of(body) != null
         ? of(body, headers)
         : frame(RedisFrame.BINARY_BODY, Base64.getEncoder().encodeToString(body), texts);
   }
@@ -69,14 +67,6 @@ public final class RedisElement {
   }
 
   /** Null when the bytes are not UTF-8. */
-  private static @Nullable String text(byte[] body) {
-    try {
-      return UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
-    } catch (CharacterCodingException e) {
-      return null;
-    }
-  }
-
   private static byte[] frame(String member, String body, Map<String, String> headers) {
     // As text, since the generator for bytes escapes what lies beyond the basic plane (ENC-2).
     StringWriter out = new StringWriter(body.length() + body.length() / 4 + FRAME_SIZE);

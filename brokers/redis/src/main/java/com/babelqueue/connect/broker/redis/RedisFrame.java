@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.envelope.HeaderText;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -75,9 +76,12 @@ public final class RedisFrame {
     if (element.length == 0 || element[0] != '{' || !mayBeFrame(element)) {
       return bare(element);
     }
+    // Decoded first, since the parser would let malformed UTF-8 pass.
+    String text = HeaderText.of(element);
+    if (text == null) {
+      return bare(element);
+    }
     try {
-      // Decoded first, since the parser would let malformed UTF-8 pass.
-      String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(element)).toString();
       Members members = Members.of(text);
       return members.frames() ? members.unwrapped() : bare(element);
     } catch (IOException | IllegalArgumentException e) {

@@ -1,7 +1,6 @@
 package com.babelqueue.connect.broker.sqs;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import com.babelqueue.connect.envelope.HeaderText;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -21,13 +20,8 @@ public final class SqsText {
    *     would arrive as these very bytes
    */
   public static @Nullable String ofBody(byte[] body) {
-    String text;
-    try {
-      text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
-    } catch (CharacterCodingException e) {
-      return null;
-    }
-    return isLegal(text) ? text : null;
+    String text = HeaderText.of(body);
+    return text != null && isLegal(text) ? text : null;
   }
 
   /** Whether SQS takes every character of a text. */

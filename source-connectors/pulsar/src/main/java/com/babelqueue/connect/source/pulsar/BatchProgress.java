@@ -1,9 +1,9 @@
 package com.babelqueue.connect.source.pulsar;
 
+import com.babelqueue.connect.broker.BoundedMap;
 import com.babelqueue.connect.broker.pulsar.internal.ClientInternals;
 import com.babelqueue.connect.source.pulsar.AckHandle.Position;
 import java.util.BitSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.pulsar.client.api.MessageId;
@@ -21,15 +21,7 @@ final class BatchProgress {
   /** What another consumer settles in the end is forgotten some time. */
   private static final int REMEMBERED = 10_000;
 
-  private final Map<Position, Batch> batches =
-      new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Position, Batch> eldest) {
-          return size() > REMEMBERED;
-        }
-      };
+  private final Map<Position, Batch> batches = BoundedMap.byInsertion(REMEMBERED);
 
   /**
    * Notes that a message is being acknowledged.

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.engine;
 
+import com.babelqueue.connect.broker.BoundedMap;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.engine.Hold.Reason;
 import com.babelqueue.connect.source.engine.InFlightMessage.State;
@@ -48,15 +49,7 @@ final class HeldMessages {
 
   private boolean crowded;
 
-  private final Map<Identity, Integer> backoffCounts =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Identity, Integer> eldest) {
-          return size() > REMEMBERED;
-        }
-      };
+  private final Map<Identity, Integer> backoffCounts = BoundedMap.byUse(REMEMBERED);
 
   HeldMessages(InFlightMessages inFlight, LongSupplier ticker) {
     this.inFlight = inFlight;

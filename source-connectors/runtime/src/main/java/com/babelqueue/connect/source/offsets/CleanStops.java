@@ -1,6 +1,6 @@
 package com.babelqueue.connect.source.offsets;
 
-import java.util.LinkedHashMap;
+import com.babelqueue.connect.broker.BoundedMap;
 import java.util.Map;
 
 /**
@@ -12,15 +12,7 @@ final class CleanStops {
   /** Queues; the one that was stopped longest ago is forgotten first. */
   private static final int REMEMBERED = 10_000;
 
-  private static final Map<Queue, Mark> LAST =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Queue, Mark> eldest) {
-          return size() > REMEMBERED;
-        }
-      };
+  private static final Map<Queue, Mark> LAST = BoundedMap.byUse(REMEMBERED);
 
   private CleanStops() {}
 

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.broker.pulsar.internal;
 
+import com.babelqueue.connect.broker.BoundedMap;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,13 +38,7 @@ public final class ExistingTopicsClient extends PulsarClientImpl {
 
   /** The latest connection of each producer, by its topic or partition. For any thread. */
   private final Map<String, ClientCnx> latest =
-      Collections.synchronizedMap(
-          new LinkedHashMap<>() {
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<String, ClientCnx> eldest) {
-              return size() > MOST_PARTITIONS;
-            }
-          });
+      Collections.synchronizedMap(BoundedMap.byInsertion(MOST_PARTITIONS));
 
   private ExistingTopicsClient(ClientConfigurationData settings) throws PulsarClientException {
     super(settings);
