@@ -96,18 +96,21 @@ final class Acls {
 
   /** With a template in place of each name that is not certain. */
   private List<String> topicsOf(String queue) {
-    Map<String, String> named = new SourceTopics(connector.view()).named(List.of(queue));
+    SourceTopics source = new SourceTopics(connector.view());
+    Map<String, String> named = source.named(List.of(queue));
     List<String> topics = new ArrayList<>(named.keySet());
     String name = queue.matches("[\\w.*-]+") || PLACEHOLDER.matcher(queue).find() ? queue : QUEUE;
     String topic = connector.setting(Keys.KAFKA_TOPIC).replace(QUEUE, name);
     if (!named.containsValue(Keys.KAFKA_TOPIC) && connector.list("kafka.topic.allowed").isEmpty()) {
       topics.add(topic.isEmpty() ? QUEUE : topic);
     }
-    if (!named.containsValue(Keys.DEAD_LETTER_TOPIC) && connector.writesDeadLetters()) {
+    if (!named.containsValue(Keys.DEAD_LETTER_TOPIC) && source.mayTakeDeadLetters()) {
       boolean chosenByMessage =
           topic.isEmpty()
               || PLACEHOLDER.matcher(topic).replaceAll("").replace(QUEUE, "").contains("${");
-      topics.add(connector.deadLetterTopic(chosenByMessage ? name : topic).replace(QUEUE, name));
+      String work = chosenByMessage ? name : topic;
+      topics.add(
+          connector.view().deadLetterTopic(Keys.DEAD_LETTER_TOPIC, work).replace(QUEUE, name));
     }
     return topics;
   }

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.check;
 
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.RequestsInFlight;
 import com.babelqueue.connect.broker.rules.SourceWarnings;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
@@ -15,8 +16,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -68,20 +71,22 @@ public final class CheckCommand implements Callable<Integer> {
       check.run(inspection);
     }
     check.print(servers.json());
-    check.entries().stream()
-        .filter(entry -> entry.connector().isOurs() && entry.connector().isSource())
-        .flatMap(entry -> SourceWarnings.forReaders(entry.connector().view()).stream())
-        .distinct()
-        .forEach(context.terminal()::note);
+    noteOnSources(check, SourceWarnings::forReaders);
     if (check.isValid() && !servers.json()) {
       check.entries().forEach(entry -> check.tipFor(entry).ifPresent(tip -> print(entry, tip)));
-      check.entries().stream()
-          .filter(entry -> entry.connector().isOurs() && entry.connector().isSource())
-          .flatMap(entry -> RequestsInFlight.moreRequests(entry.connector().view()).stream())
-          .distinct()
-          .forEach(context.terminal()::note);
+      noteOnSources(check, RequestsInFlight::moreRequests);
     }
     return check.isValid() ? 0 : 1;
+  }
+
+  private void noteOnSources(
+      FileCheck check, Function<ConnectorSettings, Optional<String>> advice) {
+    check.entries().stream()
+        .map(entry -> entry.connector().view())
+        .filter(one -> one.isOurs() && one.isSource())
+        .flatMap(one -> advice.apply(one).stream())
+        .distinct()
+        .forEach(context.terminal()::note);
   }
 
   private void print(ConnectorFile.Entry entry, ProducerTip tip) {

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.check;
 
+import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import java.util.Collections;
 import java.util.Locale;
@@ -24,43 +25,33 @@ record QueueAddress(String broker, Set<String> servers, String scope, String nam
   private static final Pattern PATH = Pattern.compile("^[^/$]*/(.+)");
 
   static QueueAddress of(ConnectorState connector, String queue) {
-    String broker = connector.view().broker().prefix();
-    String uri = connector.setting(broker + ".uri");
-    String path = find(PATH, location(uri));
-    return switch (broker) {
-      case "sqs" -> ofSqs(connector, queue);
-      case "rabbitmq" ->
-          new QueueAddress(
-              broker,
-              nodes(first(connector.setting("rabbitmq.addresses"), uri)),
+    BrokerFacts facts = connector.view().broker();
+    String broker = facts.prefix();
+    if (facts.equals(BrokerFacts.SQS)) {
+      return ofSqs(connector, queue);
+    }
+    String address =
+        first(facts.addressKeys().stream().map(connector::setting).toArray(String[]::new));
+    String path = find(PATH, location(connector.setting(broker + ".uri")));
+    String scope =
+        switch (broker) {
+          case "rabbitmq" ->
               first(
-                  connector.setting("rabbitmq.virtual.host"), path.replaceAll("(?i)%2F", "/"), "/"),
-              queue);
-      case "redis" ->
-          new QueueAddress(
-              broker,
-              nodes(first(connector.setting("redis.host.and.ports"), uri)),
+                  connector.setting("rabbitmq.virtual.host"), path.replaceAll("(?i)%2F", "/"), "/");
+          case "redis" ->
               connector.setting("redis.sentinel.master")
                   + "/"
-                  + first(connector.setting("redis.database").replace("-1", ""), path, "0"),
-              queue);
-      case "servicebus" -> {
-        String text = connector.setting("servicebus.connection.string");
-        yield new QueueAddress(
-            broker,
-            nodes(
-                first(connector.setting("servicebus.namespace"), find(AZURE_ENDPOINT, text), text)),
-            "",
-            queue.toLowerCase(Locale.ROOT));
-      }
-      case "pulsar" ->
-          new QueueAddress(
-              broker,
-              nodes(connector.setting("pulsar.service.url")),
-              "",
-              queue.replaceFirst("^(persistent://)?(public/default/)?", ""));
-      default -> new QueueAddress(broker, nodes(uri), "", queue);
-    };
+                  + first(connector.setting("redis.database").replace("-1", ""), path, "0");
+          default -> "";
+        };
+    String name =
+        switch (broker) {
+          case "servicebus" -> queue.toLowerCase(Locale.ROOT);
+          case "pulsar" -> queue.replaceFirst("^(persistent://)?(public/default/)?", "");
+          default -> queue;
+        };
+    return new QueueAddress(
+        broker, nodes(first(find(AZURE_ENDPOINT, address), address)), scope, name);
   }
 
   private static QueueAddress ofSqs(ConnectorState connector, String queue) {

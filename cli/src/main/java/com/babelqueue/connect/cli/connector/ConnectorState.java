@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterCheck;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.SourceTopics;
+import com.babelqueue.connect.cli.console.Secrets;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -117,7 +118,9 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
   }
 
   /** The first message of a stack trace that says more than that the task stopped. */
-  public static String cause(String trace) {
+  public static String cause(String unmasked, Secrets secrets) {
+    // Masked first, since a secret may have several lines.
+    String trace = secrets.mask(unmasked);
     String last = trace.lines().findFirst().orElse("");
     for (String line : trace.lines().toList()) {
       Matcher exception = EXCEPTION.matcher(line.substring(0, Math.min(line.length(), 2_000)));
@@ -166,10 +169,6 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     return view.has(KafkaSettings.BOOTSTRAP_SERVERS);
   }
 
-  private boolean writesToKafka() {
-    return hasOwnClients() && ConverterCheck.firstDecoding(view).isEmpty();
-  }
-
   public boolean mayUseAnotherCluster() {
     return view.has((isSource() ? "producer" : "consumer") + ".override.bootstrap.servers");
   }
@@ -194,19 +193,6 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
         || (!view.is(Keys.BOUNDARY, "connector")
             && config().keySet().stream()
                 .anyMatch(key -> DROPPING.matcher(key + "=" + setting(key)).matches()));
-  }
-
-  public boolean hasPlaceholderInTopics() {
-    return (setting(Keys.TOPICS) + setting(Keys.TOPICS_REGEX)).contains("${");
-  }
-
-  public boolean writesDeadLetters() {
-    return new SourceTopics(view).mayTakeDeadLetters();
-  }
-
-  /** May still have variables. */
-  public String deadLetterTopic(String topic) {
-    return view.deadLetterTopic(Keys.DEAD_LETTER_TOPIC, topic);
   }
 
   /** The topics that Connect's own clients use for certain, each with the key that names it. */
@@ -294,9 +280,11 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     if (isSource()) {
       return List.copyOf(new SourceTopics(view).deadLetterTemplates(view.queues()));
     }
-    return writesToKafka()
+    return hasOwnClients() && ConverterCheck.firstDecoding(view).isEmpty()
         ? topicsRead(existing).stream()
-            .map(topic -> deadLetterTopic(RetryTopic.workTopicOf(topic)))
+            .map(
+                topic ->
+                    view.deadLetterTopic(Keys.DEAD_LETTER_TOPIC, RetryTopic.workTopicOf(topic)))
             .toList()
         : List.of();
   }

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.migration;
 
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -7,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The old connector's settings with those of {@code --set} on top, and which of them are accounted
@@ -39,11 +39,7 @@ final class OldSettings {
 
   /** The entries of a list setting. */
   static List<String> split(String list) {
-    return Stream.of(list.split(",", -1))
-        .map(String::strip)
-        .filter(entry -> !entry.isEmpty())
-        .distinct()
-        .toList();
+    return ConnectorSettings.entries(list).stream().distinct().toList();
   }
 
   /** The value without accounting for it, stripped as Connect does; empty if there is none. */

@@ -8,6 +8,7 @@ import com.babelqueue.connect.cli.worker.Worker;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -43,8 +44,11 @@ public final class HealthWait {
     BridgeStatus status = await(inspection, name, System.nanoTime() + limit.toNanos());
     Flow flow = Flow.unknown("no worker has started it. See the worker's log.");
     if (status != null) {
-      flow = status.flow(status.connectors().get(0));
-      flow = new Flow(flow.kind(), terminal.secrets().mask(detail(terminal, status, flow)));
+      ConnectorState connector = status.connectors().get(0);
+      flow = status.flow(connector);
+      Optional<String> cause =
+          connector.trace().map(trace -> ConnectorState.cause(trace, terminal.secrets()));
+      flow = new Flow(flow.kind(), cause.orElse(terminal.secrets().mask(flow.detail())));
     }
     boolean healthy = status != null && isHealthy(status);
     if (json) {
@@ -65,16 +69,6 @@ public final class HealthWait {
       }
     }
     return healthy ? 0 : 1;
-  }
-
-  private static String detail(Terminal terminal, BridgeStatus status, Flow flow) {
-    // Masked first, since a secret may have several lines.
-    return status
-        .connectors()
-        .get(0)
-        .trace()
-        .map(trace -> ConnectorState.cause(terminal.secrets().mask(trace)))
-        .orElse(flow.detail());
   }
 
   /** Null if the worker never listed it. */

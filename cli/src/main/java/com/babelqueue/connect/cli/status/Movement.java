@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.common.TopicPartition;
 
@@ -87,7 +88,7 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
 
   /** For a sink that has read all that is committed. */
   private Flow caughtUp(ConnectorState sink, Set<String> topics) {
-    if (sink.hasPlaceholderInTopics()) {
+    if (Stream.of(Keys.TOPICS, Keys.TOPICS_REGEX).anyMatch(sink.view()::isUnknown)) {
       return Flow.unknown("its topics come from a config provider, which only the worker reads.");
     }
     if (sink.view().is(Keys.ISOLATION, "read_committed")) {

@@ -208,15 +208,15 @@ public final class StatusCommand implements Callable<Integer> {
     String cause =
         connector
             .trace()
-            .map(trace -> ConnectorState.cause(secrets.mask(trace)).replaceFirst("\\.?$", ". "))
+            .map(trace -> ConnectorState.cause(trace, secrets).replaceFirst("\\.?$", ". "))
             .orElse("");
     return cause + secrets.mask(flow.detail());
   }
 
   private @Nullable String cause(JsonNode state) {
-    // Masked first, since a secret may have several lines.
+
     return state.hasNonNull("trace")
-        ? ConnectorState.cause(context.terminal().secrets().mask(state.path("trace").asText()))
+        ? ConnectorState.cause(state.path("trace").asText(), context.terminal().secrets())
         : null;
   }
 

@@ -125,9 +125,7 @@ public abstract class BridgeSinkConnector extends SinkConnector {
   private final class Rules implements SettingsValidation.Rules<SinkConfig> {
     @Override
     public List<String> passThroughPrefixes() {
-      List<String> prefixes = new ArrayList<>(BridgeSinkConnector.this.passThroughPrefixes());
-      prefixes.add(KafkaSettings.CLIENT_PREFIX);
-      return prefixes;
+      return BridgeSinkConnector.this.passThroughPrefixes();
     }
 
     @Override

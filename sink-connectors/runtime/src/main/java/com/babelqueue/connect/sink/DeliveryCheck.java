@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Refuses settings with which a record could arrive more often than promised. Stateless. */
 final class DeliveryCheck {
-  private static final String ISOLATION = Keys.ISOLATION;
+
   private static final String READ_COMMITTED = "read_committed";
 
   private DeliveryCheck() {}
@@ -45,9 +45,9 @@ final class DeliveryCheck {
           "idempotency.store",
           "cannot be combined with " + SinkConfig.DELIVERY + ", which needs the order of offsets");
     }
-    if (!READ_COMMITTED.equals(parsed.originalsStrings().get(ISOLATION))) {
+    if (!READ_COMMITTED.equals(parsed.originalsStrings().get(Keys.ISOLATION))) {
       problems.add(
-          ISOLATION,
+          Keys.ISOLATION,
           "must be "
               + READ_COMMITTED
               + " with "

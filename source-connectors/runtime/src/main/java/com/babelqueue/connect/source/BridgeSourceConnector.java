@@ -295,9 +295,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
 
     @Override
     public List<String> passThroughPrefixes() {
-      List<String> prefixes = new ArrayList<>(BridgeSourceConnector.this.passThroughPrefixes());
-      prefixes.add(KafkaSettings.CLIENT_PREFIX);
-      return prefixes;
+      return BridgeSourceConnector.this.passThroughPrefixes();
     }
 
     @Override

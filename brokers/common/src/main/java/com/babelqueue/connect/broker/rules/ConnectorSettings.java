@@ -59,9 +59,13 @@ public final class ConnectorSettings {
     return Stream.of(words).anyMatch(text(key)::equalsIgnoreCase);
   }
 
-  /** Without empty entries. */
   public List<String> list(String key) {
-    return Stream.of(text(key).split(",", -1))
+    return entries(text(key));
+  }
+
+  /** The entries of a list setting's value, without empty ones. */
+  public static List<String> entries(String list) {
+    return Stream.of(list.split(",", -1))
         .map(String::strip)
         .filter(entry -> !entry.isEmpty())
         .toList();
@@ -76,6 +80,10 @@ public final class ConnectorSettings {
   /** The config provider whose placeholder it holds. Only a worker knows such a value. */
   public Optional<String> provider(String key) {
     return PLACEHOLDER.matcher(text(key)).results().findFirst().map(found -> found.group(1));
+  }
+
+  public boolean isUnknown(String key) {
+    return provider(key).isPresent();
   }
 
   public TransformChain transforms() {

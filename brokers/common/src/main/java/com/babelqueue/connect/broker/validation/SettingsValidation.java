@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
@@ -49,12 +51,9 @@ public final class SettingsValidation {
     props.values().removeIf(Objects::isNull);
     List<Finding> findings = new ArrayList<>(SettingRules.of(rules.asPosted(props), isOldWorker()));
     Config checked = check(posted, props, def, rules, findings);
-    MisreadValues.explain(
-        MisreadValues.in(posted, def, rules.passThroughPrefixes()), checked.configValues());
+    MisreadValues.explain(MisreadValues.in(posted, def, prefixes(rules)), checked.configValues());
     RestErrors.complete(checked, props, def);
-    checked
-        .configValues()
-        .addAll(UnknownSettings.requested(props, def, rules.passThroughPrefixes()));
+    checked.configValues().addAll(UnknownSettings.requested(props, def, prefixes(rules)));
     if (CheckKey.WARNINGS.isAskedIn(props)) {
       findings.addAll(ignored(def, props));
       findings.removeIf(finding -> finding.severity() == Finding.Severity.REFUSAL);
@@ -75,8 +74,7 @@ public final class SettingsValidation {
     ConnectorSettings settings = new ConnectorSettings(props);
 
     Config byKey = new Config(def.validate(props));
-    Map<String, String> unresolved =
-        Placeholders.unresolved(settings, def, rules.passThroughPrefixes());
+    Map<String, String> unresolved = Placeholders.unresolved(settings, def, prefixes(rules));
     // What a validator says of a placeholder's own text would only mislead.
     byKey.configValues().stream()
         .filter(value -> unresolved.containsKey(value.name()))
@@ -88,7 +86,7 @@ public final class SettingsValidation {
         .filter(key -> !props.containsKey(key))
         .forEach(key -> problems.add(key, "must not be null; leave it out for its default"));
     IntendedValues.check(def, props, problems::add);
-    UnknownSettings.in(props, def, rules.passThroughPrefixes()).stream()
+    UnknownSettings.in(props, def, prefixes(rules)).stream()
         .filter(UnknownSettings.Unknown::isMistake)
         .forEach(unknown -> problems.add(unknown.key(), unknown.message()));
     Finding.refuse(findings, problems);
@@ -145,7 +143,7 @@ public final class SettingsValidation {
    * may be older than a rule, so it keeps running.
    */
   public static void warn(Map<String, String> props, ConfigDef def, Rules<?> rules) {
-    warnings(props, def, rules.passThroughPrefixes()).forEach(warning -> LOG.warn("{}", warning));
+    warnings(props, def, prefixes(rules)).forEach(warning -> LOG.warn("{}", warning));
   }
 
   static List<String> warnings(Map<String, String> props, ConfigDef def, List<String> prefixes) {
@@ -174,6 +172,12 @@ public final class SettingsValidation {
     return found;
   }
 
+  private static List<String> prefixes(Rules<?> rules) {
+    return Stream.concat(
+            rules.passThroughPrefixes().stream(), Stream.of(KafkaSettings.CLIENT_PREFIX))
+        .toList();
+  }
+
   private static boolean isOldWorker() {
     return WorkerVersion.isBefore42(WorkerVersion.current());
   }
@@ -195,8 +199,10 @@ public final class SettingsValidation {
    * @param <T> the connector's parsed settings
    */
   public interface Rules<T extends AbstractConfig> {
-    /** Prefixes, with their dot, of keys that go to the client's own loader unseen. */
-    List<String> passThroughPrefixes();
+    /** Prefixes, with their dot, of keys that go to the broker's client unseen. */
+    default List<String> passThroughPrefixes() {
+      return List.of();
+    }
 
     /**
      * The user's own settings, where those that are validated have examples in place of wildcards.

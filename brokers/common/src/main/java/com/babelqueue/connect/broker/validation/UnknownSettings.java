@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.validation;
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.message.MessageFormat;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.config.NearestName;
 import java.util.ArrayList;
@@ -228,8 +229,8 @@ public final class UnknownSettings {
     String chain = segment(key, 0);
     String type = chain + "." + segment(key, 1) + ".type";
     boolean listed =
-        Stream.of(props.getOrDefault(chain, "").split(",", -1))
-            .anyMatch(alias -> key.startsWith(chain + "." + alias.strip() + "."));
+        ConnectorSettings.entries(props.getOrDefault(chain, "")).stream()
+            .anyMatch(alias -> key.startsWith(chain + "." + alias + "."));
     return !listed && (key.equals(type) || !props.containsKey(type))
         ? Optional.of(new Unlisted(chain, segment(key, 1)))
         : Optional.empty();

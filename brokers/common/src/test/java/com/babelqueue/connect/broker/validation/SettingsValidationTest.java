@@ -89,10 +89,6 @@ class SettingsValidationTest {
   }
 
   private record RefusedLogin(ConfigDef def) implements SettingsValidation.Rules<AbstractConfig> {
-    @Override
-    public List<String> passThroughPrefixes() {
-      return List.of();
-    }
 
     @Override
     public List<Finding> checkRaw(ConnectorSettings settings) {

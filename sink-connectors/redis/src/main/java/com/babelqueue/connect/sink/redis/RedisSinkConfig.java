@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink.redis;
 import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 
 import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.message.NativeFields;
 import com.babelqueue.connect.broker.redis.HashSlots;
 import com.babelqueue.connect.broker.redis.LaravelQueue;
@@ -129,8 +130,7 @@ public final class RedisSinkConfig extends SinkConfig {
 
   /** The consumer group that Connect gives this connector. */
   String group() {
-    return originalsStrings()
-        .getOrDefault("consumer.override.group.id", "connect-" + connectorName());
+    return ReturnAddress.groupOf(originalsStrings());
   }
 
   boolean mayWriteTo(String list) {

@@ -10,12 +10,12 @@ import com.babelqueue.connect.broker.kafka.RetryTiers;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.message.MessageFormat;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveSelection;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveTarget;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -219,13 +219,7 @@ final class ReinjectConfig extends RotatableConfig {
 
   /** The topics that Connect reads, as far as they are named one by one and not by a pattern. */
   List<String> topics() {
-    List<String> topics = new ArrayList<>();
-    for (String topic : originalsStrings().getOrDefault(TOPICS, "").split(",", -1)) {
-      if (!topic.isBlank()) {
-        topics.add(topic.strip());
-      }
-    }
-    return topics;
+    return ConnectorSettings.of(this).list(TOPICS);
   }
 
   /** Every topic that records go back to. */

@@ -20,10 +20,6 @@ import java.util.TreeSet;
 
 /** What validation knows beyond the definition of the keys. Stateless. */
 final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
-  @Override
-  public List<String> passThroughPrefixes() {
-    return List.of(KafkaSettings.CLIENT_PREFIX);
-  }
 
   @Override
   public List<Finding> checkRaw(ConnectorSettings settings) {

@@ -30,7 +30,7 @@ public final class OwnTopics {
   private final TopicTemplate deadLetters;
 
   public OwnTopics(SinkConfig config) {
-    String regex = config.originalsStrings().getOrDefault(TOPICS_REGEX, "");
+    String regex = ConnectorSettings.of(config).text(TOPICS_REGEX);
     boolean writes =
         config.kafka().isPresent()
             && ConverterCheck.firstDecoding(ConnectorSettings.of(config)).isEmpty();

@@ -99,14 +99,10 @@ public final class SqsSinkConnector extends BridgeSinkConnector {
 
   /** A topic's name may hold dots, which no queue's name does; transforms may change it. */
   private static void checkTopics(SqsSinkConfig config, ConfigErrors problems) {
-    Map<String, String> props = config.originalsStrings();
-    if (!props.getOrDefault("transforms", "").isBlank()) {
+    if (config.hasTransforms()) {
       return;
     }
-    for (String topic : props.getOrDefault("topics", "").split(",", -1)) {
-      if (topic.isBlank()) {
-        continue;
-      }
+    for (String topic : config.topics()) {
       String queue =
           config
               .destination()
