@@ -267,6 +267,24 @@ class SettlementGuardsTest {
     assertThat(walk.broker.unackedCount()).isOne();
   }
 
+  /** The body is not in Kafka, so a rejection is a loss unless the broker dead-letters it. */
+  @ParameterizedTest
+  @CsvSource({"0, false, 0", "0, true, 0", "20, false, 0", "20, true, 1"})
+  void aGroupsUnreceivedHeadIsRejectedOnlyIfTheBrokerKeepsIt(int limit, boolean kept, int rejected)
+      throws Exception {
+    walk.broker.sendInGroup(
+        "g", FIRST, reading -> reading.deliveryLimit(limit).keptAtLimit(kept).tooLarge(1 << 30));
+
+    for (int minute = 0; minute < 30; minute++) {
+      expect();
+      walk.ticker.advance(ofSeconds(60));
+    }
+
+    assertThat(walk.broker.rejected).hasSize(rejected);
+    assertThat(walk.broker.settled).isEmpty();
+    assertThat(walk.broker.unackedCount() + walk.broker.readyCount()).isEqualTo(1 - rejected);
+  }
+
   /** Under exactly-once Connect may never report a filtered record (CONNECT-15). */
   @Test
   void anEndedTransactionAcknowledgesNoRecordThatStillWaitsForAPoll() throws Exception {
