@@ -51,6 +51,11 @@ record AckHandle(
     return new AckHandle(source, id, position, origin, chunks, false);
   }
 
+  /** Whether it shares its producer's batch with other messages. */
+  boolean isBatched() {
+    return position.batchIndex() >= 0 && ((MessageIdAdv) id).getBatchSize() > 1;
+  }
+
   /** What to acknowledge, or to have redelivered. */
   List<MessageId> entries() {
     return chunks.isEmpty() ? List.of(id) : chunks;

@@ -29,7 +29,7 @@ final class BatchProgress {
    * @return what to acknowledge: the message or its chunks, or with the last one its whole batch
    */
   List<MessageId> settling(AckHandle handle) {
-    if (!isBatched(handle)) {
+    if (!handle.isBatched()) {
       return handle.entries();
     }
     Batch batch = of(handle);
@@ -55,7 +55,7 @@ final class BatchProgress {
 
   /** Notes that a message goes back, so that its batch will come again. */
   void returned(AckHandle handle) {
-    if (isBatched(handle)) {
+    if (handle.isBatched()) {
       Batch batch = of(handle);
       batch.settled.clear(handle.position().batchIndex());
       batch.comesAgain = true;
@@ -72,10 +72,6 @@ final class BatchProgress {
   boolean isComplete(Position position) {
     Batch batch = batches.get(position.batch());
     return batch == null || batch.isSettled();
-  }
-
-  private static boolean isBatched(AckHandle handle) {
-    return handle.position().batchIndex() >= 0 && ((MessageIdAdv) handle.id()).getBatchSize() > 1;
   }
 
   private Batch of(AckHandle handle) {

@@ -157,7 +157,7 @@ record DeliveryReader(long largestMessage, boolean forwards, boolean keyShared) 
     int redeliveries = PulsarBinding.redeliveries(message);
     reading
         .messageId(handle.id().toString())
-        .batch(place.entryName())
+        .batch(handle.isBatched() ? place.entryName() : "")
         .identity(place.entryName() + ":" + place.batchIndex() + "@" + message.getPublishTime())
         .headers(headers)
         .properties(PulsarProperties.read(message))

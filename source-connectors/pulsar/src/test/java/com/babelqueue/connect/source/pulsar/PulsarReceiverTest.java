@@ -26,6 +26,7 @@ import org.apache.pulsar.client.api.SubscriptionType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a message becomes, and how it is settled, handed back and rejected. */
 @SystemTest
@@ -101,6 +102,23 @@ class PulsarReceiverTest extends ReceiverFixture {
     assertThat(receiver.accept(last)).isEmpty();
     assertThat(receiver.receive(10, PLENTY, WAIT)).isEmpty();
     assertThat(broker.unsettled(topic)).isZero();
+  }
+
+  /** The engine stops a whole queue for a refused record if its deliveries name a batch. */
+  @ParameterizedTest
+  @ValueSource(strings = {"Shared", "Key_Shared", "Failover", "Exclusive"})
+  void onlyMessagesThatShareAProducersBatchNameIt(String type) throws Exception {
+    sendBatch(numbers(1, 1));
+    sendBatch(numbers(2, 3));
+    sendBatch(numbers(4, 5));
+    open(Map.of("pulsar.subscription.type", type));
+
+    List<String> batches = receive(5).stream().map(Delivery::batch).toList();
+
+    String first = batches.get(1);
+    String second = batches.get(3);
+    assertThat(batches).containsExactly("", first, first, second, second);
+    assertThat(List.of("", first, second)).doesNotHaveDuplicates();
   }
 
   @Test

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class StoppedQueues {
   private final Map<Scope, StoppedQueue> stopped = new HashMap<>();
 
-  /** The queues that have delivered a FIFO group or session, whose order spans topics. */
-  private final Set<String> queuesWithGroups = new HashSet<>();
+  /** The queues that have delivered a message that {@linkplain #spansTopics spans topics}. */
+  private final Set<String> queuesThatStopWhole = new HashSet<>();
 
   private final RecordHandoff handoff;
   private final boolean byTopic;
@@ -44,13 +44,24 @@ final class StoppedQueues {
   private Scope scopeOf(InFlightMessage message) {
     String queue = message.delivery().queue();
     return new Scope(
-        queue, byTopic && !queuesWithGroups.contains(queue) ? message.chosenTopic() : "");
+        queue, byTopic && !queuesThatStopWhole.contains(queue) ? message.chosenTopic() : "");
   }
 
-  /** From its first group on, a queue stops as a whole. Call this before the message is mapped. */
+  /**
+   * The order of a FIFO group or session holds across topics. A producer's batch is redelivered as
+   * a whole, so one stopped message would bring back other topics' old values behind newer ones.
+   */
+  private static boolean spansTopics(Delivery delivery) {
+    return delivery.orderedGroup() != null || !delivery.batch().isEmpty();
+  }
+
+  /**
+   * From its first group or producer's batch on, a queue stops as a whole. Call this before the
+   * message is mapped.
+   */
   void received(Delivery delivery) {
     String name = delivery.queue();
-    if (byTopic && delivery.orderedGroup() != null && queuesWithGroups.add(name)) {
+    if (byTopic && spansTopics(delivery) && queuesThatStopWhole.add(name)) {
       for (var entry : Map.copyOf(stopped).entrySet()) {
         if (entry.getKey().queue().equals(name)) {
           stopped.remove(entry.getKey());

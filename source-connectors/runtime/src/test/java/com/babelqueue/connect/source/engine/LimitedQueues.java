@@ -51,6 +51,11 @@ final class LimitedQueues implements Receiver {
     String topic;
     boolean grouped;
     int deliveries;
+
+    /** As on Pulsar, the messages of one batch stay until all of them are acknowledged. */
+    String batch = "";
+
+    private boolean acknowledged;
     private Delivery delivery;
     private long deliveredAt;
 
@@ -100,6 +105,7 @@ final class LimitedQueues implements Receiver {
             .messageId("m" + message.number)
             .identity("m" + message.number)
             .lockedGroup(groups || message.grouped ? message.key : null)
+            .batch(message.batch)
             .redelivered(message.deliveries > 1)
             .deliveryCount(limit == 0 ? 0 : message.deliveries)
             .deliveryLimit(limit)
@@ -126,6 +132,7 @@ final class LimitedQueues implements Receiver {
 
   private void requeue(Message message) {
     message.delivery = null;
+    message.acknowledged = false;
     if (limit > 0 && message.deliveries >= limit) {
       messages.remove(message);
       if (locks) {
@@ -147,7 +154,16 @@ final class LimitedQueues implements Receiver {
 
   @Override
   public List<Unsettled> accept(List<Delivery> deliveries) {
-    messages.removeAll(valid(deliveries));
+    for (Message message : valid(deliveries)) {
+      message.acknowledged = true;
+      List<Message> together =
+          message.batch.isEmpty()
+              ? List.of(message)
+              : messages.stream().filter(one -> one.batch.equals(message.batch)).toList();
+      if (together.stream().allMatch(one -> one.acknowledged)) {
+        messages.removeAll(together);
+      }
+    }
     return List.of();
   }
 

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.LogCapture;
+import com.babelqueue.connect.source.engine.LimitedQueues.Message;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
@@ -253,6 +254,49 @@ class RefusalCostTest {
     task.send("a", "other").grouped = true;
 
     assertAllWaitAndArriveInOrder();
+  }
+
+  /** The restart redelivers the whole first batch, whose old values must not be written last. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aQueueWithProducerBatchesStopsAsAWholeAndKeepsTheNewestValues(boolean stoppedBefore)
+      throws Exception {
+    task = new RefusalSimulation(ROUTED, "a,rare");
+    task.kafkaRefuses = attempt -> attempt.topic().equals("rare");
+    if (stoppedBefore) {
+      task.send("a", "unbatched").topic = "rare";
+      task.run(ofSeconds(1));
+    }
+    sendTenKeysInBatch("old");
+    Message refused = task.send("a", "refused");
+    refused.topic = "rare";
+    refused.batch = "old";
+    task.run(ofSeconds(1));
+    sendTenKeysInBatch("new");
+    task.run(ofSeconds(1));
+
+    task.restart();
+    refuse(false, number -> false);
+
+    assertThroughWithin(ofSeconds(10));
+    assertThat(compacted(task.records)).isEqualTo(compacted(task.sent));
+  }
+
+  @Test
+  void producerBatchesOfAnotherQueueDoNotWidenAStop() throws Exception {
+    task = new RefusalSimulation(ROUTED, "a,b,rare");
+    refuseOneOfARareTopic();
+    task.send("b", "").batch = "only";
+    task.send("a", 3);
+    task.run(ofSeconds(1));
+
+    assertThat(task.broker.messages).containsExactly(task.sent.get(0));
+  }
+
+  private void sendTenKeysInBatch(String batch) {
+    for (int key = 0; key < 10; key++) {
+      task.send("a", "key" + key).batch = batch;
+    }
   }
 
   @Test
