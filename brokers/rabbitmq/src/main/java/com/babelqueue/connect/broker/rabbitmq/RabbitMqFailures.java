@@ -228,6 +228,18 @@ public final class RabbitMqFailures {
         .isPresent();
   }
 
+  /**
+   * Whether the broker closed the connection over a new queue of a type that it has disabled, as
+   * with {@code queue_types.classic.enabled=false}.
+   */
+  public static boolean isQueueTypeDisabled(Throwable failure) {
+    return Refusal.in(failure)
+        .filter(refusal -> refusal.code() == AMQP.INTERNAL_ERROR)
+        // Without the type, the same words mean that the queue's node is down.
+        .filter(refusal -> refusal.says("Cannot declare a queue '") && refusal.says(" of type '"))
+        .isPresent();
+  }
+
   /** Whether the broker closed a publishing channel over a message's frames or properties. */
   public static boolean isMalformed(Throwable failure) {
     return switch (Refusal.in(failure).orElse(Refusal.NONE).code()) {

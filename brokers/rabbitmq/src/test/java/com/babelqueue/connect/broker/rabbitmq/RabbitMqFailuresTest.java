@@ -213,6 +213,16 @@ class RabbitMqFailuresTest {
     assertThat(RabbitMqFailures.differsElsewhere(closedChannel(503, "x"), "type")).isFalse();
   }
 
+  @Test
+  void aQueueWhoseNodeIsDownIsNotTakenForADisabledQueueType() {
+    String start = "INTERNAL_ERROR - Cannot declare a queue 'queue 'q' in vhost '/''";
+    Exception disabled = closedConnection(541, start + " of type 'rabbit_classic_queue' on node");
+    Exception down = closedConnection(541, start + " on node 'rabbit@b': nodedown");
+
+    assertThat(RabbitMqFailures.isQueueTypeDisabled(disabled)).isTrue();
+    assertThat(RabbitMqFailures.isQueueTypeDisabled(down)).isFalse();
+  }
+
   /** Consumers begin without waiting for an answer, so this is one. */
   @Test
   void aChannelThatEndsForAConsumerTellsWhichQueueAndWhy() {

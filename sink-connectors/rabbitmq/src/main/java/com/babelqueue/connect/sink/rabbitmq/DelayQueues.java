@@ -26,6 +26,9 @@ final class DelayQueues {
   private final LongSupplier millis;
   private final Map<String, Declared> declared = new HashMap<>();
 
+  /** Whether the broker creates no classic queues. Finding that out costs the connection. */
+  boolean isClassicDisabled;
+
   /**
    * @param most how many may exist at the same time
    * @param expire whether unused ones delete themselves
@@ -48,8 +51,13 @@ final class DelayQueues {
     return last != null && !last.stale && millis.getAsLong() - last.at < DECLARED_FOR_MS;
   }
 
-  boolean isNew(String name) {
-    return !declared.containsKey(name);
+  /**
+   * Whether the queue was found to be classic on this connection. The broker logs that check as an
+   * error, so the hourly declaration does not repeat it.
+   */
+  boolean isKnownAsClassic(String name) {
+    Declared last = declared.get(name);
+    return last != null && !last.stale && last.target.isClassic();
   }
 
   /** Whether this queue may exist beside those that do. */
@@ -60,12 +68,12 @@ final class DelayQueues {
   }
 
   /** The queue that takes this one's messages: itself, unless it has a substitute. */
-  String target(String name) {
+  Target target(String name) {
     Declared last = declared.get(name);
-    return last == null ? name : last.target;
+    return last == null ? new Target(name, false) : last.target;
   }
 
-  void add(String name, String target, long delayMs) {
+  void add(String name, Target target, long delayMs) {
     declared.put(name, new Declared(target, millis.getAsLong(), delayMs, false));
   }
 
@@ -74,5 +82,12 @@ final class DelayQueues {
     declared.replaceAll((name, queue) -> new Declared(queue.target, queue.at, queue.delayMs, true));
   }
 
-  private record Declared(String target, long at, long delayMs, boolean stale) {}
+  /**
+   * The queue that a delay's messages are published to.
+   *
+   * @param isClassic whether it is known to be a classic queue, which a declaration renews
+   */
+  record Target(String queue, boolean isClassic) {}
+
+  private record Declared(Target target, long at, long delayMs, boolean stale) {}
 }

@@ -112,13 +112,6 @@ final class Routing {
         DEFAULT_EXCHANGE, topology.needDelayQueue(waiting, routingKey, ms), true, null);
   }
 
-  /**
-   * Only a leading zero differs, so the permissions and wildcard rules for delay queues cover it.
-   */
-  static String classicDelayQueue(String queue, long delayMs) throws UnfitMessageException {
-    return name("the delay queue's name", queue + ".delay.0" + delayMs);
-  }
-
   private static String name(String what, String name) throws UnfitMessageException {
     if (RabbitMqProjection.isTooLong(name)) {
       throw new UnfitMessageException(

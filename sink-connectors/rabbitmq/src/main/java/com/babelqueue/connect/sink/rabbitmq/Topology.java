@@ -6,15 +6,13 @@ import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqProjection;
 import com.babelqueue.connect.broker.rabbitmq.UnfitMessageException;
 import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.sink.rabbitmq.DelayQueues.Target;
 import com.babelqueue.connect.sink.rabbitmq.RabbitMqSinkConfig.DelayMode;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
-import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.ShutdownSignalException;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,11 +36,6 @@ final class Topology {
   static final String NO_EXCHANGE = "no_exchange";
 
   private static final String DELAYED_TYPE = "x-delayed-message";
-
-  /**
-   * Leaves most of a quorum queue's delivery limit, 20 by default, to the other tasks' renewals.
-   */
-  private static final int MAX_REQUEUES = 2;
 
   private final RabbitMqSinkConfig config;
   private final RabbitMqFailures failures;
@@ -169,9 +162,10 @@ final class Topology {
       throws BrokerException, UnfitMessageException {
     // Only a probe has none, and it sends nothing.
     DelayQueues queues = Objects.requireNonNull(delayQueues);
-    String target = queues.target(name);
-    if (!gone.remove(target) && queues.isReady(name)) {
-      return target;
+    Target target = queues.target(name);
+    boolean wasDeleted = gone.remove(target.queue());
+    if (!wasDeleted && queues.isReady(name)) {
+      return target.queue();
     }
     if (!queues.hasRoomFor(name)) {
       throw new UnfitMessageException(
@@ -181,22 +175,12 @@ final class Topology {
     try {
       // What expires into a queue that is missing is lost.
       applyDeclaration(queue);
-      Map<String, Object> arguments = delayArguments(queue, delayMs);
-      if (target.equals(name)) {
-        boolean hasMessages = declareDelayQueue(name, arguments) > 0;
-        // A new task follows earlier ones to the substitute, or each start would cost a delivery.
-        if (config.delayMode() == DelayMode.QUEUE
-            && ((hasMessages && queues.isNew(name) && hasSubstitute(queue, delayMs))
-                || renew(name) >= MAX_REQUEUES)) {
-          // At the delivery limit the first message would arrive early. A declaration renews a
-          // classic queue.
-          target = Routing.classicDelayQueue(queue, delayMs);
-        }
-      }
-      if (!target.equals(name)) {
-        arguments.put("x-queue-type", "classic");
-        declareDelayQueue(target, arguments);
-      }
+      target =
+          declareDelayQueue(
+              queues,
+              name,
+              wasDeleted,
+              new DelayQueueDeclaration(this::channel, failures, queue, delayMs));
     } catch (BrokerException e) {
       throw ofRecord(
           ofRecord(e, RabbitMqSinkConfig.QUEUE.key(), Routing.DELAY),
@@ -204,38 +188,30 @@ final class Topology {
           Routing.DELAY);
     }
     queues.add(name, target, delayMs);
-    return target;
+    return target.queue();
   }
 
-  /** False also without the permission; an outage shows in the renewal that follows. */
-  private boolean hasSubstitute(String queue, long delayMs) throws BrokerException {
-    try (Channel channel = channel()) {
-      channel.queueDeclarePassive(Routing.classicDelayQueue(queue, delayMs));
-      return true;
-    } catch (IOException | TimeoutException | ShutdownSignalException | UnfitMessageException e) {
-      return false;
+  private Target declareDelayQueue(
+      DelayQueues queues, String name, boolean wasDeleted, DelayQueueDeclaration declaration)
+      throws BrokerException {
+    Target target = queues.target(name);
+    if (config.delayMode() == DelayMode.QUORUM) {
+      declaration.declareQuorum(name);
+      return target;
     }
-  }
-
-  /**
-   * Restarts a delay queue's {@code x-expires} by fetching and requeuing its first message. The
-   * virtual host may have made it a quorum queue, which a declaration does not renew.
-   *
-   * @return how often a quorum queue had delivered that message before; otherwise 0
-   */
-  private long renew(String name) throws BrokerException {
-    try (Channel channel = channel()) {
-      GetResponse first = channel.basicGet(name, false);
-      if (first == null) {
-        return 0;
+    if (queues.isClassicDisabled) {
+      return declaration.declareWithoutClassic(name);
+    }
+    try {
+      // A task stays with a substitute, since messages in two queues could overtake each other.
+      if (!target.queue().equals(name) || (!wasDeleted && queues.isKnownAsClassic(name))) {
+        declaration.declareClassic(target.queue());
+        return target;
       }
-      channel.basicReject(first.getEnvelope().getDeliveryTag(), true);
-      Map<String, Object> headers = first.getProps().getHeaders();
-      return headers != null && headers.get("x-delivery-count") instanceof Number count
-          ? count.longValue()
-          : 0;
-    } catch (IOException | TimeoutException | ShutdownSignalException e) {
-      throw failures.queue(name, RabbitMqSinkConfig.DELAY.key(), RabbitMqSinkConfig.DELAY.key(), e);
+      return declaration.chooseAndDeclare(name);
+    } catch (BrokerException e) {
+      queues.isClassicDisabled = RabbitMqFailures.isQueueTypeDisabled(e);
+      throw e;
     }
   }
 
@@ -265,31 +241,6 @@ final class Topology {
       }
       known.remove("binding " + queue);
       throw ofRecord(failure, RabbitMqSinkConfig.QUEUE.key(), Routing.DELAY);
-    }
-  }
-
-  private Map<String, Object> delayArguments(String queue, long delayMs) {
-    Map<String, Object> arguments = new HashMap<>();
-    arguments.put("x-message-ttl", delayMs);
-    if (config.delayMode() == DelayMode.QUORUM) {
-      // No x-expires: it would delete the messages that wait for room in their queue.
-      arguments.put("x-queue-type", "quorum");
-      arguments.put("x-dead-letter-strategy", "at-least-once");
-      arguments.put("x-overflow", "reject-publish");
-    } else {
-      arguments.put("x-expires", DelayQueues.expiresAfter(delayMs));
-    }
-    arguments.put("x-dead-letter-exchange", "");
-    arguments.put("x-dead-letter-routing-key", queue);
-    return arguments;
-  }
-
-  /** Returns how many messages wait in the queue. */
-  private int declareDelayQueue(String name, Map<String, Object> arguments) throws BrokerException {
-    try (Channel channel = channel()) {
-      return channel.queueDeclare(name, true, false, false, arguments).getMessageCount();
-    } catch (IOException | TimeoutException | ShutdownSignalException e) {
-      throw failures.queue(name, RabbitMqSinkConfig.DELAY.key(), RabbitMqSinkConfig.DELAY.key(), e);
     }
   }
 

@@ -2,6 +2,7 @@ package com.babelqueue.connect.sink.rabbitmq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.sink.rabbitmq.DelayQueues.Target;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -16,22 +17,22 @@ class DelayQueuesTest {
 
   @Test
   void thereAreNeverMoreThanAllowedUntilTheOldOnesHaveDeletedThemselves() {
-    queues.add("a", "a", MINUTE);
-    queues.add("b", "b", 600 * MINUTE);
+    queues.add("a", new Target("a", true), MINUTE);
+    queues.add("b", new Target("b", true), 600 * MINUTE);
     queues.reconnected();
 
     assertThat(queues.hasRoomFor("a")).isTrue();
     assertThat(queues.hasRoomFor("c")).isFalse();
     now += DelayQueues.expiresAfter(MINUTE) + 1;
     assertThat(queues.hasRoomFor("c")).isTrue();
-    queues.add("c", "c", MINUTE);
+    queues.add("c", new Target("c", true), MINUTE);
     assertThat(queues.hasRoomFor("a")).isFalse();
   }
 
   @Test
   void aQueueInUseIsDeclaredAgainBeforeAMessageInItCouldGoWithIt() {
     long delay = 10 * MINUTE;
-    queues.add("a", "a", delay);
+    queues.add("a", new Target("a", true), delay);
     long last = now;
     while (queues.isReady("a")) {
       last = now;
@@ -43,16 +44,29 @@ class DelayQueuesTest {
 
   @Test
   void everyQueueIsDeclaredAgainAfterAReconnect() {
-    queues.add("a", "a", MINUTE);
+    queues.add("a", new Target("a", true), MINUTE);
     assertThat(queues.isReady("a")).isTrue();
     queues.reconnected();
     assertThat(queues.isReady("a")).isFalse();
   }
 
   @Test
+  void aQueuesTypeIsCheckedAgainOnlyIfItIsNotClassicOrMayHaveChanged() {
+    queues.add("classic", new Target("classic", true), MINUTE);
+    queues.add("quorum", new Target("quorum", false), MINUTE);
+    now += 61 * MINUTE;
+
+    assertThat(queues.isKnownAsClassic("classic")).isTrue();
+    assertThat(queues.isKnownAsClassic("quorum")).isFalse();
+    assertThat(queues.isKnownAsClassic("new")).isFalse();
+    queues.reconnected();
+    assertThat(queues.isKnownAsClassic("classic")).isFalse();
+  }
+
+  @Test
   void queuesThatNeverExpireKeepCounting() {
     DelayQueues lasting = new DelayQueues(1, false, () -> now);
-    lasting.add("a", "a", MINUTE);
+    lasting.add("a", new Target("a", true), MINUTE);
     now += DelayQueues.expiresAfter(MINUTE) + 1;
 
     assertThat(lasting.hasRoomFor("b")).isFalse();

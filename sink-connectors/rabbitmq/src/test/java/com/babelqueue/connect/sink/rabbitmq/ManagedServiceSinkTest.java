@@ -38,7 +38,7 @@ class ManagedServiceSinkTest extends SenderFixture {
     }
   }
 
-  /** Both the queue and its delay queue become quorum queues there, and are declared twice. */
+  /** The queue becomes a quorum queue there, and it and its delay queue are declared twice. */
   @Test
   void onAmazonMqDeclaredQueuesAndDelaysWorkBeforeAndAfterMaintenance() throws Exception {
     try (AmazonMqProfile amazon = AmazonMqProfile.start()) {

@@ -4,20 +4,24 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.testbroker.rabbitmq.AmazonMqProfile;
 import com.rabbitmq.client.GetResponse;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -201,79 +205,138 @@ class RabbitMqDelayTest extends SenderFixture {
     assertThat(messages.get(1).getProps().getHeaders()).doesNotContainKey("x-delay");
   }
 
-  /** A policy scales the two hours down, and each reconnect stands for the hourly renewal. */
-  @Test
-  void onAmazonMqAReleasedDelayQueueDoesNotExpireInUse() throws Exception {
+  /**
+   * Amazon MQ lets a quorum queue pass for the classic one that the sink declares. A policy scales
+   * the two hours down to 8 s, and each reconnect stands for the hourly declaration.
+   */
+  @ParameterizedTest
+  @ValueSource(strings = {"none", "quorum", "quorum without substitute"})
+  void onAmazonMqNoDelayQueueExpiresWithMessagesInIt(String released) throws Exception {
     try (AmazonMqProfile amazon = AmazonMqProfile.start()) {
-      String waiting = queue + ".delay.500";
       amazon.createQueue(queue);
-      amazon.setPolicy("^" + waiting + "$", 0, "{\"expires\":10000}");
-      amazon.createQueue(waiting, releasedArguments(500));
-      // A queue that was deleted and declared again would lack this binding.
-      channel.queueBind(waiting, "amq.direct", queue);
-      amazon.createQueue(queue + "-unused", Map.of("x-expires", 15_000));
-      openWithLeastPermissions();
+      openWithPermissionFor(released.endsWith("without substitute") ? "1000" : "[0-9]+");
+      amazon.setPolicy("^" + queue + "\\.delay", 0, "{\"expires\":8000}");
+      if (!released.equals("none")) {
+        declareAsReleased(1_000, "quorum");
+      }
+      // This queue expires just after a delay queue that nothing renews.
+      amazon.createQueue(queue + "-unused", Map.of("x-expires", 9_000));
 
-      for (int number = 0; exists(queue + "-unused"); number++) {
-        sendOverANewConnection(delayed(number, 500));
-        assertThat(bodies(queue, 1)).containsExactly(Envelopes.of(number));
+      int count = 0;
+      while (exists(queue + "-unused")) {
+        sendOverANewConnection(delayed(count++, 1_000));
       }
 
-      broker.channel().basicPublish("amq.direct", queue, null, "bound".getBytes(UTF_8));
-      assertThat(bodies(queue, 1)).containsExactly("bound");
+      Await.until("no message waits", LIMIT, () -> waiting(1_000) == 0);
+      assertThat(broker.receive(queue, count, Duration.ofSeconds(10)))
+          .extracting(message -> new String(message.getBody(), UTF_8))
+          .containsExactlyInAnyOrderElementsOf(Envelopes.range(0, count));
     }
   }
 
-  /** There are more renewals than the 20 deliveries after which RabbitMQ dead-letters a message. */
-  @Test
-  void onAmazonMqRenewalsNeitherLoseAMessageNorDeliverItEarly() throws Exception {
-    try (AmazonMqProfile amazon = AmazonMqProfile.start()) {
-      amazon.createQueue(queue);
-      openWithLeastPermissions();
-
-      for (int number = 0; number < 25; number++) {
-        sendOverANewConnection(delayed(number, 3_000), delayed(100 + number, 600_000));
-      }
-
-      assertThat(bodies(queue, 25)).containsExactlyInAnyOrderElementsOf(Envelopes.range(0, 25));
-      assertThat(broker.ready(queue + ".delay.600000")).isEqualTo(3);
-      assertThat(broker.ready(queue + ".delay.0600000")).isEqualTo(22);
+  /** A message that is fetched and requeued when it is due arrives behind later ones. */
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void aClassicDelayQueueKeepsItsNameAndIsNeverFetchedFrom(boolean onAmazonMq, boolean released)
+      throws Exception {
+    broker.createQueue(queue);
+    if (released) {
+      channel.queueDeclare(queue + ".delay.600000", true, false, false, releasedArguments(600_000));
     }
-    String classic = queue + ".delay.0600000";
-    Map<String, Object> asQuorum = new HashMap<>(releasedArguments(600_000));
-    asQuorum.put("x-queue-type", "quorum");
-    assertThatThrownBy(() -> broker.channel().queueDeclare(classic, true, false, false, asQuorum))
-        .rootCause()
-        .hasMessageContaining("inequivalent arg 'x-queue-type'");
+
+    sendSixFromThreeTasks(onAmazonMq);
+
+    assertThat(exists(queue + ".delay.0600000")).isFalse();
+    List<GetResponse> waiting = broker.receive(queue + ".delay.600000", 6, LIMIT);
+    assertThat(waiting)
+        .extracting(message -> new String(message.getBody(), UTF_8))
+        .isEqualTo(Envelopes.range(0, 6));
+    assertThat(waiting).noneMatch(message -> message.getEnvelope().isRedeliver());
   }
 
+  /** Messages fall due all the time, also during each of the task starts. */
   @Test
-  void onAmazonMqTaskStartsDeliverNoMessageEarly() throws Exception {
-    try (AmazonMqProfile amazon = AmazonMqProfile.start()) {
-      amazon.createQueue(queue);
-
-      for (int number = 0; number < 25; number++) {
-        open(Map.of("rabbitmq.delay", "queue"));
-        sendOverANewConnection(delayed(number, 600_000));
+  void taskStartsKeepTheOrderOfDelayedMessagesOnADistantBroker() throws Exception {
+    broker.createQueue(queue);
+    int count = 0;
+    try (TcpProxy distance = TcpProxy.to(broker.address())) {
+      distance.delayAnswers(Duration.ofMillis(20));
+      String uri = broker.sink(queue, distance.address()).get("rabbitmq.uri");
+      for (int start = 0; start < 6; start++) {
+        open(Map.of("rabbitmq.delay", "queue", "rabbitmq.uri", uri));
+        List<SendProbe> probes = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+          probes.add(delayed(count++, 1_000));
+          send(probes.get(i));
+          // Paces the records; nothing is awaited.
+          Thread.sleep(10);
+        }
+        assertThat(kinds(probes)).containsOnly(Kind.SENT);
         sender.close();
       }
-
-      assertThat(broker.ready(queue)).isZero();
-      assertThat(broker.ready(queue + ".delay.600000")).isEqualTo(3);
-      assertThat(broker.ready(queue + ".delay.0600000")).isEqualTo(22);
     }
+
+    assertThat(bodies(queue, count)).isEqualTo(Envelopes.range(0, count));
   }
 
-  @Test
-  void aClassicDelayQueueKeepsItsNameAndOrderOverRenewals() throws Exception {
+  /** Each fetch counts as a delivery, and RabbitMQ would dead-letter the message after 20. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReleasedQuorumDelayQueueIsRenewedOnceAndGetsNoNewMessage(boolean onAmazonMq)
+      throws Exception {
+    String released = queue + ".delay.600000";
     broker.createQueue(queue);
-    open(Map.of("rabbitmq.delay", "queue"));
+    declareAsReleased(600_000, "quorum");
+    broker.send(released, List.of("waiting"));
 
-    for (int number = 0; number < 6; number++) {
-      sendOverANewConnection(delayed(number, 600_000));
+    sendSixFromThreeTasks(onAmazonMq);
+
+    assertThat(broker.ready(released)).isOne();
+    assertThat(broker.receive(released, 1, LIMIT).get(0).getProps().getHeaders())
+        .containsEntry("x-delivery-count", 1L);
+    assertThat(bodies(queue + ".delay.0600000", 6)).isEqualTo(Envelopes.range(0, 6));
+  }
+
+  /** Release 1.4.0 renewed the quorum queue before it declared the substitute. */
+  @Test
+  void aReleasedSubstituteStaysInUseAndItsQuorumQueueIsNotFetchedFrom() throws Exception {
+    broker.createQueue(queue);
+    declareAsReleased(600_000, "quorum");
+    broker.send(queue + ".delay.600000", List.of("first"));
+    broker.createQueue(queue + ".delay.0600000", releasedArguments(600_000, "classic"));
+    broker.send(queue + ".delay.0600000", List.of("second"));
+
+    sendFromANewTask(delayed(0, 600_000), delayed(1, 600_000));
+
+    assertThat(broker.ready(queue + ".delay.0600000")).isEqualTo(3);
+    assertThat(broker.receive(queue + ".delay.600000", 1, LIMIT).get(0).getEnvelope().isRedeliver())
+        .isFalse();
+  }
+
+  /** RabbitMQ closes the connection over a classic queue, so the message needs a second send. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void withoutClassicQueuesAQuorumDelayQueueIsUsedAndRenewed(boolean released) throws Exception {
+    broker.createQueue(queue);
+    if (released) {
+      declareAsReleased(600_000, "quorum");
+    }
+    open(Map.of("rabbitmq.delay", "queue"));
+    broker.allowClassicQueues(false);
+    try {
+      assertThatThrownBy(() -> send(delayed(0, 600_000)))
+          .isInstanceOfSatisfying(BrokerException.class, e -> assertThat(e.isRetriable()).isTrue());
+
+      sendOverANewConnection(delayed(0, 600_000));
+      sendOverANewConnection(delayed(1, 50), delayed(2, 600_000));
+    } finally {
+      broker.allowClassicQueues(true);
     }
 
-    assertThat(bodies(queue + ".delay.600000", 6)).isEqualTo(Envelopes.range(0, 6));
+    assertThat(bodies(queue, 1)).containsExactly(Envelopes.of(1));
+    assertThat(broker.receive(queue + ".delay.600000", 2, LIMIT))
+        .extracting(message -> message.getEnvelope().isRedeliver())
+        .containsExactly(true, false);
   }
 
   /** The guide's two remedies, and what happens without them. */
@@ -295,11 +358,45 @@ class RabbitMqDelayTest extends SenderFixture {
     assertThat(broker.ready(queue + ".quorum.delay.600000")).isEqualTo(kept);
   }
 
-  private void openWithLeastPermissions() throws Exception {
-    String delayQueues = "^" + queue + "\\.delay\\.[0-9]+$";
+  /** The least permissions, for the delay queues whose names end in this pattern. */
+  private void openWithPermissionFor(String delays) throws Exception {
+    String delayQueues = "^" + queue + "\\.delay\\." + delays + "$";
     broker.addUser("delayer", "secret", delayQueues, "^amq\\.default$", delayQueues);
     String uri = settings(Map.of()).get("rabbitmq.uri").replaceFirst("//.*@", "//delayer:secret@");
     open(Map.of("rabbitmq.delay", "queue", "rabbitmq.uri", uri));
+  }
+
+  private void sendSixFromThreeTasks(boolean onAmazonMq) throws Exception {
+    Optional<AmazonMqProfile> amazon =
+        onAmazonMq ? Optional.of(AmazonMqProfile.start()) : Optional.empty();
+    try {
+      for (int number = 0; number < 6; number += 2) {
+        sendFromANewTask(delayed(number, 600_000), delayed(number + 1, 600_000));
+      }
+    } finally {
+      amazon.ifPresent(AmazonMqProfile::close);
+    }
+  }
+
+  /** Sends the second message after a reconnect, which declares the delay queue again. */
+  private void sendFromANewTask(SendProbe first, SendProbe second) throws Exception {
+    open(Map.of("rabbitmq.delay", "queue"));
+    sendOverANewConnection(first);
+    sendOverANewConnection(second);
+    sender.close();
+  }
+
+  /** The queue that 1.3.0 and 1.4.0 got from a virtual host with this default type. */
+  private void declareAsReleased(int delayMs, String type) throws IOException {
+    broker.createQueue(queue + ".delay." + delayMs, releasedArguments(delayMs, type));
+  }
+
+  private long waiting(int delayMs) throws IOException {
+    long count = 0;
+    for (String name : List.of(queue + ".delay." + delayMs, queue + ".delay.0" + delayMs)) {
+      count += exists(name) ? broker.ready(name) : 0;
+    }
+    return count;
   }
 
   private void sendOverANewConnection(SendProbe... probes) throws Exception {
@@ -319,6 +416,12 @@ class RabbitMqDelayTest extends SenderFixture {
         "",
         "x-dead-letter-routing-key",
         queue);
+  }
+
+  private Map<String, Object> releasedArguments(int delayMs, String type) {
+    Map<String, Object> arguments = new HashMap<>(releasedArguments(delayMs));
+    arguments.put("x-queue-type", type);
+    return arguments;
   }
 
   private static boolean exists(String name) {

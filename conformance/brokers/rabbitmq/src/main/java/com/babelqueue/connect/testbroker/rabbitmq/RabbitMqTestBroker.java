@@ -229,6 +229,11 @@ public class RabbitMqTestBroker implements TestBroker {
             .formatted(quoted(pattern), json.replace("\"", "\\\""), priority));
   }
 
+  /** Changes {@code queue_types.classic.enabled}, which applies to new queues. */
+  public void allowClassicQueues(boolean allowed) {
+    evaluate("application:set_env(rabbit, classic_queues_enabled, %b)".formatted(allowed));
+  }
+
   /** Has the server load its management plugin; returns where that listens. */
   public String startManagement() {
     int port = FreePorts.next();

@@ -1,0 +1,193 @@
+package com.babelqueue.connect.sink.rabbitmq;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
+import com.babelqueue.connect.broker.rabbitmq.RabbitMqProjection;
+import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.sink.rabbitmq.DelayQueues.Target;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.GetResponse;
+import com.rabbitmq.client.ShutdownSignalException;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Declares the queue in which messages wait for one delay, and from which they expire into their
+ * own queue (DLY-3).
+ *
+ * <p>A delay queue with {@code x-expires} has to be classic, because a declaration renews only that
+ * type. A quorum queue is renewed only by a fetch, which lets later messages overtake the fetched
+ * one. Releases up to 1.4.0 left the type to the virtual host, so the name may belong to a quorum
+ * queue. New messages then go to a classic <em>substitute</em>. Owned by the task's thread.
+ */
+final class DelayQueueDeclaration {
+  private static final EscapingLogger LOG = EscapingLogger.of(DelayQueueDeclaration.class);
+
+  private static final String TYPE = "x-queue-type";
+  private static final String CLASSIC = "classic";
+  private static final String QUORUM = "quorum";
+
+  private final Channels channels;
+  private final RabbitMqFailures failures;
+  private final String queue;
+  private final long delayMs;
+
+  /** Opens a channel for one request, since a refusal closes it. */
+  interface Channels {
+    Channel open() throws IOException, BrokerException;
+  }
+
+  /**
+   * @param queue the queue that gets the messages when they are due
+   */
+  DelayQueueDeclaration(Channels channels, RabbitMqFailures failures, String queue, long delayMs) {
+    this.channels = channels;
+    this.failures = failures;
+    this.queue = queue;
+    this.delayMs = delayMs;
+  }
+
+  /** Declares the queue of {@code rabbitmq.delay=quorum}. */
+  void declareQuorum(String name) throws BrokerException {
+    // No x-expires: it would delete the messages that wait for room in their queue.
+    declare(
+        name,
+        Map.of(
+            TYPE,
+            QUORUM,
+            "x-dead-letter-strategy",
+            "at-least-once",
+            "x-overflow",
+            "reject-publish"));
+  }
+
+  /** Declares a queue of {@code rabbitmq.delay=queue}, or restarts its {@code x-expires}. */
+  void declareClassic(String name) throws BrokerException {
+    declareExpiring(name, CLASSIC);
+  }
+
+  /** Declares the queue of {@code rabbitmq.delay=queue} or its substitute, and returns which. */
+  Target chooseAndDeclare(String name) throws BrokerException {
+    // With quorum_relaxed_checks_on_redeclaration, as on Amazon MQ, a quorum queue accepts both
+    // types. So only the refusal of the second one proves that the queue is classic.
+    if (acceptsType(name, CLASSIC) && refusesQuorumType(name)) {
+      return new Target(name, true);
+    }
+    // Only a leading zero differs, so the permissions and wildcard rules for delay queues cover it.
+    String substitute = queue + ".delay.0" + delayMs;
+    if (RabbitMqProjection.isTooLong(substitute)) {
+      return keepQuorumQueue(name, false, "the name " + substitute + " is too long");
+    }
+    // One renewal outlasts all waiting messages. The substitute tells later tasks that it was made.
+    boolean isFirstTask = !exists(substitute);
+    if (isFirstTask) {
+      renewByFetch(name);
+    }
+    try {
+      declareClassic(substitute);
+      return new Target(substitute, true);
+    } catch (BrokerException e) {
+      if (e.isRetriable()) {
+        throw e;
+      }
+      return keepQuorumQueue(name, isFirstTask, e.getMessage());
+    }
+  }
+
+  /** Declares the queue of {@code rabbitmq.delay=queue} on a broker without classic queues. */
+  Target declareWithoutClassic(String name) throws BrokerException {
+    if (acceptsType(name, QUORUM)) {
+      return keepQuorumQueue(name, false, "the broker has disabled classic queues");
+    }
+    // The queue is older than the broker's setting.
+    declareClassic(name);
+    return new Target(name, true);
+  }
+
+  /** A set-up that allows no substitute keeps working as it did, with a fetch at each renewal. */
+  private Target keepQuorumQueue(String name, boolean renewed, String reason)
+      throws BrokerException {
+    if (!renewed) {
+      renewByFetch(name);
+    }
+    LOG.warn(
+        "Delay queue {} is a quorum queue, and no classic queue can replace it ({}). The task renews it by fetching and requeuing its first message, which can then arrive out of order or early. Set {}=quorum",
+        name,
+        reason,
+        RabbitMqSinkConfig.DELAY.key());
+    return new Target(name, false);
+  }
+
+  /** Declares the queue, unless it exists with another type. */
+  private boolean acceptsType(String name, String type) throws BrokerException {
+    try {
+      declareExpiring(name, type);
+      return true;
+    } catch (BrokerException e) {
+      if (RabbitMqFailures.unmet(e).filter(said -> said.contains("arg '" + TYPE)).isPresent()) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private boolean refusesQuorumType(String name) throws BrokerException {
+    try {
+      return !acceptsType(name, QUORUM);
+    } catch (BrokerException e) {
+      // Only the relaxed check of a quorum queue can have passed over another difference.
+      if (RabbitMqFailures.differsElsewhere(e, TYPE)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /** False also without the permission; an outage shows in the renewal that follows. */
+  private boolean exists(String name) throws BrokerException {
+    try (Channel channel = channels.open()) {
+      channel.queueDeclarePassive(name);
+      return true;
+    } catch (IOException | TimeoutException | ShutdownSignalException e) {
+      return false;
+    }
+  }
+
+  /** Restarts a quorum queue's {@code x-expires}, at the cost of one delivery of its head. */
+  private void renewByFetch(String name) throws BrokerException {
+    try (Channel channel = channels.open()) {
+      GetResponse first = channel.basicGet(name, false);
+      if (first != null) {
+        channel.basicReject(first.getEnvelope().getDeliveryTag(), true);
+      }
+    } catch (IOException | TimeoutException | ShutdownSignalException e) {
+      // A queue that has just expired needs no renewal.
+      if (!RabbitMqFailures.isMissing(e)) {
+        throw failure(name, e);
+      }
+    }
+  }
+
+  private void declareExpiring(String name, String type) throws BrokerException {
+    declare(name, Map.of(TYPE, type, "x-expires", DelayQueues.expiresAfter(delayMs)));
+  }
+
+  private void declare(String name, Map<String, Object> ownArguments) throws BrokerException {
+    Map<String, Object> arguments = new HashMap<>(ownArguments);
+    arguments.put("x-message-ttl", delayMs);
+    arguments.put("x-dead-letter-exchange", "");
+    arguments.put("x-dead-letter-routing-key", queue);
+    try (Channel channel = channels.open()) {
+      channel.queueDeclare(name, true, false, false, arguments);
+    } catch (IOException | TimeoutException | ShutdownSignalException e) {
+      throw failure(name, e);
+    }
+  }
+
+  private BrokerException failure(String name, Exception cause) {
+    String setting = RabbitMqSinkConfig.DELAY.key();
+    return failures.queue(name, setting, setting, cause);
+  }
+}
