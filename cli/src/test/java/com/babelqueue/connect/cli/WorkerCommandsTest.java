@@ -243,10 +243,18 @@ class WorkerCommandsTest {
 
     assertThat(check("a.properties", (source + five).getBytes(UTF_8)).exits(0).out())
         .contains("KAFKA-15591", "Remove it");
-    assertThat(check("a.properties", source.getBytes(UTF_8)).exits(0).err())
-        .contains("\nproducer.override.batch.size=65536\nproducer.override.linger.ms=0\n")
+    assertThat(check("a.properties", source.getBytes(UTF_8)).exits(0).err().lines())
+        .filteredOn(line -> !line.contains("not checked"))
+        .singleElement()
+        .asString()
+        .contains("producer.override.batch.size=65536, producer.override.linger.ms=0")
         .doesNotContain(five);
-    assertThat(check("a.properties", (source + once).getBytes(UTF_8)).exits(0).err())
+    assertThat(
+            check("a.properties", (source + once).getBytes(UTF_8), "--json")
+                .exits(0)
+                .json()
+                .at("/producer_advice/0/remark")
+                .asText())
         .contains(five, "transaction.version=2");
     Run tuned = check("a.properties", (source + once + five).getBytes(UTF_8)).exits(0);
     assertThat(tuned.out() + tuned.err()).doesNotContain("requests.per.connection");
@@ -445,6 +453,24 @@ class WorkerCommandsTest {
                 .at("/connectors/0/warnings/0/setting")
                 .asText())
         .isEqualTo("message.format");
+  }
+
+  @Test
+  void checkPrintsProblemsThenWarningsThenNotesAndTheVerdictLast() throws IOException {
+    validation =
+        """
+     {"configs":[{"value":{"name":"cli.check.warnings","value":"NOTE\\tn\\tA note\\t"}},
+      {"value":{"name":"redis.uri","errors":["A problem"]}}]}""";
+
+    assertThat(
+            check("a.properties", "connector.class=RedisSource".getBytes(UTF_8))
+                .exits(1)
+                .out()
+                .lines())
+        .filteredOn(line -> line.matches("\\S.*"))
+        .map(line -> line.replace(folder.resolve("a.properties").toString(), "FILE"))
+        .containsExactly(
+            "redis.uri", "message.format (warning)", "n (note)", "FILE: 1 problem, 1 warning");
   }
 
   @Test

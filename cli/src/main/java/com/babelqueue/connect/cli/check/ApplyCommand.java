@@ -72,13 +72,13 @@ public final class ApplyCommand implements Callable<Integer> {
     }
     try (Inspection inspection = servers.open(context, HealthWait.REUSE)) {
       if (!unchecked) {
-        check.run(inspection);
-        if (!check.isValid()) {
-          check.print(servers.json());
+        CheckReport report = check.run(inspection);
+        if (!report.isValid()) {
+          report.print(servers.json());
           context.terminal().note("Nothing was applied.");
           return 1;
         }
-        check.noteWarnings();
+        report.noteWarnings();
       }
       String change = put(inspection.worker(), entry);
       return health.report(

@@ -1,10 +1,6 @@
 package com.babelqueue.connect.cli.check;
 
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.RequestsInFlight;
-import com.babelqueue.connect.broker.rules.SourceWarnings;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
-import com.babelqueue.connect.cli.connector.ProducerTip;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.status.Inspection;
@@ -16,10 +12,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -68,35 +62,10 @@ public final class CheckCommand implements Callable<Integer> {
       return 0;
     }
     try (Inspection inspection = servers.open(context, Duration.ZERO)) {
-      check.run(inspection);
+      CheckReport report = check.run(inspection);
+      report.print(servers.json());
+      return report.isValid() ? 0 : 1;
     }
-    check.print(servers.json());
-    noteOnSources(check, SourceWarnings::forReaders);
-    if (check.isValid() && !servers.json()) {
-      check.entries().forEach(entry -> check.tipFor(entry).ifPresent(tip -> print(entry, tip)));
-      noteOnSources(check, RequestsInFlight::moreRequests);
-    }
-    return check.isValid() ? 0 : 1;
-  }
-
-  private void noteOnSources(
-      FileCheck check, Function<ConnectorSettings, Optional<String>> advice) {
-    check.entries().stream()
-        .map(entry -> entry.connector().view())
-        .filter(one -> one.isOurs() && one.isSource())
-        .flatMap(one -> advice.apply(one).stream())
-        .distinct()
-        .forEach(context.terminal()::note);
-  }
-
-  private void print(ConnectorFile.Entry entry, ProducerTip tip) {
-    Terminal terminal = context.terminal();
-    terminal.note(
-        "With a distant Kafka, "
-            + entry.connector().name()
-            + " is much faster with these, in place of any that it has:");
-    terminal.note(tip.lines(entry.form()));
-    terminal.note(tip.remark());
   }
 
   private void printAcls(List<ConnectorFile.Entry> entries) {

@@ -1,13 +1,19 @@
 package com.babelqueue.connect.cli.connector;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.ProducerSettings;
+import com.babelqueue.connect.broker.rules.RequestsInFlight;
 import com.babelqueue.connect.cli.console.Secrets;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link ProducerSettings} of a source, as {@code check} and {@code status} print them.
@@ -49,16 +55,43 @@ public record ProducerTip(Map<String, String> settings, String remark) {
             .orElse("Its topics allow no much larger batch. Add partitions or tasks."));
   }
 
-  /** Ready to paste into such a file. */
-  public List<String> lines(ConnectorFile.Form form) {
-    String line =
-        switch (form) {
-          case JSON, UNNAMED_REQUEST -> "    \"%s\": \"%s\",";
-          case PROPERTIES -> "%s=%s";
-          case RESOURCE -> "    %s: \"%s\"";
-        };
+  /**
+   * The advice of {@code check}; empty unless other settings would make the connector much faster.
+   *
+   * @param kafka null if the topics cannot be looked up
+   * @param findings takes what is wrong with the connector's own settings
+   */
+  public static Optional<ProducerTip> ofFile(
+      ConnectorState connector, @Nullable KafkaSession kafka, Consumer<Finding> findings)
+      throws InterruptedException {
+    if (!connector.isOurs() || !connector.isSource()) {
+      return Optional.empty();
+    }
+    ProducerSettings rule = kafka == null ? withoutKafka(connector) : ruleFor(connector, kafka);
+    rule.aboveLimit().ifPresent(findings);
+    Optional<String> requests = RequestsInFlight.moreRequests(connector.view());
+    if (!rule.areMuchFaster()) {
+      return requests.map(remark -> new ProducerTip(Map.of(), remark));
+    }
+    return Optional.of(
+        new ProducerTip(
+            rule.overrides(), (rule.assumptions() + " " + requests.orElse("")).strip()));
+  }
+
+  /** All that {@code check} tells people of it. */
+  public String line(String connector) {
+    String which =
+        settings.isEmpty()
+            ? "other settings"
+            : settings.entrySet().stream().map(String::valueOf).collect(Collectors.joining(", "));
+    return "tip: With a distant Kafka, %s is faster with %s. For details add --json."
+        .formatted(connector, which);
+  }
+
+  /** Ready to paste into a JSON file. */
+  public List<String> lines() {
     return settings.entrySet().stream()
-        .map(one -> line.formatted(one.getKey(), one.getValue()))
+        .map(one -> "    \"%s\": \"%s\",".formatted(one.getKey(), one.getValue()))
         .toList();
   }
 

@@ -74,8 +74,13 @@ public final class TopicProblems {
     return problems;
   }
 
-  /** Also what the settings of the topics would refuse. */
-  public List<Finding> all(ConnectorState connector) throws BrokerException, InterruptedException {
+  /**
+   * Also what the settings of the topics would refuse.
+   *
+   * @param deployed the connectors that the worker has now
+   */
+  public List<Finding> all(ConnectorState connector, List<ConnectorState> deployed)
+      throws BrokerException, InterruptedException {
     if (connector.isSource()) {
       return ofSource(connector, topic -> facts(connector, topic));
     }

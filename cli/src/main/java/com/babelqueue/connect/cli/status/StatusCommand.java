@@ -2,7 +2,6 @@ package com.babelqueue.connect.cli.status;
 
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.SettingRules;
-import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.connector.FindingJson;
 import com.babelqueue.connect.cli.connector.ProducerTip;
@@ -178,7 +177,9 @@ public final class StatusCommand implements Callable<Integer> {
 
   /** What {@code check} would find in its settings alone. */
   private static List<Finding> findings(ConnectorState connector) {
-    return connector.isOurs() ? SettingRules.of(connector.view(), false) : List.of();
+    return SettingRules.of(connector.view(), false).stream()
+        .filter(found -> connector.isOurs() && found.severity() != Finding.Severity.NOTE)
+        .toList();
   }
 
   private void print(ConnectorState source, ProducerTip tip) {
@@ -188,7 +189,7 @@ public final class StatusCommand implements Callable<Integer> {
         source.name()
             + " is limited by Connect's producer."
             + (tip.settings().isEmpty() ? "" : " Set these, in place of any that it has:"));
-    tip.lines(ConnectorFile.Form.JSON).forEach(terminal::verbatim);
+    tip.lines().forEach(terminal::verbatim);
     terminal.say(tip.remark());
   }
 

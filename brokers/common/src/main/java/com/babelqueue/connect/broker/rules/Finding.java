@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker.rules;
 
 import com.babelqueue.connect.broker.ConfigErrors;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * What a rule has found. Validation, a starting connector and the command line all report these.
@@ -13,12 +14,18 @@ import java.util.List;
 public record Finding(String setting, String cause, String remedy, Severity severity) {
   /** Who refuses a connector for a finding. */
   public enum Severity {
+    /** Nobody: it says what will happen, which is often intended. */
+    NOTE,
     /** Nobody: the connector may work. */
     WARNING,
     /** The command line. A worker must accept what ran before. */
     PROBLEM,
     /** A worker's validation too. */
     REFUSAL
+  }
+
+  public static Finding note(String setting, String cause, String remedy) {
+    return new Finding(setting, cause, remedy, Severity.NOTE);
   }
 
   public static Finding warning(String setting, String cause, String remedy) {
@@ -46,7 +53,12 @@ public record Finding(String setting, String cause, String remedy, Severity seve
 
   /** The same, but only a warning if the connector may work all the same. */
   public Finding warningIf(boolean mayWork) {
-    return mayWork ? warning(setting, cause, remedy) : this;
+    return mayWork && isProblem() ? warning(setting, cause, remedy) : this;
+  }
+
+  /** What the command line calls it: a problem, a warning or a note. */
+  public String kind() {
+    return isProblem() ? "problem" : severity.name().toLowerCase(Locale.ROOT);
   }
 
   /** Whether the remedy can stand on a line of its own. */

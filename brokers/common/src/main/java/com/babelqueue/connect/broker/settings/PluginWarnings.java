@@ -22,12 +22,25 @@ public final class PluginWarnings {
 
   private PluginWarnings() {}
 
-  /** Logs a finding, and keeps it if the command line is validating these settings. */
+  /**
+   * Logs a finding unless it is a note, and keeps it if the command line is validating these
+   * settings.
+   */
   public static void report(AbstractConfig parsed, Finding finding) {
-    LOG.warn("{}", finding.line());
-    if (parsed instanceof BridgeConfig bridge && CheckKey.WARNINGS.isAskedIn(parsed.originals())) {
+    if (finding.severity() != Finding.Severity.NOTE) {
+      LOG.warn("{}", finding.line());
+    }
+    if (parsed instanceof BridgeConfig bridge && areWanted(parsed)) {
       bridge.warnings.add(finding);
     }
+  }
+
+  /**
+   * Whether the command line is validating these settings, so that a further request is worth its
+   * cost.
+   */
+  public static boolean areWanted(AbstractConfig parsed) {
+    return CheckKey.WARNINGS.isAskedIn(parsed.originals());
   }
 
   /** Those that {@link #report} has kept. */
@@ -49,10 +62,14 @@ public final class PluginWarnings {
     return CheckKey.WARNINGS.answerIn(result).orElse(List.of()).stream()
         .map(line -> line.split("\t", -1))
         .filter(fields -> fields.length >= 4)
-        .map(
-            fields ->
-                Finding.problem(fields[1], fields[2], fields[3])
-                    .warningIf(!fields[0].equals("PROBLEM")))
+        .map(fields -> new Finding(fields[1], fields[2], fields[3], severity(fields[0])))
         .toList();
+  }
+
+  private static Finding.Severity severity(String name) {
+    return Stream.of(Finding.Severity.values())
+        .filter(one -> one.name().equals(name))
+        .findFirst()
+        .orElse(Finding.Severity.WARNING);
   }
 }

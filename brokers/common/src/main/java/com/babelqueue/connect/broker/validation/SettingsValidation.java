@@ -154,7 +154,8 @@ public final class SettingsValidation {
     IntendedValues.check(def, props, (key, message) -> warnings.add(message));
     warnings.addAll(MisreadValues.in(props, def, prefixes).values());
     ignored(def, props).forEach(finding -> warnings.add(finding.line()));
-    SettingRules.ofConnector(settings, isOldWorker())
+    SettingRules.ofConnector(settings, isOldWorker()).stream()
+        .filter(finding -> finding.severity() != Finding.Severity.NOTE)
         .forEach(finding -> warnings.add(finding.line()));
     return warnings;
   }

@@ -1,0 +1,156 @@
+package com.babelqueue.connect.cli.check;
+
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.cli.connector.FindingJson;
+import com.babelqueue.connect.cli.connector.ProducerTip;
+import com.babelqueue.connect.cli.console.Secrets;
+import com.babelqueue.connect.cli.console.Terminal;
+import com.babelqueue.connect.cli.console.Terminal.Style;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/** Collects what is found about one file, and prints it. For one thread. */
+final class CheckReport {
+  /** In the order in which they are printed. */
+  private static final List<String> KINDS = List.of("problem", "warning", "note");
+
+  private final Terminal terminal;
+  private final Path file;
+
+  /** By the connector's name. The command and the worker find some of them twice. */
+  private final Map<String, Set<Finding>> findings = new LinkedHashMap<>();
+
+  private final Map<String, ProducerTip> tips = new LinkedHashMap<>();
+
+  /** What was not checked, and why. */
+  private final Set<String> unchecked = new LinkedHashSet<>();
+
+  /** What people should know, and what is no fault of a setting. */
+  private final Set<String> remarks = new LinkedHashSet<>();
+
+  CheckReport(Terminal terminal, Path file) {
+    this.terminal = terminal;
+    this.file = file;
+  }
+
+  /** Leaves out what an earlier problem says: a worker words a rule's finding as one message. */
+  void add(String connector, List<Finding> found) {
+    Set<Finding> known = findings.computeIfAbsent(connector, name -> new LinkedHashSet<>());
+    List<Finding> problems = known.stream().filter(Finding::isProblem).toList();
+    found.stream()
+        .filter(one -> problems.stream().noneMatch(old -> covers(old, one)))
+        .forEach(known::add);
+  }
+
+  private static boolean covers(Finding problem, Finding other) {
+    return problem.setting().equals(other.setting())
+        && (other.isProblem() || problem.cause().contains(other.cause()));
+  }
+
+  void addTip(String connector, ProducerTip tip) {
+    tips.put(connector, tip);
+  }
+
+  void addUnchecked(String reason) {
+    unchecked.add(reason);
+  }
+
+  void addRemark(String remark) {
+    remarks.add(remark);
+  }
+
+  boolean isValid() {
+    return all().noneMatch(Finding::isProblem);
+  }
+
+  private Stream<Finding> all() {
+    return findings.values().stream().flatMap(Set::stream);
+  }
+
+  private void forEach(String kind, BiConsumer<String, Finding> action) {
+    findings.forEach(
+        (connector, found) ->
+            found.stream()
+                .filter(one -> one.kind().equals(kind))
+                .forEach(one -> action.accept(connector, one)));
+  }
+
+  /** Prints the verdict last, so that nothing buries it. */
+  void print(boolean json) {
+    if (json) {
+      terminal.json(json(), false);
+    } else {
+      KINDS.forEach(kind -> forEach(kind, this::print));
+    }
+    unchecked.forEach(terminal::note);
+    remarks.forEach(terminal::note);
+    if (!json) {
+      if (isValid()) {
+        // Unwrapped, so that a setting can be copied.
+        tips.forEach((connector, tip) -> terminal.note(List.of(tip.line(connector))));
+      }
+      printVerdict();
+    }
+  }
+
+  /** For a command whose output is about something else. */
+  void noteWarnings() {
+    KINDS.forEach(
+        kind ->
+            forEach(
+                kind,
+                (connector, one) ->
+                    terminal.note(kind + ": " + one.setting() + ": " + one.line())));
+  }
+
+  private void print(String connector, Finding one) {
+    String kind = one.isProblem() ? "" : " (" + one.kind() + ")";
+    terminal.say(
+        Style.BOLD, "", (findings.size() > 1 ? connector + ": " : "") + one.setting() + kind);
+    for (String line :
+        one.hasSentenceAsRemedy() ? List.of(one.cause(), one.remedy()) : List.of(one.line())) {
+      terminal.say(Style.PLAIN, "  ", line.replaceAll("\\s*\\R\\s*", " "));
+    }
+    terminal.blank();
+  }
+
+  private void printVerdict() {
+    List<String> counts = new ArrayList<>();
+    for (String kind : List.of("problem", "warning")) {
+      long count = all().filter(one -> one.kind().equals(kind)).count();
+      if (count > 0) {
+        counts.add(Terminal.count(count, kind));
+      }
+    }
+    Style style = counts.isEmpty() ? Style.GREEN : isValid() ? Style.YELLOW : Style.RED;
+    terminal.say(
+        style, "", file + ": " + (counts.isEmpty() ? "no problems" : String.join(", ", counts)));
+  }
+
+  private ObjectNode json() {
+    Secrets secrets = terminal.secrets();
+    ObjectNode result =
+        JsonNodeFactory.instance.objectNode().put("file", file.toString()).put("valid", isValid());
+    for (String kind : KINDS) {
+      ArrayNode list = result.putArray(kind + "s");
+      forEach(
+          kind,
+          (connector, one) -> list.add(FindingJson.of(one, secrets).put("connector", connector)));
+    }
+    ArrayNode skipped = result.putArray("unchecked");
+    unchecked.forEach(reason -> skipped.add(secrets.mask(reason)));
+    ArrayNode advice = result.putArray("producer_advice");
+    tips.forEach((connector, tip) -> advice.add(tip.json(secrets).put("connector", connector)));
+    return result;
+  }
+}
