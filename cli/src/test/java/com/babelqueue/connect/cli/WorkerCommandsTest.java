@@ -389,6 +389,18 @@ class WorkerCommandsTest {
     assertThat(run.json().findValuesAsText("flow")).containsExactly("paused");
   }
 
+  @Test
+  void statusWarnsOfATaskThatDropsEverythingAndCallsItNoStall() {
+    listSources(1, "redis.uri", "redis://one");
+    refuse("cli.check.reports", "0 OK 0 -1 has passed no message; correct its filter");
+
+    Run run = InProcess.piped("status", "--worker", url, "--timeout", "30s").exits(0);
+
+    assertThat(run.out())
+        .contains("task 0 has passed no message; correct its filter.")
+        .doesNotContain("stalled");
+  }
+
   private void listSources(int count, String key, String value) {
     String source =
         """

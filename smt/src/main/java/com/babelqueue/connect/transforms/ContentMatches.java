@@ -179,7 +179,7 @@ public final class ContentMatches<R extends ConnectRecord<R>> implements Predica
   private boolean decide(R record, Outcome outcome, Setting<Outcome> setting, String fault) {
     if (outcome == Outcome.FAIL) {
       throw ConnectErrors.data(
-          "The record at %s %s; set %s of ContentMatches to match or no-match, or have such records dead-lettered (docs/routing.md)"
+          "The record at %s %s; correct the setting content of ContentMatches, set %s to match or no-match, or have such records dead-lettered (docs/routing.md)"
               .formatted(RecordLocation.of(record), fault, setting));
     }
     return outcome == Outcome.MATCH;

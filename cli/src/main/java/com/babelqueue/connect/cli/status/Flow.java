@@ -33,6 +33,11 @@ record Flow(Kind kind, String detail) {
     return new Flow(Kind.UNKNOWN, reason);
   }
 
+  /** The same with a warning about one of its tasks. */
+  Flow adding(String ofTask) {
+    return new Flow(kind, detail.isEmpty() ? ofTask : detail + " Its " + ofTask);
+  }
+
   /** The detail with what it is about, for text. */
   String remark() {
     return (kind == Kind.STALLED || kind == Kind.UNKNOWN ? kind.label() : "warning")

@@ -49,9 +49,15 @@ final class Verdict {
           ? Flow.stalled("messages wait, and " + silent + "." + REASSIGNMENT)
           : Flow.unknown(silent + ". That worker is down, or cannot be reached from here.");
     }
-    return tasks.late() && said.kind() == Flow.Kind.IDLE
-        ? Flow.unknown("its tasks did not respond in time. Raise --timeout.")
-        : said;
+    Flow flow =
+        tasks.late() && said.kind() == Flow.Kind.IDLE
+            ? Flow.unknown("its tasks did not respond in time. Raise --timeout.")
+            : said;
+    return tasks.reports().stream()
+        .filter(TaskReport::isWarning)
+        .findFirst()
+        .map(one -> flow.adding(Remedy.after("task " + one.task() + " " + one.text())))
+        .orElse(flow);
   }
 
   private static Flow ofTask(ConnectorState connector, TaskReport report, Flow seen) {

@@ -43,6 +43,9 @@ public abstract class BridgeSinkTask extends SinkTask {
   /** Null until {@code start}. */
   private ErrorCounter skipped;
 
+  /** The records that Connect has read; null without transforms, and once one has passed them. */
+  private @Nullable ErrorCounter read;
+
   private boolean tolerant;
 
   /** Parses this task's settings. */
@@ -71,6 +74,14 @@ public abstract class BridgeSinkTask extends SinkTask {
     kafka = open(config);
     tolerant = ConnectorSettings.of(config).toleratesErrors();
     skipped = new ErrorCounter(config.connectorName(), config.taskId(), "total-record-errors");
+    if (config.hasTransforms()) {
+      read =
+          new ErrorCounter(
+              "sink-task-metrics",
+              config.connectorName(),
+              config.taskId(),
+              "sink-record-read-total");
+    }
 
     engine =
         new SinkEngine(
@@ -113,6 +124,10 @@ public abstract class BridgeSinkTask extends SinkTask {
       refuseSkips(errors);
       engine.put(records);
       metrics.noteOutcomes(errors);
+      if (read != null) {
+        metrics.filtered(read.count().orElse(0) - errors, !records.isEmpty());
+        read = records.isEmpty() ? read : null;
+      }
     } catch (RuntimeException e) {
       metrics.failed(e);
       throw ConnectErrors.unexpected(e);

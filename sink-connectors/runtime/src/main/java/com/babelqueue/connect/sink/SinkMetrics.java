@@ -174,6 +174,6 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
 
   TaskReport report(int task) {
     Stall stall = stall();
-    return new TaskReport(task, stall.code(), -1, -1, stall.text());
+    return new TaskReport(task, stall.code(), -1, -1, reportText(stall));
   }
 }

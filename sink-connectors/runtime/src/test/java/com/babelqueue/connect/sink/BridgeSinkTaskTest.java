@@ -4,17 +4,26 @@ import static com.babelqueue.connect.sink.Records.ORDERS_0;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.harness.ConnectErrorMetrics;
 import com.babelqueue.connect.harness.LogCapture;
 import java.lang.management.ManagementFactory;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import javax.management.openmbean.TabularData;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.config.Config;
+import org.apache.kafka.common.metrics.JmxReporter;
+import org.apache.kafka.common.metrics.KafkaMetricsContext;
+import org.apache.kafka.common.metrics.MetricConfig;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +75,43 @@ class BridgeSinkTaskTest {
       assertThat(sender.holds).containsExactly("orders:a");
       task.stop();
     }
+  }
+
+  @Test
+  void warnsOnceOfTransformsThatDropEverythingUntilARecordPasses() {
+    try (Metrics worker =
+            new Metrics(
+                new MetricConfig(),
+                List.of(new JmxReporter()),
+                Time.SYSTEM,
+                new KafkaMetricsContext("kafka.connect"));
+        LogCapture log = LogCapture.of("has passed no message")) {
+      Map<String, String> tags = new TreeMap<>(Map.of("connector", "filtering", "task", "2"));
+      worker.addMetric(
+          worker.metricName("sink-record-read-total", "sink-task-metrics", tags),
+          (config, now) -> 200.0);
+      start("filtering", "transforms", "filter");
+      task.put(List.of());
+      task.put(List.of());
+
+      assertThat(log.lines()).singleElement().asString().contains("WARN", "dropped 200;");
+      assertThat(report("filtering")).startsWith("2 OK").contains("dropped 200;");
+
+      task.put(Records.of(ORDERS_0, 200, "a"));
+      task.put(List.of());
+      assertThat(report("filtering")).isEqualTo("2 OK -1 -1 ");
+      task.stop();
+    }
+  }
+
+  private static String report(String connector) {
+    Config answer =
+        TaskReport.asValidation(
+                Map.of(CheckKey.REPORTS.key(), connector),
+                SinkMetrics.class,
+                (number, state) -> state.report(number))
+            .orElseThrow();
+    return CheckKey.REPORTS.firstLineIn(answer.configValues()).orElseThrow();
   }
 
   @Test

@@ -256,7 +256,7 @@ public abstract class SourceConfig extends BridgeConfig {
               + " headers.metadata adds, but not to dead letters.");
 
   public static final Setting<Boolean> HEADERS_METADATA =
-      Setting.flag("headers.metadata", false)
+      Setting.flag(Keys.HEADERS_METADATA, false)
           .low(
               "Metadata headers",
               "Whether the broker's own metadata (message id, sent time, group, exchange, sequence"

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigException;
@@ -35,7 +36,14 @@ public final class HeaderRenames {
   private final List<Rule> rules;
 
   public HeaderRenames(AbstractConfig config) {
-    this.rules = parse(SETTING.key(), SETTING.of(config));
+    this(SETTING.of(config));
+  }
+
+  /**
+   * @throws ConfigException for an entry that is no rule
+   */
+  public HeaderRenames(List<String> entries) {
+    this.rules = parse(SETTING.key(), entries);
   }
 
   private static List<Rule> parse(String key, @Nullable List<?> entries) {
@@ -51,6 +59,19 @@ public final class HeaderRenames {
   /** Whether an entry names this header in full. */
   public boolean names(String name) {
     return rules.stream().anyMatch(rule -> !rule.prefixes && rule.from.equals(name));
+  }
+
+  /** The names that a header may have had before; none if no header gets or keeps this name. */
+  public List<String> originsOf(String name) {
+    Stream<String> renamed =
+        rules.stream()
+            .filter(rule -> name.startsWith(rule.to))
+            .map(rule -> rule.from + name.substring(rule.to.length()));
+
+    List<String> origins = renamed.filter(origin -> of(origin).equals(name)).toList();
+    return of(name).equals(name)
+        ? Stream.concat(origins.stream(), Stream.of(name)).toList()
+        : origins;
   }
 
   /** The new name of a header, or else its own. */

@@ -48,6 +48,13 @@ public final class MetadataHeaders {
     return Stream.of(names.split(" ", -1)).map(name -> prefix + name);
   }
 
+  /**
+   * Whether the source of this broker, by its prefix, adds the header. SNS delivers through SQS.
+   */
+  public static boolean isOf(String broker, String name) {
+    return NAMES.contains(name) && name.replaceFirst("^sns\\.", "sqs.").startsWith(broker + ".");
+  }
+
   /** Whether a header is named like metadata, and its sender's according to a record's types. */
   public static boolean isOfSender(String name, @Nullable Object types) {
     Map<?, ?> noted = NAMES.contains(name) ? CarrierHeaders.types(types) : null;

@@ -8,11 +8,11 @@ import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one of the error counters that Connect keeps for a task. They are its only word on some
- * failures (CONNECT-5, CONNECT-17). Any thread.
+ * Reads one of the counters that Connect keeps for a task. They are its only word on some failures
+ * (CONNECT-5, CONNECT-17), and on what a sink's transforms drop. Any thread.
  */
 public final class ErrorCounter {
-  private static final String COUNTERS = "kafka.connect:type=task-error-metrics,connector=";
+  private final String group;
 
   private final String connector;
   private final int task;
@@ -23,6 +23,12 @@ public final class ErrorCounter {
 
   /** Takes the counter's name as Kafka's documentation gives it. */
   public ErrorCounter(String connector, int task, String attribute) {
+    this("task-error-metrics", connector, task, attribute);
+  }
+
+  /** The same for another group than the errors, such as {@code sink-task-metrics}. */
+  public ErrorCounter(String group, String connector, int task, String attribute) {
+    this.group = group;
     this.connector = connector;
     this.task = task;
     this.attribute = attribute;
@@ -59,6 +65,6 @@ public final class ErrorCounter {
   }
 
   private ObjectName named(String name) throws JMException {
-    return new ObjectName(COUNTERS + name + ",task=" + task);
+    return new ObjectName("kafka.connect:type=" + group + ",connector=" + name + ",task=" + task);
   }
 }

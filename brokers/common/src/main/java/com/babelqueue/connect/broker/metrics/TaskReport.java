@@ -64,6 +64,11 @@ public record TaskReport(int task, Code code, long depth, long age, String text)
     return Optional.of(new Config(List.of(CheckKey.REPORTS.answer(reports))));
   }
 
+  /** Whether it has a warning that is no stall. Older command lines ignore that. */
+  public boolean isWarning() {
+    return code == Code.OK && !text.isEmpty() && !text.equals(LIMITED);
+  }
+
   private String line() {
     return task + " " + code + " " + depth + " " + age + " " + text;
   }

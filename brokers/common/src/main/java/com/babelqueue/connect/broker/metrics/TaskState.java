@@ -25,6 +25,7 @@ public class TaskState implements TaskStateMXBean {
   private static final Duration UNDELIVERED_MEMORY = Duration.ofMinutes(15);
 
   private final LongSupplier ticker;
+  private final FilterWatch filter = new FilterWatch();
   private final LongAdder connectionsLost = new LongAdder();
   private volatile boolean starting = true;
   private volatile boolean connected;
@@ -165,6 +166,20 @@ public class TaskState implements TaskStateMXBean {
       undeliveredAt = now();
       undeliveredInARow = undelivered - undeliveredBefore;
     }
+  }
+
+  /**
+   * Notes how many messages the transforms have dropped so far, and whether any has passed them.
+   */
+  public final void filtered(long dropped, boolean passedAny) {
+    filter.update(dropped, passedAny, now(), oldestAt);
+  }
+
+  /**
+   * The text of the task's report to {@code status}: that of a stall, or else a warning, if any.
+   */
+  public final String reportText(Stall stall) {
+    return stall.code() == Code.OK ? filter.warning() : stall.text();
   }
 
   /** The most urgent reason for which messages do not move. */

@@ -33,6 +33,9 @@ public final class Keys {
   public static final int DEFAULT_MAX_RECORD_BYTES = 1024 * 1024;
   public static final String CONSUMERS_PER_QUEUE = "consumers.per.queue";
   public static final String HEADERS_FORMAT = "headers.format";
+  public static final String HEADERS_INCLUDE = "headers.include";
+  public static final String HEADERS_EXCLUDE = "headers.exclude";
+  public static final String HEADERS_METADATA = "headers.metadata";
   public static final String DELIVERY = "delivery.guarantee";
   public static final String RETRY_TIERS = "retry.tiers";
   public static final String WORK_TOPICS = "work.topics";

@@ -28,7 +28,7 @@ public final class SettingRules {
 
   /** Those that a starting connector logs. */
   public static List<Finding> ofConnector(ConnectorSettings settings, boolean oldWorker) {
-    List<Finding> found = new ArrayList<>(settings.transforms().checkFilters());
+    List<Finding> found = new ArrayList<>(FilterRules.of(settings));
     if (settings.isSource()) {
       RequestsInFlight.warning(settings, oldWorker).ifPresent(found::add);
       unusedTasks(settings).ifPresent(found::add);

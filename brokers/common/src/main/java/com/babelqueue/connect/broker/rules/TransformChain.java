@@ -154,35 +154,6 @@ public final class TransformChain {
         .toList();
   }
 
-  /**
-   * Reports the filters that would drop every dead letter, for which ContentMatches is false, or
-   * that compare a key which no record has.
-   */
-  List<Finding> checkFilters() {
-    List<Finding> problems = new ArrayList<>();
-    boolean keyUnchanged = true;
-    for (Step step : steps) {
-      if (keyUnchanged && step.filtersByContent() && step.readsKeyOfKeylessSource()) {
-        problems.add(
-            Finding.refusal(
-                Keys.KAFKA_KEY,
-                "The predicate %s compares the key, but records have none, so its Filter would drop all messages or none"
-                    .formatted(step.get("predicate", "")),
-                "set kafka.key"));
-      }
-      keyUnchanged &= step.keepsKey();
-      if (step.filtersByContent() && step.is("negate", "", "true")) {
-        problems.add(
-            Finding.refusal(
-                step.prefix + "negate",
-                "A Filter that negates ContentMatches would drop dead letters too",
-                "remove %snegate, and set predicates.%s.invert=true to keep only the records that match"
-                    .formatted(step.prefix, step.get("predicate", ""))));
-      }
-    }
-    return problems;
-  }
-
   private Stream<Step> behindRouting() {
     return steps.stream().dropWhile(step -> !step.makesDeadLetters()).skip(1);
   }
@@ -259,7 +230,7 @@ public final class TransformChain {
 
   /** Whether each transform is known to leave the topic of ordinary records alone. */
   public boolean keepsTopic() {
-    return steps.stream().noneMatch(step -> step.mayRoute() || step.name().contains("."));
+    return steps.stream().noneMatch(Step::mayChangeTopic);
   }
 
   /** Whether a key with fields leaves the chain. */
@@ -307,10 +278,22 @@ public final class TransformChain {
       return new Step("predicates." + get("predicate", "") + ".", settings);
     }
 
-    boolean readsKeyOfKeylessSource() {
-      return settings.isSource()
-          && !settings.hasKey()
-          && predicate().get("content", "").contains("${key");
+    /** False if a config provider fills in one of its settings. */
+    boolean isKnown() {
+      return settings.asMap().keySet().stream()
+          .filter(key -> key.startsWith(prefix))
+          .noneMatch(settings::isUnknown);
+    }
+
+    boolean mayChangeTopic() {
+      return mayRoute() || name().contains(".");
+    }
+
+    /** False only for those of Kafka's transforms that add none, and for ParseJson. */
+    boolean mayAddHeaders() {
+      return !name()
+          .matches(
+              "Filter|(Regex|Timestamp)Router|DropHeaders|ValueToKey|ParseJson|(?!HeaderFrom)\\w+\\$(Key|Value)");
     }
 
     boolean makesDeadLetters() {

@@ -65,11 +65,11 @@ public abstract class BridgeConfig extends RotatableConfig {
   }
 
   protected static Setting<List<String>> includedHeadersSetting(String doc) {
-    return Setting.list("headers.include", List.of("*")).low("Included headers", doc);
+    return Setting.list(Keys.HEADERS_INCLUDE, List.of("*")).low("Included headers", doc);
   }
 
   protected static Setting<List<String>> excludedHeadersSetting(String doc) {
-    return Setting.list("headers.exclude", List.of()).low("Excluded headers", doc);
+    return Setting.list(Keys.HEADERS_EXCLUDE, List.of()).low("Excluded headers", doc);
   }
 
   /** Begins the section "Messages" with the format. */

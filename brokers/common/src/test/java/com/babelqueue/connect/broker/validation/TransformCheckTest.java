@@ -34,7 +34,8 @@ class TransformCheckTest {
   @Test
   void whatIsNoTransformOfOursIsLeftToConnect() {
     for (String type :
-        List.of("", "Filter", "org.example.Own", "com.babelqueue.connect.transforms.UrnMatches")) {
+        List.of(
+            "", "RegexRouter", "org.example.Own", "com.babelqueue.connect.transforms.UrnMatches")) {
       assertThat(blamed(type, Map.of())).as(type).isEmpty();
     }
   }
@@ -68,6 +69,7 @@ class TransformCheckTest {
     props.put("transforms.f.predicate", "p");
     props.put("predicates.p.type", "ContentMatches");
     props.put("predicates.p.content", "${key}");
+    props.put("predicates.p.invert", "true");
     props.put(setting, value);
     return blamed(new ConnectorSettings(props));
   }

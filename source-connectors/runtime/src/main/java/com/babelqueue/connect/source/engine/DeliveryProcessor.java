@@ -58,6 +58,9 @@ final class DeliveryProcessor {
   /** How many messages are in Kafka, not counting dead letters. */
   long delivered;
 
+  /** How many records the transforms have dropped without a failure. */
+  long filtered;
+
   DeliveryProcessor(
       String name,
       RecordMapper mapper,
@@ -198,6 +201,7 @@ final class DeliveryProcessor {
     if (message.isInKafka()) {
       written(message);
     } else {
+      filtered += message.isRefused() ? 0 : 1;
       deduplication.failed(message);
       dropped(message);
     }

@@ -59,8 +59,8 @@ public final class TaskStalls {
 
   public static TaskReport report(int number, SourceMetrics task) {
     Stall found = task.stall();
-    String text =
-        found.code() == Code.OK && task.limitedByProducer ? TaskReport.LIMITED : found.text();
+    String own = task.reportText(found);
+    String text = own.isEmpty() && task.limitedByProducer ? TaskReport.LIMITED : own;
     return new TaskReport(
         number, found.code(), task.depth(), (long) task.getLatestMessageAgeSeconds(), text);
   }

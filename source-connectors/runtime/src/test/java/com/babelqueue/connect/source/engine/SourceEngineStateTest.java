@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.Intake;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.TestEnvelopes;
@@ -187,6 +188,38 @@ class SourceEngineStateTest {
     walk.acknowledge(walk.poll());
     walk.settleDue();
     assertThat(TaskStalls.report(0, walk.metrics).code()).isEqualTo(TaskReport.Code.OK);
+  }
+
+  @Test
+  void warnsOnceOfTransformsThatDropEverythingAndCallsThatNoStall() throws Exception {
+    EngineWalk walk = EngineWalk.over();
+    try (LogCapture log = LogCapture.of("has passed no message")) {
+      for (int dropped : List.of(19, 181, 1)) {
+        walk.broker.sendMany(dropped);
+        walk.drop(walk.poll());
+        walk.settleDue();
+        assertThat(TaskStalls.report(0, walk.metrics).isWarning()).isEqualTo(dropped != 19);
+      }
+      assertThat(log.lines()).singleElement().asString().contains("WARN", "dropped 200;");
+    }
+    assertThat(TaskStalls.report(0, walk.metrics).text()).contains("dropped 201;");
+    assertThat(walk.metrics.getStall()).isEqualTo("none");
+
+    walk.broker.sendMany(1);
+    walk.acknowledge(walk.poll());
+    walk.settleDue();
+    assertThat(TaskStalls.report(0, walk.metrics).text()).isEmpty();
+  }
+
+  @Test
+  void aRecordThatKafkaHasYetToAcknowledgeHasPassedTheFilter() throws Exception {
+    EngineWalk walk = EngineWalk.over();
+    walk.broker.sendMany(100);
+    walk.drop(walk.poll().subList(1, 100));
+    walk.settleDue();
+
+    assertThat(walk.metrics.getDropped()).isEqualTo(99);
+    assertThat(TaskStalls.report(0, walk.metrics).text()).isEmpty();
   }
 
   @Test

@@ -1,0 +1,49 @@
+package com.babelqueue.connect.broker.metrics;
+
+import com.babelqueue.connect.logging.EscapingLogger;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notices a task whose transforms have dropped many messages and passed none, as a wrong filter
+ * does. That is no stall, since a right filter may drop most messages. Written by the thread that
+ * works for the task, read by any.
+ */
+final class FilterWatch {
+  private static final EscapingLogger LOG = EscapingLogger.of(FilterWatch.class);
+
+  /** Few enough to show in a first trial. */
+  private static final int MANY = 20;
+
+  /** The ticker's value when the drops reached {@link #MANY}. For the writing thread only. */
+  private @Nullable Long manyAt;
+
+  private volatile String warning = "";
+
+  /**
+   * @param oldest the ticker's value when the oldest message in flight came; null without one
+   */
+  void update(long dropped, boolean passedAny, long now, @Nullable Long oldest) {
+    if (passedAny || dropped < MANY) {
+      warning = "";
+      return;
+    }
+    manyAt = Objects.requireNonNullElse(manyAt, now);
+    // Connect reports a drop sooner than Kafka acknowledges an earlier record that has passed.
+    if (oldest == null || oldest - manyAt > 0) {
+      boolean first = warning.isEmpty();
+      warning =
+          "has passed no message since it started, and its transforms have dropped "
+              + dropped
+              + "; unless that is intended, stop the connector and correct its filter";
+      if (first) {
+        LOG.warn("This task {}", warning);
+      }
+    }
+  }
+
+  /** Follows the task's name in a sentence; empty without one. */
+  String warning() {
+    return warning;
+  }
+}

@@ -1,0 +1,165 @@
+package com.babelqueue.connect.broker.rules;
+
+import com.babelqueue.connect.broker.rules.TransformChain.Step;
+import com.babelqueue.connect.config.TopicTemplate;
+import com.babelqueue.connect.config.WildcardPattern;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+
+/**
+ * Finds the filters whose settings alone decide what they do with every record. One that drops all
+ * is refused, since a source acknowledges what it drops. One that drops none gets a warning.
+ * Stateless.
+ */
+final class FilterRules {
+  private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*)}");
+
+  private FilterRules() {}
+
+  static List<Finding> of(ConnectorSettings settings) {
+    List<Finding> found = new ArrayList<>();
+    List<Step> steps = settings.transforms().steps();
+    for (int i = 0; i < steps.size(); i++) {
+      Step step = steps.get(i);
+      if (step.name().equals("Filter") && step.isKnown() && step.predicate().isKnown()) {
+        of(step, steps.subList(0, i)).ifPresent(found::add);
+      }
+    }
+    return found;
+  }
+
+  private static Optional<Finding> of(Step filter, List<Step> before) {
+    String alias = filter.get("predicate", "");
+    if (alias.isEmpty()) {
+      return Optional.of(
+          Finding.refusal(
+              filter.prefix() + "predicate",
+              "A Filter without a predicate would drop every message",
+              "set " + filter.prefix() + "predicate to one of the names in predicates"));
+    }
+    Step predicate = filter.predicate();
+    boolean negated = filter.is("negate", "", "true");
+    RecordParts parts = new RecordParts(filter.settings(), before);
+    return switch (predicate.name().replace("predicates.", "")) {
+      case "ContentMatches" ->
+          negated
+              ? Optional.of(
+                  Finding.refusal(
+                      filter.prefix() + "negate",
+                      "A Filter that negates ContentMatches would drop dead letters too",
+                      "remove %snegate, and set predicates.%s.invert=true to keep only the records that match"
+                          .formatted(filter.prefix(), alias)))
+              : ofContent(alias, predicate, parts);
+      case "HasHeaderKey" ->
+          parts.whyNoHeader(predicate.get("name", "")).map(why -> drops(negated, alias, why));
+      case "TopicNameMatches" -> ofTopics(filter, before);
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<Finding> ofContent(String alias, Step predicate, RecordParts parts) {
+    String content = predicate.get("content", "");
+    List<String> values = ConnectorSettings.entries(predicate.get("values", ""));
+    boolean inverted = predicate.is("invert", "", "true");
+    boolean missingMatches = predicate.is("missing", "", "match");
+    boolean missingFails = predicate.is("missing", "", "fail");
+    Optional<Finding> absent =
+        VARIABLE
+            .matcher(content)
+            .results()
+            .flatMap(variable -> parts.whyNoValue(variable.group(1)).stream())
+            .findFirst();
+    if (absent.isPresent()) {
+      return absent.map(
+          why ->
+              missingFails
+                  ? outcome("fail on every message", alias, why)
+                  : drops(missingMatches != inverted, alias, why));
+    }
+    // A record that lacks the value may still get the other outcome.
+    String setting = predicate.prefix() + "values";
+    if (values.contains("*") && (missingMatches || missingFails)) {
+      return Optional.of(
+              Finding.warning(
+                  setting, "has the value *, which matches everything", "list the wanted values"))
+          .filter(why -> missingMatches || !inverted)
+          .map(why -> drops(!inverted, alias, why));
+    }
+    String shape = VARIABLE.matcher(content).replaceAll("*");
+    if (values.isEmpty()
+        || shape.equals(content)
+        || missingMatches
+        || values.stream().anyMatch(value -> overlap(shape, value))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        drops(
+            inverted,
+            alias,
+            Finding.warning(
+                setting,
+                "has text around the variables of its content that none of its values has",
+                "write that text in the values too, or remove it from "
+                    + predicate.prefix()
+                    + "content")));
+  }
+
+  /** Whether some text matches both wildcard patterns, of which the first has a star. */
+  private static boolean overlap(String shape, String value) {
+    if (!value.contains("*")) {
+      return new WildcardPattern(shape).matches(value);
+    }
+    String start = shape.substring(0, shape.indexOf('*'));
+    String end = shape.substring(shape.lastIndexOf('*') + 1);
+    String valueStart = value.substring(0, value.indexOf('*'));
+    String valueEnd = value.substring(value.lastIndexOf('*') + 1);
+    return (start.startsWith(valueStart) || valueStart.startsWith(start))
+        && (end.endsWith(valueEnd) || valueEnd.endsWith(end));
+  }
+
+  /** Says nothing of one that drops no topic of the settings, since it may be for dead letters. */
+  private static Optional<Finding> ofTopics(Step filter, List<Step> before) {
+    ConnectorSettings settings = filter.settings();
+    List<String> topics = settings.list(settings.isSource() ? Keys.KAFKA_TOPIC : Keys.TOPICS);
+    String pattern = filter.predicate().get("pattern", "");
+    boolean negated = filter.is("negate", "", "true");
+    try {
+      if (topics.isEmpty()
+          || pattern.isEmpty()
+          || before.stream().anyMatch(Step::mayChangeTopic)
+          || !topics.stream()
+              .allMatch(
+                  topic -> TopicTemplate.isLegal(topic) && topic.matches(pattern) != negated)) {
+        return Optional.empty();
+      }
+    } catch (PatternSyntaxException e) {
+      // Connect reports that.
+      return Optional.empty();
+    }
+    Finding why =
+        Finding.warning(
+            filter.predicate().prefix() + "pattern",
+            (negated ? "matches none" : "matches all") + " of the connector's topics",
+            "correct the pattern, or " + filter.prefix() + "negate");
+    // Keeping only the dead letters may be intended.
+    boolean deadLetters = settings.isSource() || before.stream().anyMatch(Step::makesDeadLetters);
+    return Optional.of(drops(true, filter.get("predicate", ""), why).warningIf(deadLetters));
+  }
+
+  private static Finding drops(boolean all, String predicate, Finding why) {
+    return outcome(all ? "drop every message" : "drop no message", predicate, why).warningIf(!all);
+  }
+
+  /**
+   * @param why its cause follows the predicate's name in a sentence
+   */
+  private static Finding outcome(String effect, String predicate, Finding why) {
+    return Finding.refusal(
+        why.setting(),
+        "The predicate %s %s, so its Filter would %s".formatted(predicate, why.cause(), effect),
+        why.remedy());
+  }
+}

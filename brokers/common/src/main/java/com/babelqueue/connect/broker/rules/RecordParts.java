@@ -1,0 +1,142 @@
+package com.babelqueue.connect.broker.rules;
+
+import com.babelqueue.connect.broker.HeaderFilter;
+import com.babelqueue.connect.broker.message.CarrierHeaders;
+import com.babelqueue.connect.broker.message.HeaderRenames;
+import com.babelqueue.connect.broker.message.MessageFormat;
+import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.MetadataHeaders;
+import com.babelqueue.connect.broker.rules.TransformChain.Step;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.config.ConfigException;
+
+/**
+ * Says which key, headers and properties no record can have when it reaches a transform, and which
+ * setting is the reason. A finding's cause follows a predicate's name in a sentence. Immutable.
+ *
+ * @param before the transforms that the record has passed
+ */
+record RecordParts(ConnectorSettings settings, List<Step> before) {
+  private static final String HEADER = "header.";
+
+  /** For a variable of {@code ContentMatches}; empty if some record may have a value. */
+  Optional<Finding> whyNoValue(String variable) {
+    if (variable.startsWith(HEADER)) {
+      return whyNoHeader(variable.substring(HEADER.length()));
+    }
+    if (variable.startsWith(MessageProperty.VARIABLE)) {
+      // The predicate also finds an envelope's id, type and correlation id in the body.
+      return Optional.ofNullable(
+              MessageProperty.withKey(variable.substring(MessageProperty.VARIABLE.length())))
+          .filter(
+              property ->
+                  !Set.of(MessageProperty.ID, MessageProperty.TYPE, MessageProperty.CORRELATION_ID)
+                      .contains(property))
+          .flatMap(property -> whyNoHeader(property.header()));
+    }
+    boolean keyless =
+        settings.isSource() && !settings.hasKey() && before.stream().allMatch(Step::keepsKey);
+    return keyless && variable.matches("key(\\..*)?")
+        ? Optional.of(
+            Finding.warning(
+                Keys.KAFKA_KEY, "compares the key, but records have none", "set kafka.key"))
+        : Optional.empty();
+  }
+
+  Optional<Finding> whyNoHeader(String name) {
+    for (int i = before.size() - 1; i >= 0; i--) {
+      Step step = before.get(i);
+      if (step.alwaysRuns("DropHeaders")
+          && settings.list(step.prefix() + "headers").contains(name)) {
+        return absent(
+            step.prefix() + "headers",
+            name,
+            "an earlier DropHeaders removes",
+            "put the Filter before it");
+      }
+      if (step.mayAddHeaders()) {
+        return Optional.empty();
+      }
+    }
+    boolean unknown =
+        settings.asMap().keySet().stream()
+            .filter(key -> key.startsWith("headers."))
+            .anyMatch(settings::isUnknown);
+    // The source writes its own headers whatever the settings say. A sink's settings apply later.
+    return !settings.isSource() || unknown || name.isEmpty() || name.startsWith("bq-")
+        ? Optional.empty()
+        : ofSource(name);
+  }
+
+  private Optional<Finding> ofSource(String name) {
+    List<String> origins;
+    try {
+      origins = new HeaderRenames(settings.list(HeaderRenames.SETTING.key())).originsOf(name);
+    } catch (ConfigException e) {
+      // Validation reports that.
+      return Optional.empty();
+    }
+    if (origins.isEmpty()) {
+      return absent(
+          HeaderRenames.SETTING.key(), name, "headers.rename renames", "use the new name");
+    }
+    List<Optional<Finding>> reasons =
+        origins.stream().map(origin -> whyLeftOut(origin, name)).toList();
+    return reasons.stream().allMatch(Optional::isPresent) ? reasons.get(0) : Optional.empty();
+  }
+
+  /**
+   * @param origin the header's name before {@code headers.rename}
+   */
+  private Optional<Finding> whyLeftOut(String origin, String name) {
+    if (!new HeaderFilter(List.of("*"), settings.list(Keys.HEADERS_EXCLUDE)).carries(origin)) {
+      return absent(
+          Keys.HEADERS_EXCLUDE,
+          name,
+          "headers.exclude removes",
+          "keep it there, and remove it with DropHeaders behind the Filter");
+    }
+    if (MetadataHeaders.isOf(settings.broker().prefix(), origin)) {
+      if (origin.startsWith("sns.") && settings.is("sqs.unwrap.sns", "false")) {
+        return absent(
+            "sqs.unwrap.sns",
+            name,
+            "only an unwrapped notification has",
+            "set sqs.unwrap.sns=true and headers.metadata=true");
+      }
+      return settings.is(Keys.HEADERS_METADATA, "true")
+          ? Optional.empty()
+          : absent(
+              Keys.HEADERS_METADATA,
+              name,
+              "records have only with the broker's metadata",
+              "set headers.metadata=true");
+    }
+    String format = MessageFormat.SETTING.key();
+    if (MessageProperty.withHeader(origin) != null
+        && (!settings.has(format) || settings.is(format, "babelqueue"))) {
+      return absent(
+          format, name, "message.format=babelqueue does not write", "set message.format=auto");
+    }
+    boolean listed =
+        !settings.has(Keys.HEADERS_INCLUDE)
+            || new HeaderFilter(settings.list(Keys.HEADERS_INCLUDE), List.of()).carries(origin);
+    return listed
+            || CarrierHeaders.isCarrier(origin)
+            || !CarrierHeaders.unescape(origin).equals(origin)
+        ? Optional.empty()
+        : absent(
+            Keys.HEADERS_INCLUDE,
+            name,
+            "headers.include leaves out",
+            "add " + origin + " to headers.include");
+  }
+
+  private static Optional<Finding> absent(
+      String setting, String header, String why, String remedy) {
+    return Optional.of(
+        Finding.warning(setting, "reads the header " + header + ", which " + why, remedy));
+  }
+}
