@@ -43,7 +43,8 @@ public final class NameTemplate {
       if (close < 0) {
         throw new ConfigException(setting, text, "a variable is not closed with }");
       }
-      String variable = text.substring(open + 2, close);
+      // A path that begins with a position needs no dot: body[0].id is body.[0].id.
+      String variable = text.substring(open + 2, close).replaceFirst("^(body|key)\\[", "$1.[");
       if (variables.stream().noneMatch(known -> names(known, variable))) {
         throw new ConfigException(setting, text, "knows only the variables " + sorted(variables));
       }

@@ -24,6 +24,11 @@ public final class JsonScalars {
    * @return null when the bytes are no JSON, or there is no string, number or boolean
    */
   public static @Nullable String at(byte[] json, List<String> path) {
+    return at(json, MemberPath.ofNames(path));
+  }
+
+  /** The same for a path as users write it. */
+  public static @Nullable String at(byte[] json, MemberPath path) {
     JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
     if (json.length > 2
         && json[0] == (byte) 0xef
@@ -50,10 +55,15 @@ public final class JsonScalars {
    *     steps and the text is neither an object nor an array; the message completes "The body"
    */
   public static @Nullable Object valueAt(byte[] json, List<String> path) {
+    return valueAt(json, MemberPath.ofNames(path));
+  }
+
+  /** The same for a path as users write it. */
+  public static @Nullable Object valueAt(byte[] json, MemberPath path) {
     JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
     try {
       JsonType type = reader.readValue();
-      if (!path.isEmpty() && type != JsonType.OBJECT && type != JsonType.ARRAY) {
+      if (!path.mayEnd() && type != JsonType.OBJECT && type != JsonType.ARRAY) {
         throw new IllegalArgumentException("is not a JSON object or array");
       }
       Object found = walk(reader, path, JsonScalars::numberOrText);
@@ -80,10 +90,20 @@ public final class JsonScalars {
    *     null, when there is no such value, or when the bytes are not one JSON text in UTF-8
    */
   public static @Nullable Object child(byte[] json, String step) {
+    return child(json, step, at -> textOrFragment(json, at));
+  }
+
+  /** Whether there is such a member or item as {@link #child} reads, even one that is null. */
+  public static boolean has(byte[] json, String step) {
+    return child(json, step, JsonReader::type) != null;
+  }
+
+  private static @Nullable Object child(
+      byte[] json, String step, Function<JsonReader, @Nullable Object> read) {
     JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
     try {
       reader.readValue();
-      Object found = walk(reader, List.of(step), at -> textOrFragment(json, at));
+      Object found = walk(reader, MemberPath.ofNames(List.of(step)), read);
       reader.finish();
       return found != null && Utf8.isValid(json) ? found : null;
     } catch (BrokenJson e) {
@@ -93,23 +113,26 @@ public final class JsonScalars {
 
   /** Reads the value that the reader has begun to its end, and what the path names in it. */
   private static <T> @Nullable T walk(
-      JsonReader reader, List<String> path, Function<JsonReader, @Nullable T> read)
+      JsonReader reader, MemberPath path, Function<JsonReader, @Nullable T> read)
       throws BrokenJson {
-    if (path.isEmpty()) {
-      reader.finishValue();
-      return read.apply(reader);
-    }
+    List<MemberPath.Choice> choices = path.choices();
     boolean object = reader.type() == JsonType.OBJECT;
-    if (!object && reader.type() != JsonType.ARRAY) {
-      return null;
+    if (choices.isEmpty() || (!object && reader.type() != JsonType.ARRAY)) {
+      reader.finishValue();
+      return path.mayEnd() ? read.apply(reader) : null;
     }
     T found = null;
+    int best = choices.size() - 1;
     for (int i = 0; object ? reader.nextMember() : reader.nextItem(); i++) {
       String step = object ? reader.name() : Integer.toString(i);
-
+      int choice = 0;
+      while (choice <= best && !choices.get(choice).name().equals(step)) {
+        choice++;
+      }
       reader.readValue();
-      if (step.equals(path.get(0))) {
-        found = walk(reader, path.subList(1, path.size()), read);
+      if (choice <= best) {
+        best = choice;
+        found = walk(reader, choices.get(choice).rest(), read);
       } else {
         reader.finishValue();
       }

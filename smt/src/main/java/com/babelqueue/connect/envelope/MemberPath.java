@@ -2,38 +2,152 @@ package com.babelqueue.connect.envelope;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * The syntax of paths in keys, templates and transforms: names of members and positions in arrays,
- * separated by dots. A name with a dot in it stands in backticks, as in Kafka's own transforms.
- * Stateless; for any thread.
+ * A path in keys, templates and transforms: names of members and positions in arrays, separated by
+ * dots. A name with a dot in it stands in backticks, as in Kafka's own transforms. As in JSONPath,
+ * a position may stand in brackets, and {@code $} at the beginning is the whole value.
+ *
+ * <p>A member may itself be named {@code a[0]} or {@code $}, so only a value can tell what a path
+ * means. A reader takes the first of the {@link #choices} that the value has, even if that member
+ * is null, and goes on with the rest of that choice. Immutable; for any thread.
  */
 public final class MemberPath {
 
-  private MemberPath() {}
+  /**
+   * One way to read the beginning of a path.
+   *
+   * @param name of a member, or a position counted from 0
+   * @param rest the path within that member or item
+   */
+  public record Choice(String name, MemberPath rest) {}
 
-  /** The steps of a path, from the outside in. */
-  public static List<String> steps(String path) {
-    List<String> steps = new ArrayList<>();
-    for (int from = 0; from <= path.length(); ) {
-      int quoted = quotedEnd(path, from);
-      int dot = path.indexOf('.', from);
-      int end = quoted >= 0 ? quoted : dot < 0 ? path.length() : dot;
-      steps.add(quoted >= 0 ? path.substring(from + 1, end - 1) : path.substring(from, end));
-      from = end + 1;
-    }
-    return List.copyOf(steps);
+  /** What stands between two dots, without its backticks. */
+  private record Step(String text, int quotedLength) {}
+
+  private static final int UNQUOTED = -1;
+  private static final String ROOT = "$";
+  private static final MemberPath END = new MemberPath(List.of(), true);
+  private static final Pattern QUOTED =
+      Pattern.compile("`(.*?)`((?:\\[\\d++])*+)(?=\\.|\\z)", Pattern.DOTALL);
+
+  private final List<Choice> choices;
+  private final boolean mayEnd;
+
+  private MemberPath(List<Choice> choices, boolean mayEnd) {
+    this.choices = choices;
+    this.mayEnd = mayEnd;
   }
 
-  /** Where a step in backticks ends; -1 for any other step. */
-  private static int quotedEnd(String path, int from) {
-    if (!path.startsWith("`", from)) {
+  /** Reads a path. Any text is one. */
+  public static MemberPath of(String path) {
+    return parse(path, false);
+  }
+
+  /** As {@link #of}, but the last name may hold dots without backticks, which is tried first. */
+  public static MemberPath withDottedEnd(String path) {
+    return parse(path, true);
+  }
+
+  /** The path of exactly these names and positions; without any, that of the whole value. */
+  public static MemberPath ofNames(List<String> names) {
+    MemberPath path = END;
+    for (int i = names.size() - 1; i >= 0; i--) {
+      path = path.within(names.get(i));
+    }
+    return path;
+  }
+
+  /** What stands between the dots of a path, from the outside in, without backticks. */
+  public static List<String> steps(String path) {
+    return split(path).stream().map(Step::text).toList();
+  }
+
+  /** This path, inside the member of that name. */
+  public MemberPath within(String name) {
+    return new MemberPath(List.of(new Choice(name, this)), false);
+  }
+
+  /** The members or items that the path may lead into, the most literal one first. */
+  public List<Choice> choices() {
+    return choices;
+  }
+
+  /** Whether the path names the value itself, if that has none of the {@link #choices}. */
+  public boolean mayEnd() {
+    return mayEnd;
+  }
+
+  private static List<Step> split(String path) {
+    List<Step> steps = new ArrayList<>();
+    for (int from = 0; from <= path.length(); ) {
+      Matcher quoted =
+          path.startsWith("`", from) ? QUOTED.matcher(path).region(from, path.length()) : null;
+      if (quoted != null && quoted.lookingAt()) {
+        steps.add(new Step(quoted.group(1) + quoted.group(2), quoted.group(1).length()));
+        from = quoted.end() + 1;
+      } else {
+        int dot = path.indexOf('.', from);
+        int end = dot < 0 ? path.length() : dot;
+        steps.add(new Step(path.substring(from, end), UNQUOTED));
+        from = end + 1;
+      }
+    }
+    return steps;
+  }
+
+  private static MemberPath parse(String text, boolean dottedEnd) {
+    List<Step> steps = split(text);
+    MemberPath path = END;
+    String end = "";
+    for (int i = steps.size() - 1; i >= 0; i--) {
+      Step step = steps.get(i);
+      List<Choice> choices = new ArrayList<>(1);
+      if (dottedEnd) {
+        boolean last = i == steps.size() - 1;
+        end = last ? step.text() : step.text() + "." + end;
+        if (!last) {
+          choices.add(new Choice(end, END));
+        }
+      }
+      path = prepend(step, i == 0, choices, path);
+    }
+    return path;
+  }
+
+  /** Takes one pair of brackets after the other off the name, so that the longest name is first. */
+  private static MemberPath prepend(
+      Step step, boolean first, List<Choice> choices, MemberPath after) {
+    String name = step.text();
+    MemberPath rest = after;
+    for (int open = bracket(name); open >= Math.max(0, step.quotedLength()); open = bracket(name)) {
+      if (step.quotedLength() == UNQUOTED) {
+        choices.add(new Choice(name, rest));
+      }
+      rest = rest.within(name.substring(open + 1, name.length() - 1));
+      name = name.substring(0, open);
+    }
+    boolean unquoted = step.quotedLength() == UNQUOTED;
+    boolean onlyBrackets = unquoted && name.isEmpty() && !step.text().isEmpty();
+    boolean root = unquoted && first && name.equals(ROOT);
+    if (!onlyBrackets) {
+      choices.add(new Choice(name, rest));
+    }
+    if (onlyBrackets || root) {
+      choices.addAll(rest.choices);
+    }
+    return new MemberPath(List.copyOf(choices), root && rest.mayEnd);
+  }
+
+  /** Where the position in brackets begins that ends a name; -1 if the name ends otherwise. */
+  private static int bracket(String name) {
+    int open = name.endsWith("]") ? name.lastIndexOf('[') : -1;
+    if (open < 0) {
       return -1;
     }
-    int close = path.indexOf("`.", from + 1);
-    if (close >= 0) {
-      return close + 1;
-    }
-    return path.endsWith("`") && path.length() > from + 1 ? path.length() : -1;
+    String digits = name.substring(open + 1, name.length() - 1);
+    return !digits.isEmpty() && digits.chars().allMatch(c -> c >= '0' && c <= '9') ? open : -1;
   }
 }

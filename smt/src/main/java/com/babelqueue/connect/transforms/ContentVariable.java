@@ -72,7 +72,7 @@ final class ContentVariable {
   private final String variable;
   private final String family;
   private final String name;
-  private final List<String> path;
+  private final MemberPath path;
 
   /**
    * @param variable one of {@link #NAMES}, such as {@code body.customer.id}
@@ -82,7 +82,7 @@ final class ContentVariable {
     this.variable = variable;
     this.family = parts[0];
     this.name = parts.length > 1 ? parts[1] : "";
-    this.path = MemberPath.steps(name);
+    this.path = MemberPath.of(name);
   }
 
   boolean readsBody() {
@@ -167,37 +167,52 @@ final class ContentVariable {
   }
 
   private static @Nullable Object inData(
-      @Nullable Schema schema, @Nullable Object value, List<String> path) {
-    if (path.isEmpty()) {
-      return scalar(PlainData.of(schema, value));
+      @Nullable Schema schema, @Nullable Object value, MemberPath path) {
+    if (value instanceof Struct struct && !path.choices().isEmpty()) {
+      return inStruct(struct, path);
     }
-    String step = path.get(0);
-    List<String> rest = path.subList(1, path.size());
-    if (value instanceof Struct struct && !isUnion(struct.schema())) {
-      Field field = struct.schema().field(step);
-      if (field != null) {
-        return inData(field.schema(), StructuredEnvelope.valueOf(struct, field), rest);
+    for (MemberPath.Choice choice : path.choices()) {
+      String step = choice.name();
+      if (value instanceof List<?> items
+          && POSITION.matcher(step).matches()
+          && Integer.parseInt(step) < items.size()) {
+        return inData(elementOf(schema), items.get(Integer.parseInt(step)), choice.rest());
       }
-    }
-    if (value instanceof List<?> items) {
-      int index = POSITION.matcher(step).matches() ? Integer.parseInt(step) : items.size();
-      return index < items.size() ? inData(elementOf(schema), items.get(index), rest) : null;
-    }
-    if (value instanceof Map<?, ?> map) {
-      // Keys need not be text.
-      for (Map.Entry<?, ?> entry : map.entrySet()) {
-        if (step.equals(String.valueOf(entry.getKey()))) {
-          return inData(elementOf(schema), entry.getValue(), rest);
+      if (value instanceof Map<?, ?> map) {
+        // Keys need not be text.
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+          if (step.equals(String.valueOf(entry.getKey()))) {
+            return inData(elementOf(schema), entry.getValue(), choice.rest());
+          }
         }
       }
+    }
+    if (value instanceof List || value instanceof Map) {
       return null;
     }
-    // The plain form resolves unions, JSON text, and the members that ParseJson renamed.
     Object plain = PlainData.of(schema, value);
     if (plain instanceof Fragment fragment) {
-      return fragment.isStructured() ? JsonScalars.valueAt(fragment.json(), path) : null;
+      return fragment.isStructured() || path.mayEnd()
+          ? JsonScalars.valueAt(fragment.json(), path)
+          : null;
     }
-    return value instanceof Struct ? inData(null, plain, path) : null;
+    return path.mayEnd() ? scalar(plain) : null;
+  }
+
+  /** The plain form resolves unions, and the members that ParseJson renamed. */
+  private static @Nullable Object inStruct(Struct struct, MemberPath path) {
+    Object plain = null;
+    for (MemberPath.Choice choice : path.choices()) {
+      Field field = isUnion(struct.schema()) ? null : struct.schema().field(choice.name());
+      if (field != null) {
+        return inData(field.schema(), StructuredEnvelope.valueOf(struct, field), choice.rest());
+      }
+      plain = plain == null ? PlainData.of(struct.schema(), struct) : plain;
+      if (plain instanceof Map<?, ?> members && members.containsKey(choice.name())) {
+        break;
+      }
+    }
+    return inData(null, plain, path);
   }
 
   private static boolean isUnion(Schema struct) {
@@ -209,9 +224,6 @@ final class ContentVariable {
   }
 
   private static @Nullable Object scalar(@Nullable Object plain) {
-    if (plain instanceof Fragment fragment) {
-      return JsonScalars.valueAt(fragment.json(), List.of());
-    }
     byte[] bytes = bytes(plain);
     if (bytes != null) {
       return Base64.getEncoder().encodeToString(bytes);

@@ -7,6 +7,7 @@ import com.babelqueue.connect.envelope.PayloadText.Fragment;
 import com.babelqueue.connect.envelope.StructuredEnvelope;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.connector.ConnectRecord;
@@ -62,16 +63,35 @@ final class RecordView {
   private static @Nullable SchemaAndValue member(
       @Nullable Schema schema, @Nullable Object value, String path) {
     SchemaAndValue at = present(schema, value);
-    List<String> steps = path.isEmpty() ? List.of() : MemberPath.steps(path);
-    for (int i = 0; at != null && i < steps.size(); i++) {
-      // The last name may hold dots without backticks, so the whole rest is tried first.
-      SchemaAndValue whole = child(at, String.join(".", steps.subList(i, steps.size())));
-      if (whole != null || i == steps.size() - 1) {
-        return whole;
+    return at == null || path.isEmpty() ? at : member(at, MemberPath.withDottedEnd(path));
+  }
+
+  private static @Nullable SchemaAndValue member(SchemaAndValue at, MemberPath path) {
+    for (Iterator<MemberPath.Choice> choices = path.choices().iterator(); choices.hasNext(); ) {
+      MemberPath.Choice choice = choices.next();
+      SchemaAndValue child = child(at, choice.name());
+      if (child != null) {
+        return member(child, choice.rest());
       }
-      at = child(at, steps.get(i));
+      // A null under a name with dots does not hide the path of the same spelling.
+      if ((choices.hasNext() || path.mayEnd())
+          && !choice.name().contains(".")
+          && has(at.value(), choice.name())) {
+        return null;
+      }
     }
-    return at;
+    return path.mayEnd() ? at : null;
+  }
+
+  private static boolean has(Object parent, String name) {
+    if (parent instanceof Map<?, ?> map) {
+      return map.containsKey(name);
+    }
+    if (parent instanceof Struct struct) {
+      return struct.schema().field(name) != null;
+    }
+    byte[] json = json(parent);
+    return json != null && JsonScalars.has(json, name);
   }
 
   private static @Nullable SchemaAndValue child(SchemaAndValue parent, String name) {

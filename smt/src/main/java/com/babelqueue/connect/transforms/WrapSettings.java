@@ -22,7 +22,7 @@ final class WrapSettings {
   private static final Set<String> TRACE_WORDS = Set.of(TRACEPARENT);
   private static final Set<String> DATA_WORDS = Set.of(VALUE);
   private static final String SOURCES =
-      " Each is header:name, field:path (of the value; names separated by dots), key or key:path; the"
+      " Each is header:name, field:path (of the value; such as order.lines[0].id), key or key:path; the"
           + " first that gives a text counts.";
 
   private enum Envelopes {

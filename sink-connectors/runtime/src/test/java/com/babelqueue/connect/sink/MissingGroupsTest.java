@@ -22,6 +22,7 @@ class MissingGroupsTest {
           """
           ${key.id}          | {"schema":{},"payload":{"id":"s3cret"}} | {} | set key.converter=org.apache.kafka.connect.json.JsonConverter
           ${body.id}         | 7 | {"schema":{},"payload":{"id":"s3cret"}}  | set value.converter=org.apache.kafka.connect.json.JsonConverter
+          ${body.$.id}       | 7 | {"schema":{},"payload":{"id":"s3cret"}}  | set value.converter=org.apache.kafka.connect.json.JsonConverter
           ${body.after.id}   | 7 | {"before":{"id":"s3cret"},"after":null}  | such as ${key.id}
           ${topic}.${key.id} | s3cret | {} | no value for ${key.id}
           ${key}             | ''     | {} | every record has such a key
@@ -41,6 +42,13 @@ class MissingGroupsTest {
   @Test
   void aTemplateWithAValueCausesNoWarning() {
     assertThat(warnings("${key.id}", "{\"id\":7}", "{}", "7")).isEmpty();
+  }
+
+  @Test
+  void aPathMayHaveBracketsAndBeginWithADollarSign() {
+    String template = "${key.$.ids[1]}-${body[0].id}";
+
+    assertThat(warnings(template, "{\"ids\":[6,7]}", "[{\"id\":8}]", "7-8")).isEmpty();
   }
 
   private static List<String> warnings(String template, String key, String value, String group) {

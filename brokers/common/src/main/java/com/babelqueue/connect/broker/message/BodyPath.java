@@ -7,21 +7,33 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where a value is in a JSON body, written {@code body.customer.id} in keys and templates.
- *
- * @param steps names of members, and positions in arrays counted from 0
+ * Immutable; for any thread.
  */
-public record BodyPath(List<String> steps) {
+public final class BodyPath {
 
   /** Begins a path. */
   public static final String VARIABLE = "body.";
 
+  private final String text;
+  private final MemberPath path;
+
+  private BodyPath(String text) {
+    this.text = text;
+    this.path = MemberPath.of(text);
+  }
+
   /** Reads a path that begins with {@link #VARIABLE}. */
   public static BodyPath of(String path) {
-    return new BodyPath(MemberPath.steps(path.substring(VARIABLE.length())));
+    return new BodyPath(path.substring(VARIABLE.length()));
+  }
+
+  /** What stands between the dots of the path. */
+  public List<String> steps() {
+    return MemberPath.steps(text);
   }
 
   /** Null when the body is no JSON, or has no string, number or boolean there. */
   public @Nullable String textIn(byte[] body) {
-    return JsonScalars.at(body, steps);
+    return JsonScalars.at(body, path);
   }
 }

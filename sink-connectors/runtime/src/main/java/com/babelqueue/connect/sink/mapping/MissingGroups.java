@@ -40,7 +40,8 @@ final class MissingGroups {
   private static String remedy(String variable, UnaryOperator<String> variables) {
     boolean inKey = variable.startsWith(TemplateVariables.IN_KEY);
     boolean inBody = variable.startsWith(BodyPath.VARIABLE);
-    if ((inKey || inBody) && variables.apply(variable.replaceFirst("\\.", ".payload.")) != null) {
+    if ((inKey || inBody)
+        && variables.apply(variable.replaceFirst("\\.(\\$\\.)?", ".payload.")) != null) {
       String converter = inKey ? "key.converter" : "value.converter";
       return "The field is inside 'payload', as in JSON with a schema: set "
           + converter
@@ -48,7 +49,7 @@ final class MissingGroups {
           + converter
           + ".schemas.enable=true";
     }
-    if (variable.matches("body\\.(payload\\.)?(after|before)\\..*")) {
+    if (variable.matches("body\\.(\\$\\.)?(payload\\.)?(after|before)\\..*")) {
       return "A change event has no 'after' for a delete, and no 'before' for an insert:"
           + " use a field of the key, such as ${key.id}";
     }

@@ -35,6 +35,6 @@ public final class RecordKey {
   /** Null when the key is no JSON, or has no string, number or boolean there. */
   static @Nullable String textAt(SinkRecord record, String path) {
     byte[] json = bytes(record);
-    return json == null ? null : JsonScalars.at(json, MemberPath.steps(path));
+    return json == null ? null : JsonScalars.at(json, MemberPath.of(path));
   }
 }

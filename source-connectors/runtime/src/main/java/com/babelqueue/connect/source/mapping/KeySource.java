@@ -4,9 +4,9 @@ import com.babelqueue.connect.broker.message.BodyPath;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.envelope.Envelope;
+import com.babelqueue.connect.envelope.JsonScalars;
 import com.babelqueue.connect.envelope.MemberPath;
 import com.babelqueue.connect.envelope.PayloadReader;
-import java.util.List;
 import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
@@ -67,13 +67,16 @@ public final class KeySource {
       }
       return new KeySource(false, message -> message.property(property));
     }
-    List<String> steps = MemberPath.steps(text);
-    if ((text.startsWith(BodyPath.VARIABLE) || text.startsWith(DATA_PREFIX))
-        && !steps.contains("")) {
-      BodyPath path = new BodyPath(steps.subList(1, steps.size()));
-      return text.startsWith(DATA_PREFIX)
-          ? new KeySource(true, message -> inData(message, new BodyPath(steps), path))
-          : new KeySource(false, message -> path.textIn(message.delivery().body()));
+    // A path that begins with a position needs no dot: body[0].id is body.[0].id.
+    String dotted = text.replaceFirst("^(body|data)\\[", "$1.[");
+    boolean wellFormed = !MemberPath.steps(dotted).contains("");
+    if (wellFormed && dotted.startsWith(BodyPath.VARIABLE)) {
+      BodyPath path = BodyPath.of(dotted);
+      return new KeySource(false, message -> path.textIn(message.delivery().body()));
+    }
+    if (wellFormed && dotted.startsWith(DATA_PREFIX)) {
+      MemberPath path = MemberPath.of(dotted.substring(DATA_PREFIX.length()));
+      return new KeySource(true, message -> inData(message, path));
     }
     return switch (text) {
       case NONE -> new KeySource(false, message -> null);
@@ -125,14 +128,13 @@ public final class KeySource {
   }
 
   /** Without an envelope the payload is the member {@code data}, or else the body itself. */
-  private static @Nullable String inData(
-      InboundMessage message, BodyPath whole, BodyPath inPayload) {
+  private static @Nullable String inData(InboundMessage message, MemberPath path) {
     Envelope envelope = message.envelope();
     if (envelope != null) {
-      return PayloadReader.text(envelope, inPayload.steps());
+      return JsonScalars.at(PayloadReader.bytes(envelope), path);
     }
-    String found = whole.textIn(message.delivery().body());
-    return found == null ? inPayload.textIn(message.delivery().body()) : found;
+    String found = JsonScalars.at(message.delivery().body(), path.within("data"));
+    return found == null ? JsonScalars.at(message.delivery().body(), path) : found;
   }
 
   /** Checks the setting. */

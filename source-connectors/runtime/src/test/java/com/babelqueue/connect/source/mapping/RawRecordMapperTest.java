@@ -311,7 +311,36 @@ class RawRecordMapperTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"data.lines.0.sku,a", "data.`a.b`.c,1", "data.a.b.c,2", "body.data.`a.b`.c,1"})
+  @CsvSource({"body[0].id,a", "body.$[0].id,a", "body.[0].ids[1],c"})
+  void keyAndTopicFindAPositionInBrackets(String path, String value) {
+    RecordMapper mapper =
+        mapper(
+            "message.format",
+            "raw",
+            "kafka.key",
+            path,
+            "kafka.topic",
+            "t.${" + path + "}",
+            "kafka.topic.allowed",
+            "t.*");
+
+    SourceRecord record =
+        produced(mapper.map(delivery("[{\"id\":\"a\",\"ids\":[\"b\",\"c\"]}]").build()));
+
+    assertThat(record.key()).isEqualTo(value);
+    assertThat(record.topic()).isEqualTo("t." + value);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "data.lines.0.sku,a",
+    "data.`a.b`.c,1",
+    "data.a.b.c,2",
+    "body.data.`a.b`.c,1",
+    "data.lines[0].sku,a",
+    "data.$.a.b.c,2",
+    "body.$.data.lines[0].sku,a"
+  })
   void aPathFindsTheSameInAnEnvelopeAsInAnyBody(String path, String key) {
     String body =
         TestEnvelopes.numbered(1)
