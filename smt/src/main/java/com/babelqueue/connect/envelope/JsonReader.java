@@ -48,6 +48,14 @@ final class JsonReader extends JsonCursor {
     return type;
   }
 
+  /** Another reader that has just begun the value that this one began last. */
+  JsonReader again() throws BrokenJson {
+    JsonReader reader = new JsonReader(json, maxDepth);
+    reader.at = valueStart;
+    reader.readValue();
+    return reader;
+  }
+
   /** Goes to the value of the object's next member; false when the object ended instead. */
   boolean nextMember() throws BrokenJson {
     if (!next('}')) {

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -61,7 +61,7 @@ public final class PayloadReader {
   private static final Pattern PLAIN_NAME = Pattern.compile("[\\p{L}_$@][\\p{L}\\d_ -]{0,30}");
 
   private final InexactNumbers inexactNumbers;
-  private final Supplier<StructReader> structs;
+  private final Function<@Nullable AvroMembers, StructReader> structs;
 
   /**
    * @param dropsUnknown whether a member that a Struct's schema does not name is left out, instead
@@ -86,7 +86,8 @@ public final class PayloadReader {
       InexactNumbers inexactNumbers, boolean dropsUnknown, boolean needsUtf8, int maxAbsentFields) {
     this.inexactNumbers = Objects.requireNonNull(inexactNumbers, "inexactNumbers");
     TypedScalars scalars = new TypedScalars(inexactNumbers == InexactNumbers.ROUND);
-    this.structs = () -> new StructReader(scalars, dropsUnknown, needsUtf8, maxAbsentFields);
+    this.structs =
+        names -> new StructReader(scalars, dropsUnknown, needsUtf8, maxAbsentFields, names);
   }
 
   /** A copy of the bytes of {@code data}; an empty object where there is none (ACC-4). */
@@ -236,12 +237,21 @@ public final class PayloadReader {
    * @throws IllegalArgumentException also when the text is no JSON object
    */
   public Struct struct(byte[] json, Schema schema) {
+    return struct(json, schema, null);
+  }
+
+  /**
+   * The same for a schema that may come from Avro.
+   *
+   * @param names null for any other schema
+   */
+  public Struct struct(byte[] json, Schema schema, @Nullable AvroMembers names) {
     JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
     try {
       if (reader.readValue() != JsonType.OBJECT) {
         throw new IllegalArgumentException("is no JSON object");
       }
-      return structs.get().struct(reader, schema, new StructReader.Pointer(null, ""));
+      return structs.apply(names).struct(reader, schema, new StructReader.Pointer(null, ""));
     } catch (BrokenJson e) {
       throw new IllegalArgumentException("is no JSON that can be read", e);
     }
@@ -255,7 +265,7 @@ public final class PayloadReader {
    */
   public @Nullable Object value(byte[] json, Schema schema, String path) {
     try {
-      return structs.get().read(json, schema, new StructReader.Pointer(null, path));
+      return structs.apply(null).read(json, schema, new StructReader.Pointer(null, path));
     } catch (BrokenJson e) {
       throw new IllegalArgumentException("is no JSON that can be read", e);
     }

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
@@ -42,7 +41,16 @@ final class StructReader {
 
   private long absentFields;
 
-  StructReader(TypedScalars scalars, boolean dropsUnknown, boolean needsUtf8, int maxAbsentFields) {
+  /** Null without an Avro schema, and within a default, which Avro reads by field names alone. */
+  private @Nullable AvroMembers names;
+
+  StructReader(
+      TypedScalars scalars,
+      boolean dropsUnknown,
+      boolean needsUtf8,
+      int maxAbsentFields,
+      @Nullable AvroMembers names) {
+    this.names = names;
     this.scalars = scalars;
     this.dropsUnknown = dropsUnknown;
     this.needsUtf8 = needsUtf8;
@@ -68,13 +76,19 @@ final class StructReader {
     Field additional = additionalName == null ? null : schema.field(additionalName);
     Map<String, @Nullable Object> others = new LinkedHashMap<>();
     boolean sameNames = JsonHints.keepsNames(schema);
+    RenamedMembers renamed = null;
     while (reader.nextMember()) {
       String name = reader.name();
       reader.readValue();
       Field field = sameNames ? schema.field(name) : JsonHints.field(schema, name);
+      AvroMembers.Match match = field != null || names == null ? null : names.match(schema, name);
       if (field != null) {
         struct.put(field, value(reader, field.schema(), at.child(name)));
         present[field.index()] = true;
+      } else if (match != null) {
+        reader.finishValue();
+        renamed = renamed == null ? new RenamedMembers() : renamed;
+        renamed.add(name, match, reader.lexeme());
       } else if (additional != null) {
         others.put(
             whole(name, at.child("*")),
@@ -86,12 +100,38 @@ final class StructReader {
             at, "has a member that the schema does not name; add it, or set unknown.members=drop");
       }
     }
+    if (renamed != null) {
+      putRenamed(renamed, struct, present, at);
+    }
     for (Field field : schema.fields()) {
       if (!present[field.index()]) {
         struct.put(field, absent(struct, field, at));
       }
     }
     return additional == null || others.isEmpty() ? struct : struct.put(additional, others);
+  }
+
+  /** A member that loses its field to a better name counts as one that the schema does not name. */
+  private void putRenamed(RenamedMembers renamed, Struct struct, boolean[] present, Pointer at)
+      throws BrokenJson {
+    for (Field field : struct.schema().fields()) {
+      int count = renamed.count(field);
+      if (count == 0) {
+        continue;
+      }
+      List<String> values = present[field.index()] ? List.of() : renamed.best(field);
+      if (values.size() > 1 || (!dropsUnknown && count > values.size())) {
+        throw misfit(
+            at.child(field.name()),
+            "is given by several members; send only one, or give each a field of its own with the"
+                + " member's name in its aliases");
+      }
+      if (!values.isEmpty()) {
+        struct.put(
+            field, read(values.get(0).getBytes(UTF_8), field.schema(), at.child(field.name())));
+        present[field.index()] = true;
+      }
+    }
   }
 
   private @Nullable Object absent(Struct struct, Field field, Pointer at) throws BrokenJson {
@@ -101,7 +141,13 @@ final class StructReader {
       throw new PayloadReader.TooManyAbsentFields(maxAbsentFields);
     }
     if (fallback != null) {
-      return read(fallback.getBytes(UTF_8), field.schema(), at);
+      AvroMembers ofBody = names;
+      names = null;
+      try {
+        return read(fallback.getBytes(UTF_8), field.schema(), at);
+      } finally {
+        names = ofBody;
+      }
     }
     if (!field.schema().isOptional() && field.schema().defaultValue() == null) {
       throw misfit(at.child(JsonHints.member(struct.schema(), field)), "is required");
@@ -134,6 +180,9 @@ final class StructReader {
       return reader.lexeme();
     }
     try {
+      if (names != null && type == JsonType.OBJECT) {
+        AvroUnions.refuseWrapper(reader, schema, names);
+      }
       return JsonHints.isAvroUnion(schema) ? union(reader, schema, at) : typed(reader, schema, at);
     } catch (Misfit e) {
       throw misfit(at, String.valueOf(e.getMessage()));
@@ -181,48 +230,35 @@ final class StructReader {
     Struct first = null;
     List<String> records = new ArrayList<>();
     String fault = "none has all of its members";
-    for (Field branch : withKnownMembers(branches, json)) {
-      absentFields = absentBefore;
-      try {
-        Object value = read(json, branch.schema(), at);
-        if (first == null) {
-          first = new Struct(union).put(branch, value);
-          absentAfter = absentFields;
+    for (List<Field> group : AvroUnions.candidates(branches, json, names)) {
+      for (Field branch : group) {
+        absentFields = absentBefore;
+        try {
+          Object value = read(json, branch.schema(), at);
+          if (first == null) {
+            first = new Struct(union).put(branch, value);
+            absentAfter = absentFields;
+          }
+          if (value instanceof Struct) {
+            records.add(branch.name());
+          }
+        } catch (PayloadReader.TooManyAbsentFields e) {
+          throw e;
+        } catch (IllegalArgumentException e) {
+          fault = "as " + branch.name() + " it " + e.getMessage();
         }
-        if (value instanceof Struct) {
-          records.add(branch.name());
-        }
-      } catch (PayloadReader.TooManyAbsentFields e) {
-        throw e;
-      } catch (IllegalArgumentException e) {
-        fault = "as " + branch.name() + " it " + e.getMessage();
+      }
+      if (records.size() > 1) {
+        throw new Misfit(
+            "matches both %s and %s; send a member that only one of them has"
+                .formatted(records.get(0), records.get(1)));
+      }
+      if (first != null) {
+        absentFields = absentAfter;
+        return first;
       }
     }
-    if (first == null) {
-      throw new Misfit("matches no branch of its union; " + fault);
-    }
-    if (records.size() > 1) {
-      throw new Misfit(
-          "matches both %s and %s; send a member that only one of them has"
-              .formatted(records.get(0), records.get(1)));
-    }
-    absentFields = absentAfter;
-    return first;
-  }
-
-  /** The branches that have each member of the object that any of them has. */
-  private static List<Field> withKnownMembers(List<Field> branches, byte[] object) {
-    List<String> known =
-        Objects.requireNonNull(JsonMembers.lastOf(object)).names().stream()
-            .filter(member -> branches.stream().anyMatch(branch -> has(branch, member)))
-            .toList();
-    return branches.stream()
-        .filter(branch -> known.stream().allMatch(member -> has(branch, member)))
-        .toList();
-  }
-
-  private static boolean has(Field branch, String member) {
-    return branch.schema().type() == Schema.Type.MAP || branch.schema().field(member) != null;
+    throw new Misfit("matches no branch of its union; " + fault);
   }
 
   /** At most one branch is for objects and one for lists, so only scalars are tried twice. */

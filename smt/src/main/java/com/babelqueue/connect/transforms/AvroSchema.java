@@ -2,6 +2,7 @@ package com.babelqueue.connect.transforms;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.babelqueue.connect.envelope.AvroMembers;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
 import com.babelqueue.connect.envelope.JsonHints;
 import com.babelqueue.connect.envelope.PayloadReader;
@@ -32,12 +33,13 @@ final class AvroSchema {
   private static final Pattern NAME = Pattern.compile("[\\p{L}_][\\p{L}\\d_]*");
 
   /** A named type, and how many types a converter visits for each use of it. */
-  private record Definition(Schema schema, int nodes) {}
+  private record Definition(Schema schema, int nodes, List<String> aliases) {}
 
   private final String unionName;
   private final PayloadReader reader;
   private final Set<String> declared = new HashSet<>();
   private final Map<String, Definition> defined = new HashMap<>();
+  private final AvroAliases aliases = new AvroAliases();
   private int nodes;
 
   /**
@@ -50,13 +52,24 @@ final class AvroSchema {
 
   /** By its type, since a JSON Schema works under any file name. */
   static boolean isAvro(JsonNode file, String fileName) {
-    String type = file.path("type").asText();
+    if (file.isArray()) {
+      return fileName.endsWith(".avsc")
+          || file.valueStream().anyMatch(type -> type.isTextual() || type.has("name"));
+    }
+    String type = typeName(file);
     return NAMED.contains(type)
+        || file.isTextual()
         || (fileName.endsWith(".avsc") && !type.isEmpty() && !type.equals("object"));
   }
 
   /** The Struct of a whole body. */
   Schema root(JsonNode file) {
+    if (file.isArray()) {
+      throw new IllegalArgumentException(
+          "is a list of Avro types, but ParseJson needs one record; keep only the topic's record,"
+              + " without the list's brackets, and move the definition of each other type to the"
+              + " field that first uses it");
+    }
     if (!RECORDS.contains(file.path("type").asText())) {
       throw new IllegalArgumentException(
           "is an Avro schema, but not a record; use the topic's record");
@@ -64,6 +77,11 @@ final class AvroSchema {
     Schema root = type(file, "", "");
     checkDepth(root, 0);
     return root;
+  }
+
+  /** Complete once {@link #root} has returned. */
+  AvroMembers members() {
+    return aliases;
   }
 
   /** The error for a field that cannot be used. */
@@ -128,8 +146,16 @@ final class AvroSchema {
           case "fixed" -> AvroScalarSchemas.fixed(name, json, path);
           default -> record(name, json.path("fields"), name.substring(0, Math.max(0, dot)), path);
         };
-    defined.put(name, new Definition(schema, nodes - before));
+    defined.put(name, new Definition(schema, nodes - before, aliasesOf(json)));
     return schema;
+  }
+
+  private static List<String> aliasesOf(JsonNode json) {
+    return json.path("aliases")
+        .valueStream()
+        .filter(JsonNode::isTextual)
+        .map(JsonNode::asText)
+        .toList();
   }
 
   private Schema reference(String type, String namespace, String path) {
@@ -141,7 +167,7 @@ final class AvroSchema {
           declared.contains(name)
               ? "makes "
                   + name
-                  + " recursive; Connect has no recursive types, so use a schema without one"
+                  + " recursive; Connect has no recursive types, so remove that field from the topic's schema, or use a JSON Schema and a new topic, where the recursive part is JSON text"
               : "has the unknown type "
                   + name
                   + "; define it in this file, where it is first used");
@@ -163,6 +189,7 @@ final class AvroSchema {
       }
       Schema type = type(field.path("type"), namespace, at);
       record.field(member, type);
+      aliases.addField(name, member, aliasesOf(field));
       JsonNode fallback = field.get("default");
       if (fallback != null && !(fallback.isNull() && type.isOptional())) {
         // A hint, since converters would write a Connect default in place of null too.
@@ -178,7 +205,7 @@ final class AvroSchema {
       reader.value(json.getBytes(UTF_8), type, path);
       return json;
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("has a default that " + e.getMessage(), e);
+      throw SchemaFile.wrongDefault(e);
     }
   }
 
@@ -186,6 +213,7 @@ final class AvroSchema {
     SchemaBuilder union =
         SchemaBuilder.struct().name(unionName).parameter(JsonHints.AVRO_TYPE, "union");
     List<Schema> branches = new ArrayList<>();
+    Map<String, Schema> byWrapper = new HashMap<>();
     for (JsonNode branch : json) {
       if (!typeName(branch).equals("null")) {
         Schema type = type(branch, namespace, path);
@@ -194,22 +222,37 @@ final class AvroSchema {
           throw refusal(
               path, "has a union with a nested union or a repeated type; list each type once");
         }
-        union.field(name, optional(type));
+        union.field(name, copy(type, true));
         branches.add(type);
+        wrappers(name, type).forEach(wrapper -> byWrapper.putIfAbsent(wrapper, type));
       }
     }
     if (branches.isEmpty()) {
       return type(json.path(0), namespace, path);
     }
     Schema type = branches.size() == 1 ? branches.get(0) : union.build();
-    return branches.size() < json.size() ? optional(type) : type;
+    Schema own = copy(type, branches.size() < json.size());
+    aliases.addUnion(own, branches, byWrapper);
+    return own;
   }
 
-  private static Schema optional(Schema type) {
+  /** Encoders differ: some leave out the namespace, and some add the logical type. */
+  private List<String> wrappers(String branch, Schema type) {
+    List<String> names = new ArrayList<>(List.of(branch, AvroAliases.withoutNamespace(branch)));
+    Definition definition = defined.get(branch);
+    if (definition != null) {
+      definition.aliases().forEach(alias -> names.add(AvroAliases.withoutNamespace(alias)));
+    } else if (type.parameters() != null) {
+      names.add(branch + "." + type.parameters().get(JsonHints.AVRO_TYPE));
+    }
+    return names;
+  }
+
+  private static Schema copy(Schema type, boolean optional) {
     boolean struct = type.type() == Schema.Type.STRUCT;
     return new ConnectSchema(
         type.type(),
-        true,
+        optional,
         null,
         type.name(),
         type.version(),
@@ -222,7 +265,7 @@ final class AvroSchema {
 
   private void count(int more) {
     nodes += more;
-    BodySchema.checkSize(nodes);
+    BodySchema.checkSize(nodes, "use a schema with fewer");
   }
 
   /** Names let a flat file describe more levels than a body may have. */

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.transforms;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,32 +27,51 @@ final class BodySchema {
       List.of("object", "array", "string", "integer", "number", "boolean", "null");
 
   static final String NO_PROPERTIES =
-      "describes no object with properties; add them, or remove the setting to get a map";
+      "describes no object with properties; add them, or remove unknown.members and all schema.* settings to get a map";
+
+  static final String FEWER_FIELDS =
+      "give the largest properties the schema {}, which keeps their values as JSON text";
 
   private final Map<String, String> renamedMembers = new LinkedHashMap<>();
   private final Schema asWritten;
   private final Schema renamed;
 
   /**
-   * @param json the JSON Schema, as maps and lists
    * @param name of the outermost Struct
    * @param sanitize whether field names are made valid too
    * @throws IllegalArgumentException whose message completes "The file"
    */
-  BodySchema(Map<String, Object> json, String name, boolean sanitize, boolean numbersAsText) {
-    Schema derived = new StructSchemas(numbersAsText).of(name, new Inlining(json).of(json));
+  BodySchema(SchemaReferences file, String name, boolean sanitize, boolean numbersAsText) {
+    Map<String, Object> json = new Inlining(file).of(file.root());
+    Schema derived = new StructSchemas(numbersAsText).of(name, json);
     if (derived == null) {
-      throw new IllegalArgumentException(NO_PROPERTIES);
+      boolean needsFull =
+          Stream.of("oneOf", "anyOf", "patternProperties").anyMatch(json::containsKey)
+              || (json.get("additionalProperties") instanceof JsonNode values && !values.isEmpty());
+      throw new IllegalArgumentException(
+          NO_PROPERTIES
+              + (needsFull ? ". For alternatives or a map at the top, set schema.types=full" : ""));
     }
     asWritten = derived;
     renamed = rename(derived, derived.name(), "", sanitize, new HashSet<>());
   }
 
   /** Refuses a schema that has too many fields once its references are resolved. */
-  static void checkSize(int nodes) {
+  static void checkSize(int nodes, String remedy) {
     if (nodes > MOST_NODES) {
-      throw new IllegalArgumentException("describes more than " + MOST_NODES + " fields");
+      throw new IllegalArgumentException(
+          "describes more than " + MOST_NODES + " fields; " + remedy);
     }
+  }
+
+  /** The refusal of two properties whose sanitized names are equal. */
+  static IllegalArgumentException sameField(String field, String remedy) {
+    return new IllegalArgumentException(
+        "has two properties that both become the field "
+            + field
+            + "; "
+            + remedy
+            + ", or set field.names=keep for a converter other than Avro");
   }
 
   /** The field names that differ from their members', by the member's path. */
@@ -99,10 +119,13 @@ final class BodySchema {
         String valid = StructSchemas.segment(field.name());
         String own = sanitize ? valid : field.name();
         if (builder.field(own) != null) {
-          throw new IllegalArgumentException(
-              "has two properties that both become the field "
-                  + own
-                  + "; set field.names=keep or schema.types=full");
+          long fullNames =
+              schema.fields().stream().map(Field::name).map(AvroNames::field).distinct().count();
+          throw sameField(
+              own,
+              fullNames == schema.fields().size()
+                  ? "set schema.types=full"
+                  : "remove one from the schema");
         }
         String member = path + "/" + field.name();
         if (!own.equals(field.name())) {
@@ -119,43 +142,44 @@ final class BodySchema {
 
   /** Spells out what {@link StructSchemas} does not read: references, and unions with null. */
   private static final class Inlining {
-    private final Map<String, Object> root;
-
-    /** The references being followed; a recursive one has no fixed form and stays JSON text. */
-    private final Set<String> open = new HashSet<>(Set.of("#"));
+    private final SchemaReferences references;
 
     private int nodes;
 
-    Inlining(Map<String, Object> root) {
-      this.root = root;
+    Inlining(SchemaReferences references) {
+      this.references = references;
     }
 
-    Map<String, Object> of(@Nullable Object json) {
-      checkSize(++nodes);
+    /** A recursive reference has no fixed form, and stays JSON text. */
+    Map<String, Object> of(@Nullable Object part) {
+      checkSize(++nodes, FEWER_FIELDS);
       Map<String, Object> schema = new LinkedHashMap<>();
-      if (json instanceof Map<?, ?> given) {
-        given.forEach((keyword, value) -> schema.put(keyword.toString(), value));
+      if (!(part instanceof JsonNode json)) {
+        return schema;
       }
+      json.properties().forEach(keyword -> schema.put(keyword.getKey(), plain(keyword.getValue())));
       if (schema.get("type") instanceof String type && !TYPES.contains(type)) {
         throw new IllegalArgumentException(
             "has a type that JSON Schema does not know; use one of " + String.join(", ", TYPES));
       }
       Map<String, Object> properties = new LinkedHashMap<>();
-      if (schema.get("properties") instanceof Map<?, ?> given) {
-        given.forEach((name, value) -> properties.put(name.toString(), of(value)));
+      if (json.path("properties").isObject()) {
+        json.path("properties")
+            .properties()
+            .forEach(each -> properties.put(each.getKey(), of(each.getValue())));
         schema.put("properties", properties);
         schema.putIfAbsent("type", "object");
       }
-      if (schema.get("items") instanceof Map<?, ?> items) {
-        schema.put("items", of(items));
+      if (json.path("items").isObject()) {
+        schema.put("items", of(json.path("items")));
       }
-      if (schema.get("$ref") instanceof String reference && open.add(reference)) {
-        SchemaFile.checkChain(open);
-        merge(schema, of(target(reference)));
-        open.remove(reference);
+      JsonNode target = references.enter(json);
+      if (target != null) {
+        merge(schema, of(target));
+        references.leave(target);
       }
       if (schema.get("allOf") instanceof List<?> parts) {
-        parts.forEach(part -> merge(schema, of(part)));
+        parts.forEach(each -> merge(schema, of(each)));
       }
       if (schema.getOrDefault("anyOf", schema.get("oneOf")) instanceof List<?> choices
           && !schema.containsKey("type")) {
@@ -191,19 +215,14 @@ final class BodySchema {
           });
     }
 
-    private Object target(String reference) {
-      Object target = reference.startsWith("#/") ? root : null;
-      for (String step : reference.replaceFirst("^#/", "").split("/", -1)) {
-        target =
-            target instanceof Map<?, ?> map
-                ? map.get(step.replace("~1", "/").replace("~0", "~"))
-                : null;
-      }
-      if (target == null) {
-        throw new IllegalArgumentException(
-            "has the $ref " + reference + ", which is not in it; bundle the schema into one file");
-      }
-      return target;
+    /** An object stays a part of the file, since its place decides what its references mean. */
+    private static Object plain(JsonNode value) {
+      return switch (value.getNodeType()) {
+        case STRING -> value.asText();
+        case BOOLEAN -> value.asBoolean();
+        case ARRAY -> value.valueStream().map(Inlining::plain).toList();
+        default -> value;
+      };
     }
   }
 }

@@ -45,7 +45,7 @@ final class FullSchema {
    * @param reader reads the defaults as it will read the bodies
    */
   FullSchema(
-      JsonNode file,
+      SchemaReferences file,
       boolean sanitize,
       boolean numbersAsText,
       String unionName,
@@ -183,7 +183,14 @@ final class FullSchema {
     List<JsonNode> others = additional(objects);
     if (!others.isEmpty()) {
       Schema map = map(others, place.child(ADDITIONAL_FIELD, "*")).optional().build();
-      add(record, ADDITIONAL_FIELD, map)
+      if (record.field(ADDITIONAL_FIELD) != null) {
+        throw new IllegalArgumentException(
+            "has a property that becomes the field "
+                + ADDITIONAL_FIELD
+                + ", which is needed for the members without a property; remove that property");
+      }
+      record
+          .field(ADDITIONAL_FIELD, map)
           .parameter(JsonHints.ADDITIONAL, ADDITIONAL_FIELD)
           .parameter(JsonHints.OMIT_NULL + ADDITIONAL_FIELD, "true");
     }
@@ -264,17 +271,10 @@ final class FullSchema {
     if (type.isOptional() && !nullable && !held) {
       record.parameter(JsonHints.OMIT_NULL + field, "true");
     }
-    add(record, field, type.build());
-  }
-
-  private static SchemaBuilder add(SchemaBuilder record, String field, Schema schema) {
     if (record.field(field) != null) {
-      throw new IllegalArgumentException(
-          "has two properties that both become the field "
-              + field
-              + "; rename one, or set field.names=keep for a converter other than Avro");
+      throw BodySchema.sameField(field, "remove one from the schema");
     }
-    return record.field(field, schema);
+    record.field(field, type.build());
   }
 
   /** Null unless every choice but null has the same one. */
@@ -305,7 +305,7 @@ final class FullSchema {
     try {
       return reader.value(fallback.toString().getBytes(UTF_8), type, place.path());
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("has a default that " + e.getMessage(), e);
+      throw SchemaFile.wrongDefault(e);
     }
   }
 }

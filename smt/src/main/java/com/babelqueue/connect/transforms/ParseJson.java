@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.config.TextEncoding;
+import com.babelqueue.connect.envelope.AvroMembers;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
 import com.babelqueue.connect.envelope.JsonHints;
 import com.babelqueue.connect.envelope.PayloadReader;
@@ -110,7 +111,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
       Setting.oneOf("unknown.members", UnknownMembers.DROP)
           .medium(
               "What happens to a member that the schema does not name: drop leaves it out, fail"
-                  + " refuses the record.");
+                  + " refuses the record. An Avro schema also names a member by an alias or by its sanitized name.");
 
   private static final Setting<InexactNumbers> INEXACT_NUMBERS =
       Setting.oneOf("inexact.numbers", InexactNumbers.FAIL)
@@ -220,14 +221,17 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
           "would change the types of an Avro schema; use fail or round");
     }
     PayloadReader reader = reader(config, true);
-    Schema schema = new AvroSchema(unionName(config), reader).root(json);
-    return body -> reader.struct(body, schema);
+    AvroSchema avro = new AvroSchema(unionName(config), reader);
+    Schema schema = avro.root(json);
+    AvroMembers members = avro.members();
+    return body -> reader.struct(body, schema, members);
   }
 
   private Function<byte[], Struct> load(JsonNode json, String fileName, AbstractConfig config) {
     if (AvroSchema.isAvro(json, fileName)) {
       return loadAvro(json, config);
     }
+    SchemaReferences file = new SchemaReferences(SchemaFile.asJsonSchema(json), fileName);
     String name = SCHEMA_NAME.of(config);
     if (name == null) {
       String title = json.path("title").textValue();
@@ -239,14 +243,12 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
     boolean sanitize = FIELD_NAMES.of(config) == FieldNames.SANITIZE;
     boolean numbersAsText = INEXACT_NUMBERS.of(config) == InexactNumbers.TEXT;
     if (SCHEMA_TYPES.of(config) == SchemaTypes.FULL) {
-      FullSchema full = new FullSchema(json, sanitize, numbersAsText, unionName(config), reader);
+      FullSchema full = new FullSchema(file, sanitize, numbersAsText, unionName(config), reader);
       Schema schema = full.root(name);
       unloggedNames = full.renamed();
       return body -> reader.struct(body, schema);
     }
-    Map<String, Object> maps =
-        new PayloadReader(InexactNumbers.TEXT, true).map(json.toString().getBytes(UTF_8));
-    BodySchema basic = new BodySchema(maps, name, sanitize, numbersAsText);
+    BodySchema basic = new BodySchema(file, name, sanitize, numbersAsText);
     unloggedNames = basic.renamedMembers();
     return body -> basic.renamed(reader.struct(body, basic.asWritten()));
   }

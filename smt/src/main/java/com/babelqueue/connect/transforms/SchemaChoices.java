@@ -4,8 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -30,20 +28,17 @@ final class SchemaChoices {
   private static final List<String> TYPES =
       List.of("object", "array", "string", "integer", "number", "boolean", "null");
 
-  private final JsonNode file;
-
-  /** The references being followed; a recursive one has no fixed form and allows any value. */
-  private final Set<String> open = new HashSet<>(Set.of("#"));
+  private final SchemaReferences references;
 
   private int steps;
 
-  SchemaChoices(JsonNode file) {
-    this.file = file;
+  SchemaChoices(SchemaReferences references) {
+    this.references = references;
   }
 
-  /** The file's schema with a copy in place of each reference. */
+  /** The file's schema with a copy in place of each reference. A recursive one allows any value. */
   JsonNode root() {
-    return inlined(file);
+    return inlined(references.root());
   }
 
   private JsonNode inlined(JsonNode schema) {
@@ -69,30 +64,15 @@ final class SchemaChoices {
         default -> copy.set(keyword.getKey(), value);
       }
     }
-    String reference = schema.path("$ref").textValue();
-    if (reference == null || !open.add(reference)) {
+    JsonNode target = references.enter(schema);
+    if (target == null) {
       return copy;
     }
-    SchemaFile.checkChain(open);
-    ArrayNode parts = NODES.arrayNode().add(inlined(target(reference)));
-    open.remove(reference);
+    ArrayNode parts = NODES.arrayNode().add(inlined(target));
+    references.leave(target);
     copy.path("allOf").forEach(parts::add);
     copy.set("allOf", parts);
     return copy;
-  }
-
-  private JsonNode target(String reference) {
-    JsonNode target =
-        reference.startsWith("#/")
-            ? file.at(
-                URLDecoder.decode(
-                    reference.substring(1).replace("+", "%2B"), StandardCharsets.UTF_8))
-            : NODES.missingNode();
-    if (target.isMissingNode()) {
-      throw new IllegalArgumentException(
-          "has the $ref " + reference + ", which is not in it; bundle the schema into one file");
-    }
-    return target;
   }
 
   /** A schema of one combinator. */
@@ -261,7 +241,7 @@ final class SchemaChoices {
   private void step() {
     if (++steps > MOST_STEPS) {
       throw new IllegalArgumentException(
-          "describes too many fields and alternatives; use fewer references or combinators");
+          "describes too many fields and alternatives; " + BodySchema.FEWER_FIELDS);
     }
   }
 }

@@ -3,6 +3,7 @@ package com.babelqueue.connect.transforms;
 import com.babelqueue.connect.config.TextEncoding;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Set;
 
 /**
  * Reads a JSON Schema file as people save it: in any Unicode encoding, with comments and trailing
@@ -31,19 +31,26 @@ final class SchemaFile {
           .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .build();
 
-  private static final int LONGEST_CHAIN = 1_000;
-
   /** Completes "The file". */
   static final String TOO_DEEP =
-      "is nested too deeply; use fewer levels, and at most " + LONGEST_CHAIN + " $ref in a chain";
+      "is nested too deeply; use fewer levels, and at most "
+          + SchemaReferences.LONGEST_CHAIN
+          + " $ref in a chain";
 
   private SchemaFile() {}
 
-  /** Refuses a schema once too many references are being followed, beside that to its root. */
-  static void checkChain(Set<String> open) {
-    if (open.size() - 1 > LONGEST_CHAIN) {
-      throw new IllegalArgumentException(TOO_DEEP);
+  /** The refusal of a file with a default that cannot be read, for the reader's reason. */
+  static IllegalArgumentException wrongDefault(IllegalArgumentException cause) {
+    return new IllegalArgumentException(
+        "has a default that " + cause.getMessage() + ". Correct or remove that default", cause);
+  }
+
+  /** Refuses any other JSON than an object. */
+  static JsonNode asJsonSchema(JsonNode json) {
+    if (!json.isObject()) {
+      throw new IllegalArgumentException("is not a JSON Schema: it must hold one JSON object");
     }
+    return json;
   }
 
   /**
@@ -53,13 +60,13 @@ final class SchemaFile {
    */
   static byte[] read(Path file) {
     try {
-      return LENIENT.writeValueAsBytes(tree(file));
+      return LENIENT.writeValueAsBytes(asJsonSchema(tree(file)));
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException("cannot be written as JSON", e);
     }
   }
 
-  /** The same as a tree, whose numbers keep their digits. */
+  /** Any JSON in the file as a tree, whose numbers keep their digits. */
   static JsonNode tree(Path file) {
     try {
       return tree(TextEncoding.decode(Files.readAllBytes(file)));
@@ -74,15 +81,7 @@ final class SchemaFile {
   /** The same for a schema in a setting. */
   static JsonNode tree(String text) {
     try {
-      JsonNode schema = LENIENT.readTree(text);
-      if (!schema.isObject()) {
-        throw new IllegalArgumentException(
-            "is not a JSON Schema: it must hold one JSON object"
-                + (schema.isTextual() || !schema.isEmpty()
-                    ? ". As an Avro schema, ParseJson needs one record that defines all its types"
-                    : ""));
-      }
-      return schema;
+      return LENIENT.readTree(text);
     } catch (JsonProcessingException e) {
       JsonLocation at = e.getLocation();
       throw new IllegalArgumentException(
@@ -98,6 +97,9 @@ final class SchemaFile {
   private static String cause(JsonProcessingException e) {
     if (e instanceof JsonEOFException) {
       return "it ends too early; close every quote, brace and bracket";
+    }
+    if (e instanceof StreamConstraintsException) {
+      return "it is nested too deeply or has too long a value; use fewer levels and shorter values";
     }
     return e instanceof MismatchedInputException
         ? "something follows the schema; remove it"

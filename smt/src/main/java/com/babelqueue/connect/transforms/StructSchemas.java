@@ -145,6 +145,16 @@ final class StructSchemas {
     return digitFirst || segment.isEmpty() ? "_" + segment : segment.toString();
   }
 
+  /** Whether {@link #segment} leaves the text as it is. */
+  static boolean isSegment(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (!isNamePart(text.charAt(i))) {
+        return false;
+      }
+    }
+    return !text.isEmpty() && !Character.isDigit(text.charAt(0));
+  }
+
   private static boolean isNamePart(int c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
   }

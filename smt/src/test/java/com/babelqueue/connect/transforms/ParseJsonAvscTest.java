@@ -134,7 +134,7 @@ class ParseJsonAvscTest {
       long/timestamp-millis       | '2026-01-31T08:00:00'       | must be a date-time with an
       long/local-timestamp-millis | '2026-01-31T08:00:00Z'      | must be a date-time without
       long/timestamp-nanos        | '2300-01-01T00:00:00Z'      | is outside the range
-      ['int','string']            | {'string':'canary'}         | must be an integer of 32 bits or text
+      ['int','string']            | {'text':'canary'}           | must be an integer of 32 bits or text
       [CARD,BANK]                 | {}                          | matches both x.Card and x.Bank
       [CARD,BANK]                 | {'pan':'canary','iban':1}   | matches no branch
       [CARD,BANK]                 | {'pan':'canary'}            | matches no branch

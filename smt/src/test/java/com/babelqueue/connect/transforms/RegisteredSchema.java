@@ -40,13 +40,22 @@ final class RegisteredSchema {
 
   /** What a consumer reads for a body. */
   GenericRecord consume(String body) throws IOException {
+    return consume(body, schema());
+  }
+
+  /** The same where the registered schema differs from the file. */
+  GenericRecord consume(String body, Schema registered) throws IOException {
     SourceRecord record = parse(body);
-    return writeAndRead(converter.fromConnectData(record.valueSchema(), record.value()));
+    return writeAndRead(
+        converter.fromConnectData(record.valueSchema(), record.value()), registered);
   }
 
   /** What a consumer reads for a record of Avro's own library. */
   GenericRecord writeAndRead(Object datum) throws IOException {
-    Schema schema = schema();
+    return writeAndRead(datum, schema());
+  }
+
+  private static GenericRecord writeAndRead(Object datum, Schema schema) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     new GenericDatumWriter<>(schema)
         .write(datum, EncoderFactory.get().directBinaryEncoder(out, null));

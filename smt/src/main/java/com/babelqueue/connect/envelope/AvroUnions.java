@@ -1,0 +1,118 @@
+package com.babelqueue.connect.envelope;
+
+import com.babelqueue.connect.envelope.TypedScalars.Misfit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Schema;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Judges by the names of an object's members which branches of an Avro union it can be. Stateless.
+ */
+final class AvroUnions {
+
+  private AvroUnions() {}
+
+  /**
+   * The branches that have each member of the object that any of them has, in groups. Those that
+   * have the most members under the members' own names come first.
+   *
+   * @param branches records and maps
+   * @param names null to go by the names of the fields alone, and to refuse nothing
+   * @throws Misfit when the object has members, and no branch has any of them
+   */
+  static List<List<Field>> candidates(
+      List<Field> branches, byte[] object, @Nullable AvroMembers names) throws Misfit {
+    Set<String> members = Objects.requireNonNull(JsonMembers.lastOf(object)).names();
+    List<String> known =
+        members.stream()
+            .filter(member -> branches.stream().anyMatch(b -> has(b.schema(), member, names)))
+            .toList();
+    if (names != null && known.isEmpty() && !members.isEmpty()) {
+      throw new Misfit(
+          "has no member that a record of its union knows; add its record to the union, or the"
+              + " member's name to the aliases of a field");
+    }
+    Map<Long, List<Field>> groups =
+        branches.stream()
+            .filter(branch -> known.stream().allMatch(m -> has(branch.schema(), m, names)))
+            .collect(
+                Collectors.groupingBy(
+                    branch -> known.stream().filter(m -> has(branch.schema(), m, null)).count(),
+                    () -> new TreeMap<Long, List<Field>>(Collections.reverseOrder()),
+                    Collectors.toList()));
+    return List.copyOf(groups.values());
+  }
+
+  private static boolean has(Schema branch, String member, @Nullable AvroMembers names) {
+    return branch.type() == Schema.Type.MAP
+        || (branch.type() == Schema.Type.STRUCT
+            && (branch.field(member) != null
+                || (names != null && names.match(branch, member) != null)));
+  }
+
+  /**
+   * Refuses Avro's own JSON encoding of a union: an object whose only member is named after a
+   * branch. It passes only where it is also plain JSON of which the union keeps that member.
+   *
+   * @param opened has just opened the object, and is not moved
+   */
+  static void refuseWrapper(JsonReader opened, Schema schema, AvroMembers names)
+      throws BrokenJson, Misfit {
+    List<Schema> branches = names.branches(schema);
+    if (branches.isEmpty()) {
+      return;
+    }
+    JsonReader reader = opened.again();
+    if (!reader.nextMember()) {
+      return;
+    }
+    String member = reader.name();
+    Schema wrapped = names.wrappedBy(schema, member);
+    if (wrapped == null || !TypedScalars.takes(wrapped, reader.readValue())) {
+      return;
+    }
+    JsonReader value = reader.again();
+    reader.finishValue();
+    if (reader.nextMember()) {
+      return;
+    }
+    for (Schema branch : branches) {
+      if (branch.type() == Schema.Type.MAP
+          ? keepsSome(branch.valueSchema(), value, names)
+          : has(branch, member, names)) {
+        return;
+      }
+    }
+    throw new Misfit(
+        "is wrapped in the name of its type, as in Avro's JSON encoding; send the value itself,"
+            + " without that wrapper");
+  }
+
+  /** Whether a map's values have a place for this value or, of an object, for a member of it. */
+  private static boolean keepsSome(Schema values, JsonReader reader, AvroMembers names)
+      throws BrokenJson {
+    List<Schema> kinds =
+        names.branches(values).isEmpty() ? List.of(values) : names.branches(values);
+    JsonType type = reader.type();
+    if (kinds.stream()
+        .anyMatch(kind -> kind.type() != Schema.Type.STRUCT && TypedScalars.takes(kind, type))) {
+      return true;
+    }
+    while (type == JsonType.OBJECT && reader.nextMember()) {
+      String member = reader.name();
+      if (kinds.stream().anyMatch(kind -> has(kind, member, names))) {
+        return true;
+      }
+      reader.readValue();
+      reader.finishValue();
+    }
+    return false;
+  }
+}

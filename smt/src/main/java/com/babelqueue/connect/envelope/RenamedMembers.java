@@ -1,0 +1,48 @@
+package com.babelqueue.connect.envelope;
+
+import com.babelqueue.connect.envelope.AvroMembers.Match;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.connect.data.Field;
+
+/**
+ * The members of one object that find their field by an alias or a sanitized name. They wait for
+ * the end of the object, since a member with a better name may follow. For one thread.
+ */
+final class RenamedMembers {
+  private record Member(int rank, String json) {}
+
+  /** By the index of the field, and then by the member's name, of which the last one counts. */
+  private final Map<Integer, Map<String, Member>> members = new LinkedHashMap<>();
+
+  void add(String name, Match match, String json) {
+    members
+        .computeIfAbsent(match.field().index(), index -> new LinkedHashMap<>())
+        .put(name, new Member(match.rank(), json));
+  }
+
+  /** How many members of different names found the field. */
+  int count(Field field) {
+    return members.getOrDefault(field.index(), Map.of()).size();
+  }
+
+  /** The JSON of the field's best members: one value, or two if these members disagree. */
+  List<String> best(Field field) {
+    List<String> values = new ArrayList<>();
+    int rank = Integer.MAX_VALUE;
+    for (Member member : members.getOrDefault(field.index(), Map.of()).values()) {
+      if (member.rank() < rank) {
+        rank = member.rank();
+        values.clear();
+        values.add(member.json());
+      } else if (member.rank() == rank
+          && values.size() == 1
+          && !values.get(0).equals(member.json())) {
+        values.add(member.json());
+      }
+    }
+    return values;
+  }
+}

@@ -1,0 +1,92 @@
+package com.babelqueue.connect.transforms;
+
+import com.babelqueue.connect.envelope.AvroMembers;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Schema;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The other names of the fields and union branches of one {@link AvroSchema}. That fills it, on one
+ * thread; afterwards it is only read.
+ */
+final class AvroAliases implements AvroMembers {
+
+  /** The names of fields, by the full name of their record and their alias. */
+  private final Map<String, Map<String, String>> fields = new HashMap<>();
+
+  private record Union(List<Schema> branches, Map<String, Schema> byWrapper) {}
+
+  /** By identity, since the schema of a union with one branch equals that of the branch. */
+  private final IdentityHashMap<Schema, Union> unions = new IdentityHashMap<>();
+
+  /** Sanitizing shortens no name, so a longer member finds no field. */
+  private int longestName;
+
+  /** Of two fields with one alias, the first keeps it. */
+  void addField(String record, String field, List<String> aliases) {
+    longestName = Math.max(longestName, field.length());
+    for (String alias : aliases) {
+      fields.computeIfAbsent(record, name -> new HashMap<>()).putIfAbsent(alias, field);
+      longestName = Math.max(longestName, alias.length());
+    }
+  }
+
+  /**
+   * @param byWrapper the branches by each name that a wrapper may have, with or without a namespace
+   */
+  void addUnion(Schema union, List<Schema> branches, Map<String, Schema> byWrapper) {
+    unions.put(union, new Union(branches, byWrapper));
+  }
+
+  static String withoutNamespace(String name) {
+    return name.substring(name.lastIndexOf('.') + 1);
+  }
+
+  /** An alias ranks before a sanitized name, and that before an alias that is a sanitized name. */
+  @Override
+  public @Nullable Match match(Schema record, String member) {
+    Map<String, String> aliases = fields.getOrDefault(record.name(), Map.of());
+    if (aliases.containsKey(member)) {
+      return new Match(record.field(aliases.get(member)), 0);
+    }
+    if (StructSchemas.isSegment(member)
+        || member.codePointCount(0, member.length()) > longestName) {
+      return null;
+    }
+    // The two schema.types sanitize differently, and either may have registered the schema.
+    List<String> sanitized =
+        member.chars().allMatch(c -> c < 0x80)
+            ? List.of(StructSchemas.segment(member))
+            : List.of(AvroNames.field(member), StructSchemas.segment(member));
+    for (String name : sanitized) {
+      Field field = record.field(name);
+      if (field != null) {
+        return new Match(field, 1);
+      }
+    }
+    for (String name : sanitized) {
+      if (aliases.containsKey(name)) {
+        return new Match(record.field(aliases.get(name)), 2);
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public List<Schema> branches(Schema schema) {
+    Union union = unions.get(schema);
+    return union == null ? List.of() : union.branches();
+  }
+
+  @Override
+  public @Nullable Schema wrappedBy(Schema schema, String member) {
+    Union union = unions.get(schema);
+    return union == null
+        ? null
+        : union.byWrapper().getOrDefault(member, union.byWrapper().get(withoutNamespace(member)));
+  }
+}

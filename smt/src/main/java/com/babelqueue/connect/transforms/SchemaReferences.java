@@ -1,0 +1,214 @@
+package com.babelqueue.connect.transforms;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the references of one JSON Schema file, for both {@code schema.types}: pointers, anchors,
+ * and the {@code $id} of the schemas that are bundled in it. It reads no other file and no URL.
+ * Errors are {@link IllegalArgumentException}s whose message completes "The file". For one thread.
+ */
+final class SchemaReferences {
+
+  static final int LONGEST_CHAIN = 1_000;
+
+  /** Their values are data, in which an {@code id} identifies no schema. */
+  private static final Set<String> DATA = Set.of("default", "const", "enum", "example", "examples");
+
+  private static final Set<String> DEFINITIONS = Set.of("$defs", "definitions");
+  private static final Set<String> BY_NAME =
+      Set.of("properties", "patternProperties", "dependencies", "dependentSchemas");
+  private static final Pattern NOT_IN_URI = Pattern.compile("[^\\w.~:/?@!$&'()*+,;=%-]");
+
+  /**
+   * The file, or a schema in it that has an address of its own.
+   *
+   * @param bundled whether it is a definition, which only a reference leads into
+   */
+  private record Resource(
+      URI address,
+      JsonNode schema,
+      boolean bundled,
+      Map<String, JsonNode> anchors,
+      @Nullable Resource outer) {}
+
+  private final Resource file;
+  private final Map<URI, Resource> resources = new HashMap<>();
+  private final IdentityHashMap<JsonNode, Resource> scopes = new IdentityHashMap<>();
+
+  /** The file and the targets being followed. */
+  private final Set<JsonNode> open = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  /**
+   * @param fileName by which a schema without an {@code $id} may refer to itself
+   */
+  SchemaReferences(JsonNode root, String fileName) {
+    file =
+        new Resource(resolve(URI.create("file:/"), fileName), root, false, new HashMap<>(), null);
+    resources.put(file.address(), file);
+    open.add(root);
+    index(root, file, false, true);
+  }
+
+  /** The whole file. */
+  JsonNode root() {
+    return file.schema();
+  }
+
+  /**
+   * Begins to follow the {@code $ref} of a part of the file, until {@link #leave}.
+   *
+   * @return its target; null if it has no reference, or a recursive one, which has no fixed form
+   */
+  @Nullable JsonNode enter(JsonNode schema) {
+    String reference = schema.path("$ref").textValue();
+    if (reference == null) {
+      return null;
+    }
+    JsonNode target = target(reference, scopes.getOrDefault(schema, file));
+    if (!open.add(target)) {
+      return null;
+    }
+    if (open.size() - 1 > LONGEST_CHAIN) {
+      throw new IllegalArgumentException(SchemaFile.TOO_DEEP);
+    }
+    return target;
+  }
+
+  void leave(JsonNode target) {
+    open.remove(target);
+  }
+
+  /**
+   * @param plainId whether {@code id} counts as {@code $id}, as it does up to draft 4
+   */
+  private void index(JsonNode schema, Resource outer, boolean bundled, boolean plainId) {
+    if (!schema.isObject()) {
+      schema.forEach(part -> index(part, outer, false, plainId));
+      return;
+    }
+    String dialect = schema.path("$schema").textValue();
+    boolean old = dialect == null ? plainId : dialect.matches(".*draft-0[0-4].*");
+    String id = schema.path(old && !schema.has("$id") ? "id" : "$id").textValue();
+    Resource scope = id == null ? outer : identify(schema, id, outer, bundled);
+    for (String keyword : List.of("$anchor", "$dynamicAnchor")) {
+      if (schema.path(keyword).isTextual()) {
+        scope.anchors().putIfAbsent(schema.path(keyword).asText(), schema);
+      }
+    }
+    if (schema.has("$ref")) {
+      scopes.put(schema, scope);
+    }
+    for (Map.Entry<String, JsonNode> keyword : schema.properties()) {
+      boolean definitions = DEFINITIONS.contains(keyword.getKey());
+      if (definitions || BY_NAME.contains(keyword.getKey())) {
+        keyword.getValue().forEach(part -> index(part, scope, definitions, old));
+      } else if (!DATA.contains(keyword.getKey())) {
+        index(keyword.getValue(), scope, false, old);
+      }
+    }
+  }
+
+  /** Notes the address and the anchor that an id gives, and returns the scope within the schema. */
+  private Resource identify(JsonNode schema, String id, Resource outer, boolean bundled) {
+    String[] parts = id.split("#", 2);
+    Resource scope = outer;
+    if (!parts[0].isEmpty()) {
+      URI address = resolve(outer.address(), parts[0]);
+      scope = new Resource(address, schema, bundled, new HashMap<>(), outer);
+      resources.putIfAbsent(address, scope);
+    }
+    if (parts.length > 1) {
+      scope.anchors().putIfAbsent(parts[1], schema);
+    }
+    return scope;
+  }
+
+  private JsonNode target(String reference, Resource scope) {
+    String[] parts = reference.split("#", 2);
+    String fragment = parts.length > 1 ? parts[1] : "";
+    Resource resource = parts[0].isEmpty() ? scope : resourceAt(parts[0], scope);
+    if (resource == null) {
+      throw new IllegalArgumentException(
+          "has the $ref "
+              + reference
+              + ", which is in another file; bundle the files into one with Sourcemeta's command"
+              + " 'jsonschema bundle FILE --resolve FOLDER', or remove the $ref to keep that value"
+              + " as JSON text");
+    }
+    if (parts[0].isEmpty() && fragment.isEmpty() && !scope.bundled()) {
+      // The reference stands inside its own target, so it is as recursive as one to the file.
+      return root();
+    }
+    // Many files give their parts an $id, and still write their pointers from the top of the file.
+    for (; resource != null; resource = parts[0].isEmpty() ? resource.outer() : null) {
+      JsonNode target = find(resource, fragment);
+      if (!target.isMissingNode()) {
+        return target;
+      }
+    }
+    throw new IllegalArgumentException(
+        "has the $ref "
+            + reference
+            + ", but no schema at that place; correct the $ref, or add the definition");
+  }
+
+  /** Where the ids are relative, a bundler writes each address as seen from the top of the file. */
+  private @Nullable Resource resourceAt(String address, Resource scope) {
+    Resource resource = resources.get(resolve(scope.address(), address));
+    Resource outer = scope.outer();
+    return resource != null || outer == null ? resource : resourceAt(address, outer);
+  }
+
+  /** A fragment is percent-encoded, but some generators write a % in a name as it is. */
+  private static JsonNode find(Resource resource, String fragment) {
+    for (String name : List.of(decoded(fragment), fragment)) {
+      JsonNode target =
+          name.isEmpty() || name.startsWith("/")
+              ? resource.schema().at(name)
+              : resource.anchors().get(name);
+      if (target != null && !target.isMissingNode()) {
+        return target;
+      }
+    }
+    return MissingNode.getInstance();
+  }
+
+  private static String decoded(String fragment) {
+    try {
+      return URLDecoder.decode(fragment.replace("+", "%2B"), UTF_8);
+    } catch (IllegalArgumentException e) {
+      return fragment;
+    }
+  }
+
+  /** An address that is no URI still equals itself, so that it refuses no file. */
+  private static URI resolve(URI base, String address) {
+    // Java 17 leaves out the slash between a host without a path and a relative address.
+    URI folder = "".equals(base.getPath()) ? base.resolve("/") : base;
+    try {
+      return folder.resolve(
+          new URI(NOT_IN_URI.matcher(address).replaceAll(found -> encoded(found.group()))));
+    } catch (URISyntaxException e) {
+      return folder.resolve(encoded(address));
+    }
+  }
+
+  private static String encoded(String text) {
+    return URLEncoder.encode(text, UTF_8).replace("+", "%20");
+  }
+}
