@@ -167,12 +167,8 @@ final class JsonEncoder {
       writeList(list, depth);
     } else if (value instanceof CharSequence text) {
       JsonText.quote(out, text);
-    } else if (value instanceof byte[] bytes) {
-      JsonText.quote(out, Base64.getEncoder().encodeToString(bytes));
-    } else if (value instanceof ByteBuffer buffer) {
-      byte[] bytes = new byte[buffer.remaining()];
-      buffer.duplicate().get(bytes);
-      JsonText.quote(out, Base64.getEncoder().encodeToString(bytes));
+    } else if (value instanceof byte[] || value instanceof ByteBuffer) {
+      JsonText.quote(out, Base64.getEncoder().encodeToString(PlainData.bytes(value)));
     } else if (value instanceof Fragment fragment) {
       out.append(new String(fragment.json(), StandardCharsets.UTF_8));
     } else if (value instanceof Date date) {

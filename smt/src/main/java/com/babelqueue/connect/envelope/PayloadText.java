@@ -1,6 +1,5 @@
 package com.babelqueue.connect.envelope;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
@@ -127,15 +126,7 @@ public final class PayloadText {
   }
 
   private static byte @Nullable [] bytes(Object content) {
-    if (content instanceof byte[] array) {
-      return array;
-    }
-    if (content instanceof ByteBuffer buffer) {
-      byte[] copy = new byte[buffer.remaining()];
-      buffer.duplicate().get(copy);
-      return copy;
-    }
-    return content instanceof String text ? utf8(text) : null;
+    return content instanceof String text ? utf8(text) : PlainData.bytes(content);
   }
 
   /** The array itself when there is no white space at its ends. */

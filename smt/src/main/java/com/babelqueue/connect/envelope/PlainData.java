@@ -92,12 +92,23 @@ public final class PlainData {
       return null;
     }
     Object value = struct.get("value");
-    byte[] unscaled = value instanceof byte[] bytes ? bytes : new byte[0];
+    byte[] unscaled = bytes(value);
+    return unscaled == null || unscaled.length == 0
+        ? null
+        : new BigDecimal(new BigInteger(unscaled), scale);
+  }
+
+  /**
+   * An array itself, or a copy of what remains in a buffer, whose position stays. Null for any
+   * other value.
+   */
+  public static byte @Nullable [] bytes(@Nullable Object value) {
     if (value instanceof ByteBuffer buffer) {
-      unscaled = new byte[buffer.remaining()];
-      buffer.duplicate().get(unscaled);
+      byte[] copy = new byte[buffer.remaining()];
+      buffer.get(buffer.position(), copy);
+      return copy;
     }
-    return unscaled.length == 0 ? null : new BigDecimal(new BigInteger(unscaled), scale);
+    return value instanceof byte[] array ? array : null;
   }
 
   private static @Nullable Object branch(Struct union, int depth) {

@@ -50,13 +50,9 @@ public final class RecordBody {
   }
 
   private byte[] encode() {
-    if (value instanceof byte[] array) {
-      return array;
-    }
-    if (value instanceof ByteBuffer buffer) {
-      byte[] copy = new byte[buffer.remaining()];
-      buffer.duplicate().get(copy);
-      return copy;
+    byte[] plain = PlainData.bytes(value);
+    if (plain != null) {
+      return plain;
     }
     if (value instanceof String text) {
       return text.getBytes(StandardCharsets.UTF_8);

@@ -13,7 +13,6 @@ import com.babelqueue.connect.envelope.PayloadText;
 import com.babelqueue.connect.envelope.PayloadText.Fragment;
 import com.babelqueue.connect.envelope.PlainData;
 import com.babelqueue.connect.envelope.StructuredEnvelope;
-import java.nio.ByteBuffer;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
@@ -138,14 +137,14 @@ final class ContentVariable {
       return plain;
     }
     String text = HeaderText.of(plain);
-    if (text == null && bytes(plain) != null) {
+    if (text == null && PlainData.bytes(plain) != null) {
       throw new IllegalArgumentException("is not UTF-8");
     }
     return text == null ? PayloadText.of(plain) : text;
   }
 
   private @Nullable Object field(@Nullable Schema schema, @Nullable Object value) {
-    byte[] json = value instanceof String text ? text.getBytes(UTF_8) : bytes(value);
+    byte[] json = value instanceof String text ? text.getBytes(UTF_8) : PlainData.bytes(value);
     if (json != null) {
       return inJson(json);
     }
@@ -224,20 +223,11 @@ final class ContentVariable {
   }
 
   private static @Nullable Object scalar(@Nullable Object plain) {
-    byte[] bytes = bytes(plain);
+    byte[] bytes = PlainData.bytes(plain);
     if (bytes != null) {
       return Base64.getEncoder().encodeToString(bytes);
     }
     return plain instanceof Map || plain instanceof List ? null : plain;
-  }
-
-  private static byte @Nullable [] bytes(@Nullable Object value) {
-    if (value instanceof ByteBuffer buffer) {
-      byte[] copy = new byte[buffer.remaining()];
-      buffer.get(buffer.position(), copy);
-      return copy;
-    }
-    return value instanceof byte[] array ? array : null;
   }
 
   @Override

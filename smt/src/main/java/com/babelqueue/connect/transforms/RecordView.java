@@ -4,8 +4,8 @@ import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.JsonScalars;
 import com.babelqueue.connect.envelope.MemberPath;
 import com.babelqueue.connect.envelope.PayloadText.Fragment;
+import com.babelqueue.connect.envelope.PlainData;
 import com.babelqueue.connect.envelope.StructuredEnvelope;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;
@@ -120,15 +120,9 @@ final class RecordView {
     if (value instanceof Fragment fragment) {
       return fragment.json();
     }
-    if (value instanceof byte[] array) {
-      return array;
-    }
-    if (value instanceof ByteBuffer buffer) {
-      byte[] copy = new byte[buffer.remaining()];
-      buffer.duplicate().get(copy);
-      return copy;
-    }
-    return value instanceof String text ? text.getBytes(StandardCharsets.UTF_8) : null;
+    return value instanceof String text
+        ? text.getBytes(StandardCharsets.UTF_8)
+        : PlainData.bytes(value);
   }
 
   private static @Nullable SchemaAndValue present(@Nullable Schema schema, @Nullable Object value) {

@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.kafka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.NativeText;
+import com.babelqueue.connect.envelope.PlainData;
 import com.babelqueue.connect.envelope.RecordLocation;
 import com.babelqueue.connect.logging.ConnectErrors;
 import java.nio.ByteBuffer;
@@ -64,13 +65,9 @@ public final class CarriedRecord {
 
   private static byte @Nullable [] bytes(
       @Nullable Object from, SinkRecord record, String converter) {
-    if (from == null || from instanceof byte[]) {
-      return (byte[]) from;
-    }
-    if (from instanceof ByteBuffer buffer) {
-      byte[] copy = new byte[buffer.remaining()];
-      buffer.duplicate().get(copy);
-      return copy;
+    byte[] bytes = PlainData.bytes(from);
+    if (from == null || bytes != null) {
+      return bytes;
     }
     if (from instanceof String text) {
       return text.getBytes(UTF_8);

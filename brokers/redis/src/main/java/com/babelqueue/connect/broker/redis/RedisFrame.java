@@ -5,18 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.envelope.HeaderText;
+import com.babelqueue.connect.envelope.PlainData;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -188,10 +189,8 @@ public final class RedisFrame {
       if (body == null) {
         return Base64.getDecoder().decode(binaryBody);
       }
-      ByteBuffer encoded = UTF_8.newEncoder().encode(CharBuffer.wrap(body));
-      byte[] bytes = new byte[encoded.remaining()];
-      encoded.get(bytes);
-      return bytes;
+      return Objects.requireNonNull(
+          PlainData.bytes(UTF_8.newEncoder().encode(CharBuffer.wrap(body))));
     }
 
     RedisFrame unwrapped() throws IOException {

@@ -12,8 +12,8 @@ import com.babelqueue.connect.broker.message.MetadataHeaders;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.HeaderText;
+import com.babelqueue.connect.envelope.PlainData;
 import com.babelqueue.connect.sink.SinkConfig;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Date;
@@ -167,14 +167,10 @@ public final class HeaderMapper {
   /** The text of a value, or its bytes where they are no text; null for null. */
   public static @Nullable Object textOrBytes(@Nullable Object value) {
     String text = HeaderText.of(value);
-    if (text != null || value == null || value instanceof byte[]) {
-      return text == null ? value : text;
+    if (text != null || value == null) {
+      return text;
     }
-    if (value instanceof ByteBuffer buffer) {
-      byte[] bytes = new byte[buffer.remaining()];
-      buffer.duplicate().get(bytes);
-      return bytes;
-    }
-    return NativeText.of(value);
+    byte[] bytes = PlainData.bytes(value);
+    return bytes == null ? NativeText.of(value) : bytes;
   }
 }
