@@ -63,13 +63,17 @@ final class BrokeredMessage {
     deliveryCount++;
   }
 
+  /** Its copy for the dead-letter sub-queue, which keeps the delivery count as in Azure. */
+  BrokeredMessage asDeadLetter(DeadLetterNote note) {
+    BrokeredMessage dead = new BrokeredMessage(encoded, sessionId, null, enqueued);
+    dead.deliveryCount = deliveryCount;
+    dead.deadLetterNote = note;
+    return dead;
+  }
+
   /** Null on a message that was not dead-lettered. */
   DeadLetterNote deadLetterNote() {
     return deadLetterNote;
-  }
-
-  void deadLetterNote(DeadLetterNote note) {
-    deadLetterNote = note;
   }
 
   /** Null unless somebody holds it. */

@@ -52,6 +52,8 @@ final class Entity {
   /** How many settlements and requests are refused next. */
   private int throttled;
 
+  private int sessionRequests;
+
   Entity(String path, EntityOptions options, Clock clock, Entity deadLetters) {
     this.path = path;
     this.partitions = new Partitions(options);
@@ -133,14 +135,27 @@ final class Entity {
     return receivers.size();
   }
 
+  void countSessionRequest() {
+    sessionRequests++;
+  }
+
+  int sessionRequests() {
+    return sessionRequests;
+  }
+
   private void enqueue(BrokeredMessage message, Instant at) {
     if (at != null && at.isAfter(clock.instant())) {
       scheduled.add(new Scheduled(message, at));
       return;
     }
     message.sequence(partitions.nextSequence(message.partitionKey()));
-    ready.put(message.sequence(), message);
+    makeReady(message);
     pump();
+  }
+
+  private void makeReady(BrokeredMessage message) {
+    ready.put(message.sequence(), message);
+    sessions.add(message);
   }
 
   void attach(ReceiverLink receiver) {
@@ -154,7 +169,7 @@ final class Entity {
    * @return whether there was one
    */
   boolean lockSession(ReceiverLink receiver, String wanted) {
-    String id = wanted == null ? nextSession() : wanted;
+    String id = wanted == null ? sessions.nextFree() : wanted;
     if (id == null || !sessions.isFree(id)) {
       return false;
     }
@@ -162,14 +177,6 @@ final class Entity {
     sessions.lock(id, receiver, lockEnd());
     receivers.add(receiver);
     return true;
-  }
-
-  private String nextSession() {
-    return ready.values().stream()
-        .map(BrokeredMessage::sessionId)
-        .filter(id -> id != null && sessions.isFree(id))
-        .findFirst()
-        .orElse(null);
   }
 
   /** Null when nobody holds it. */
@@ -216,6 +223,7 @@ final class Entity {
           break;
         }
         ready.remove(next.sequence());
+        sessions.remove(next);
         Lock lock = receiver.deliver(next, lockEndFor(receiver));
         if (lock != null) {
           next.lock(lock);
@@ -226,13 +234,9 @@ final class Entity {
   }
 
   private BrokeredMessage nextFor(ReceiverLink receiver) {
-    if (receiver.sessionId() == null) {
-      return partitions.next(ready);
-    }
-    return ready.values().stream()
-        .filter(message -> receiver.sessionId().equals(message.sessionId()))
-        .findFirst()
-        .orElse(null);
+    return receiver.sessionId() == null
+        ? partitions.next(ready)
+        : sessions.first(receiver.sessionId());
   }
 
   private Instant lockEndFor(ReceiverLink receiver) {
@@ -299,18 +303,14 @@ final class Entity {
               "MaxDeliveryCountExceeded",
               "Message could not be consumed in time or was given back"));
     } else {
-      ready.put(message.sequence(), message);
+      makeReady(message);
     }
   }
 
   private void deadLetter(BrokeredMessage message, DeadLetterNote note) {
-    if (deadLetters == null) {
-      return;
+    if (deadLetters != null) {
+      deadLetters.enqueue(message.asDeadLetter(note), null);
     }
-    BrokeredMessage dead =
-        new BrokeredMessage(message.encoded(), message.sessionId(), null, message.enqueued());
-    dead.deadLetterNote(note);
-    deadLetters.enqueue(dead, null);
   }
 
   /** Lets time pass: expired locks go back, scheduled messages come in. */

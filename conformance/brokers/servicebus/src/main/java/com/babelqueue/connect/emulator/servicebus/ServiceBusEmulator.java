@@ -195,6 +195,11 @@ public final class ServiceBusEmulator implements ServiceBusServer {
     return count(path, Entity::receiverCount);
   }
 
+  /** How often an entity was asked for a session, with or without success. */
+  public int sessionRequests(String path) {
+    return count(path, Entity::sessionRequests);
+  }
+
   /** Clients that are connected. */
   public int connections() {
     return call(handler::connectionCount);

@@ -41,6 +41,7 @@ final class SessionWaits {
   }
 
   void add(Entity entity, Sender link, ReceiverLink receiver) {
+    entity.countSessionRequest();
     Source source = (Source) link.getRemoteSource();
     Object wanted = source.getFilter().get(FILTER);
     waits.add(

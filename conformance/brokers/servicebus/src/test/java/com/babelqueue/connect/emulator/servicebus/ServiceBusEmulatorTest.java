@@ -112,6 +112,10 @@ class ServiceBusEmulatorTest {
       assertThat(letters.get(0).getDeadLetterReason()).isEqualTo("poison");
       assertThat(letters.get(0).getDeadLetterErrorDescription()).isEqualTo("no envelope");
       assertThat(letters.get(1).getDeadLetterReason()).isEqualTo("MaxDeliveryCountExceeded");
+      assertThat(letters)
+          .extracting(ServiceBusReceivedMessage::getDeliveryCount)
+          .as("the failed deliveries before they became dead letters")
+          .containsExactly(0L, 2L);
     }
   }
 
