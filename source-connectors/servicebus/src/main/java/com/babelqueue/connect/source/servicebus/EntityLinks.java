@@ -42,6 +42,9 @@ final class EntityLinks implements PushReceiver.Session {
   /** Ticker value at which all entities were checked. */
   private long advancedAt;
 
+  /** Whether one of them then asked to be checked again soon. */
+  private boolean dueSoon;
+
   EntityLinks(
       ServiceBusSourceConfig config,
       CreditAllocator<CreditedLink> credit,
@@ -123,6 +126,7 @@ final class EntityLinks implements PushReceiver.Session {
         advance(changed, now);
         windows.grant(maxMessages, maxBytes, now);
         left = windows.hasWaiting() ? Math.min(left, CreditAllocator.TURN.toNanos()) : left;
+        left = dueSoon ? Math.min(left, advancedAt + ROUND.toNanos() - now) : left;
       }
     } while (inbox.await(Duration.ofNanos(left)) && left > 0);
     return inbox.take(maxMessages, maxBytes);
@@ -132,8 +136,10 @@ final class EntityLinks implements PushReceiver.Session {
   private void advance(boolean changed, long now) throws BrokerException {
     if (changed || now - advancedAt >= ROUND.toNanos()) {
       advancedAt = now;
+      dueSoon = false;
       for (EntitySource source : sources) {
         source.advance();
+        dueSoon |= source.isDueSoon();
       }
     }
   }

@@ -11,6 +11,11 @@ interface EntitySource {
    */
   void advance() throws BrokerException;
 
+  /** Whether {@link #advance} should follow soon even if no link begins or ends. */
+  default boolean isDueSoon() {
+    return false;
+  }
+
   /** Takes back unused credit, as far as that voids no lock, until the next {@link #advance}. */
   void suspend();
 

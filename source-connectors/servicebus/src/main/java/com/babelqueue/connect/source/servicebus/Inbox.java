@@ -76,6 +76,9 @@ final class Inbox {
     int limit = limits.of(stream.entity());
     int deliveries = stream.isSession() ? 0 : ServiceBusBinding.deliveryCount(message);
     synchronized (this) {
+      if (stream.isIgnoring()) {
+        return;
+      }
       long now = ticker.getAsLong();
       outstanding -= stream.arrived(now, size);
       busyUntil = now + Math.max(busyUntil - now, MessageStream.transitNanos(size));
@@ -104,6 +107,11 @@ final class Inbox {
       outstanding -= stream.giveUp();
     }
     signalChange();
+  }
+
+  /** What a link still brings is not kept, so its credit is free for others. */
+  synchronized void ignore(MessageStream stream) {
+    outstanding -= stream.ignoreTheRest();
   }
 
   void signalChange() {

@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.servicebus;
 import com.azure.messaging.servicebus.ServiceBusReceivedMessage;
 import com.azure.messaging.servicebus.ServiceBusReceiverAsyncClient;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
+import com.babelqueue.connect.broker.servicebus.internal.LateDeliveries;
 import com.babelqueue.connect.broker.servicebus.internal.LinkDeadlines;
 import java.time.Duration;
 import java.util.Optional;
@@ -47,6 +48,9 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
   /** Ticker value of the last request or message. */
   private volatile long lastActivity;
 
+  /** Ticker value of the last message, or of the request that ended a time without credit. */
+  private volatile long waitingSince;
+
   /** The bytes of the last message. */
   private volatile int lastSize;
 
@@ -59,8 +63,14 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
   /** Messages that the engine has and that are not settled. */
   private final AtomicInteger unsettled = new AtomicInteger();
 
+  /** Whether messages that still arrive are ignored; guarded by the lock of the inbox. */
+  private boolean ignoring;
+
   /** Messages handed to the engine so far; owned by its thread. */
   private long handedOn;
+
+  /** Ticker value at which the last of them was; owned by the engine's thread. */
+  private long handedOnAt;
 
   /** Whether a held message holds up its session; owned by the engine's thread. */
   private boolean paused;
@@ -139,8 +149,13 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
     return handedOn;
   }
 
+  long handedOnAt() {
+    return handedOnAt;
+  }
+
   /** The engine has one more message. */
-  void handOn() {
+  void handOn(long now) {
+    handedOnAt = now;
     handedOn++;
     unsettled.incrementAndGet();
   }
@@ -153,6 +168,11 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
   /** Whether nothing is in transit, as far as can be told: large messages take longer to arrive. */
   boolean isQuiet(long now) {
     return outstanding() == 0 || now - lastActivity > QUIET.toNanos() + transitNanos(lastSize);
+  }
+
+  /** Whether it has had credit for so long, and no message. */
+  boolean hasWaitedFor(Duration time, long now) {
+    return outstanding() > 0 && now - waitingSince >= time.toNanos();
   }
 
   /** How long a message of this size may take to arrive. */
@@ -172,13 +192,16 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
   int expect(int count, long now) {
     int more = ended ? 0 : count;
     lastActivity = now;
-    outstanding.addAndGet(more);
+    if (outstanding.getAndAdd(more) == 0) {
+      waitingSince = now;
+    }
     return more;
   }
 
   /** Notes a message, and returns how many fewer are outstanding: none after the link's end. */
   int arrived(long now, int size) {
     lastActivity = now;
+    waitingSince = now;
     lastSize = size;
     waiting.incrementAndGet();
     return Math.min(1, outstanding.getAndUpdate(count -> Math.max(0, count - 1)));
@@ -187,6 +210,16 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
   /** A message has left the inbox. */
   void left() {
     waiting.decrementAndGet();
+  }
+
+  /** Notes that no further message is wanted, and returns how many were outstanding. */
+  int ignoreTheRest() {
+    ignoring = true;
+    return outstanding.getAndSet(0);
+  }
+
+  boolean isIgnoring() {
+    return ignoring;
   }
 
   /** Returns how many messages were outstanding. */
@@ -217,14 +250,24 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
     inbox.ended(this);
   }
 
+  /** Ignores the messages of a session that arrive from now on; {@link #leave} frees them. */
+  void stopTaking() {
+    inbox.ignore(this);
+  }
+
   /** Gives up a session, whose messages are then free in their order. */
   void leave() {
+    // A message that reached the engine after the link's end could not be settled.
+    stopTaking();
     close();
     inbox.drop(this);
   }
 
   /** Closes the link; its messages in the inbox stay there. */
   void close() {
+    if (isSession() && isOpen()) {
+      LateDeliveries.hide(client);
+    }
     cancel();
     inbox.ended(this);
     client.close();

@@ -106,7 +106,7 @@ final class ServiceBusReceiver
     for (Arrival arrival : taken) {
       MessageStream stream = arrival.stream();
       locks.observe(stream.entity(), arrival.message().getLockedUntil());
-      stream.handOn();
+      stream.handOn(now);
       Delivery delivery = DeliveryFactory.of(arrival, epoch(), limits.of(stream.entity()));
       // The SDK loads a body that is too large all the same, so few of them may be in transit.
       windows.received(

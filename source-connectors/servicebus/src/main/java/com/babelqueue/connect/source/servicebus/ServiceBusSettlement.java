@@ -86,7 +86,7 @@ final class ServiceBusSettlement {
         deliveries, "dead-lettering", (client, message) -> client.deadLetter(message, options));
   }
 
-  /** Renews the locks of messages. A session's own is kept by {@link SessionSource}. */
+  /** Renews the locks of messages. A session's own is kept by {@link LockedSession}. */
   List<Unsettled> renew(List<Delivery> deliveries) throws BrokerException {
     List<Unsettled> lost = new ArrayList<>();
     List<Delivery> single = new ArrayList<>();

@@ -70,7 +70,8 @@ public final class ServiceBusSourceConfig extends SourceConfig {
       Setting.integer("servicebus.sessions.max.concurrent", 8, Range.between(1, 1_000))
           .medium(
               "Concurrent sessions",
-              "How many sessions of one queue or subscription a task reads at once. Values"
+              "How many sessions of one queue or subscription a task reads at once; further"
+                  + " sessions take turns with them. Values"
                   + " above 250 count as 250, since Service Bus allows 256 links to an entity on a"
                   + " connection; raise consumers.per.queue for more.");
 
@@ -79,8 +80,10 @@ public final class ServiceBusSourceConfig extends SourceConfig {
           .as(Duration::ofMillis)
           .low(
               "Session idle timeout",
-              "After how many ms without a message a session is released for the next one, once"
-                  + " all its messages are settled. Keep it below the lock duration.");
+              "After how many ms without a message a session is released, once all its messages"
+                  + " are settled. Keep it below the lock duration. Leaving it out is not the same as"
+                  + " 5000: a session is then released after 100 ms if another one waits for its"
+                  + " place.");
 
   /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
@@ -96,6 +99,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
 
   private final ServiceBusSettings settings;
   private final List<EntityPath> entities;
+  private final boolean quietSessionsGiveWay;
 
   /**
    * @param props the connector's or the task's settings
@@ -104,6 +108,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
     super(CONFIG_DEF, props);
     this.settings = new ServiceBusSettings(this);
     this.entities = queues().stream().map(queue -> EntityPath.parse(QUEUES.key(), queue)).toList();
+    this.quietSessionsGiveWay = !props.containsKey(SESSION_IDLE.key());
   }
 
   private static ConfigDef define() {
@@ -171,6 +176,11 @@ public final class ServiceBusSourceConfig extends SourceConfig {
   /** How many sessions of one entity a task reads at once. */
   int concurrentSessions() {
     return Math.min(MOST_SESSIONS, SESSIONS_MAX.of(this));
+  }
+
+  /** Whether a waiting session replaces a quiet one before the idle timeout is over. */
+  boolean quietSessionsGiveWay() {
+    return quietSessionsGiveWay;
   }
 
   /** Why one task cannot read so many entities. */

@@ -12,13 +12,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
  * A receiver that is connected to the test's broker, driven as the engine would. One test thread.
  */
 final class OpenReceiver implements AutoCloseable {
-  static final Duration LIMIT = Duration.ofMinutes(3);
+  static final Duration LIMIT = Duration.ofSeconds(Long.getLong("limit.seconds", 180));
 
   private static final Duration WAIT = Duration.ofMillis(500);
 
@@ -37,8 +38,12 @@ final class OpenReceiver implements AutoCloseable {
 
   static OpenReceiver of(Clock clock, ServiceBusTestBroker broker, String queues, String... pairs)
       throws BrokerException {
-    ServiceBusReceiver receiver =
-        new ServiceBusReceiver(config(broker, queues, pairs), clock, System::nanoTime);
+    return of(config(broker, queues, pairs), clock, System::nanoTime);
+  }
+
+  static OpenReceiver of(ServiceBusSourceConfig config, Clock clock, LongSupplier ticker)
+      throws BrokerException {
+    ServiceBusReceiver receiver = new ServiceBusReceiver(config, clock, ticker);
     receiver.open();
     return new OpenReceiver(receiver);
   }

@@ -263,6 +263,27 @@ class SessionReceiverTest {
     }
   }
 
+  /** The SDK would abandon a message that arrives just while its link is being closed. */
+  @Test
+  void messagesInTransitAreNotCountedWhenTheirSessionIsReleased() throws Exception {
+    send("transit", 1_000, 1);
+    try (OpenReceiver receiver = open("transit", 1)) {
+      int releases = 0;
+      while (releases < 60) {
+        List<Delivery> some = receiver.receive(1_000, Duration.ofMillis(500));
+        if (!some.isEmpty()) {
+          assertThat(body(some.get(0))).isEqualTo("body-0");
+          receiver.get().releaseGroup(some.get(0));
+          releases++;
+        }
+      }
+
+      List<Delivery> all = receiver.receiveWithRoom(1_000);
+      assertThat(all).map(OpenReceiver::body).isEqualTo(OpenReceiver.bodies(1_000));
+      assertThat(all).map(Delivery::deliveryCount).containsOnly(1);
+    }
+  }
+
   @Test
   void sessionsAreFreeWhileSuspended() throws Exception {
     send("suspended", 1, 1);

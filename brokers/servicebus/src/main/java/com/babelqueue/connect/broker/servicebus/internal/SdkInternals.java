@@ -6,11 +6,14 @@ import com.azure.messaging.servicebus.ServiceBusClientBuilder;
 import com.azure.messaging.servicebus.ServiceBusMessage;
 import com.azure.messaging.servicebus.ServiceBusMessageBatch;
 import com.azure.messaging.servicebus.ServiceBusReceivedMessage;
+import com.azure.messaging.servicebus.ServiceBusReceiverAsyncClient;
 import com.azure.messaging.servicebus.ServiceBusSessionReceiverAsyncClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.concurrent.Queues;
 
@@ -38,6 +41,8 @@ public final class SdkInternals {
       new PrivateField(ServiceBusSessionReceiverAsyncClient.class, "sessionAcquirer", Object.class);
   private static final PrivateField ACQUIRE_TIMEOUT =
       new PrivateField(ACQUIRER.type(), "tryTimeout", Duration.class);
+  private static final PrivateField ACQUIRES_ONCE =
+      new PrivateField(ACQUIRER.type(), "timeoutRetryDisabled", boolean.class);
 
   static {
     Schedulers.setFactoryWithSnapshot(new ReactorPools());
@@ -71,6 +76,21 @@ public final class SdkInternals {
   public static void outwaitService(ServiceBusSessionReceiverAsyncClient client, Duration margin) {
     Object acquirer = ACQUIRER.get(client);
     ACQUIRE_TIMEOUT.set(acquirer, ((Duration) ACQUIRE_TIMEOUT.get(acquirer)).plus(margin));
+  }
+
+  /**
+   * Accepts the next session, or completes empty when Service Bus ends the wait without one. The
+   * SDK would ask again for ever, also when the caller no longer wants a session.
+   */
+  public static Mono<ServiceBusReceiverAsyncClient> acceptOnce(
+      ServiceBusSessionReceiverAsyncClient client) {
+    Object acquirer = ACQUIRER.get(client);
+    ACQUIRES_ONCE.set(acquirer, true);
+    // The SDK applies its own timeout only where it retries.
+    return client
+        .acceptNextSession()
+        .timeout((Duration) ACQUIRE_TIMEOUT.get(acquirer))
+        .onErrorComplete(TimeoutException.class);
   }
 
   /** The id in its AMQP type. The SDK gives the same text for the number 7 and the string "7". */
