@@ -1,6 +1,7 @@
 package com.babelqueue.connect.receivers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
@@ -8,6 +9,8 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ClientTimeouts;
+import com.babelqueue.connect.harness.OrdinaryClient;
+import com.babelqueue.connect.harness.OrdinaryMessage;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.source.Delivery;
@@ -17,10 +20,12 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -41,6 +46,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 public abstract class ReceiverContract {
   private static final Duration LIMIT = Duration.ofSeconds(Long.getLong("limit.seconds", 180));
   private static final Duration WAIT = Duration.ofMillis(200);
+
+  private static final int MANY_GROUPS = 2_000;
 
   /** Longer than a test may take. */
   private static final Duration FOR_EVER = Duration.ofHours(1);
@@ -63,6 +70,46 @@ public abstract class ReceiverContract {
   /** Settings for a test that waits until locks expire; none by default. */
   protected Map<String, String> shortLocks() {
     return Map.of();
+  }
+
+  /**
+   * Creates a queue whose groups, sessions or keys keep their order; an ordinary one by default.
+   *
+   * @return its name, which begins with the given one
+   */
+  protected String createGroupedQueue(TestBroker at, String name) throws Exception {
+    at.createQueue(name);
+    return name;
+  }
+
+  /** What a receiver needs to keep the order of groups; nothing by default. */
+  protected Map<String, String> forGroups() {
+    return Map.of();
+  }
+
+  /** How many groups the test server copes with in one queue; all of a test by default. */
+  protected int groupsAtOnce() {
+    return MANY_GROUPS;
+  }
+
+  /** Sends bodies in this order, each to the group that the function names for it. */
+  protected void sendToGroups(
+      TestBroker to, String queue, List<String> bodies, UnaryOperator<String> group)
+      throws Exception {
+    OrdinaryClient client = to.ordinary().orElse(null);
+    if (client == null) {
+      to.send(queue, bodies);
+      return;
+    }
+    client.send(
+        queue,
+        bodies.stream()
+            .map(
+                body ->
+                    new OrdinaryMessage(
+                        body.getBytes(UTF_8), Map.of("group", group.apply(body)), Map.of()))
+            .map(client::sendable)
+            .toList());
   }
 
   @BeforeAll
@@ -279,6 +326,64 @@ public abstract class ReceiverContract {
       broker.send(busy, numbers(0, 40));
       assertBodies(receiveAndAccept(40, 12), numbers(0, 40));
     }
+  }
+
+  /** As with a group for each order. A receiver that waits for more of each does not finish. */
+  @Test
+  void readsThousandsOfGroupsOfOneMessage() throws Exception {
+    openGroupedQueue();
+
+    List<Delivery> all = new ArrayList<>();
+    while (all.size() < MANY_GROUPS) {
+      List<String> next = numbers(all.size(), Math.min(MANY_GROUPS, all.size() + groupsAtOnce()));
+      sendToGroups(broker, queue, next, body -> "order-" + body);
+      all.addAll(receiveAndAccept(next.size(), 500));
+    }
+
+    assertThat(bodies(all)).containsExactlyInAnyOrderElementsOf(numbers(0, MANY_GROUPS));
+    awaitEmpty();
+  }
+
+  /** Each message gets a successor before it is settled, so no group ever runs empty. */
+  @Test
+  void busyGroupsKeepNoOtherFromBeingRead() throws Exception {
+    int groups = 50;
+    UnaryOperator<String> group = body -> "device-" + Integer.parseInt(body) % groups;
+    openGroupedQueue();
+    List<String> sent = new ArrayList<>(numbers(0, 10 * groups));
+    sendToGroups(broker, queue, sent, group);
+
+    List<Delivery> all = new ArrayList<>();
+    Set<String> read = new HashSet<>();
+    long end = System.nanoTime() + LIMIT.toNanos();
+    while (read.size() < groups && System.nanoTime() - end < 0) {
+      List<Delivery> some = receiver.receive(500, Long.MAX_VALUE, WAIT);
+      if (!some.isEmpty()) {
+        List<String> successors =
+            bodies(some).stream()
+                .map(body -> Integer.toString(Integer.parseInt(body) + 10 * groups))
+                .toList();
+        sendToGroups(broker, queue, successors, group);
+        sent.addAll(successors);
+        assertThat(receiver.accept(some)).isEmpty();
+        bodies(some).stream().map(group).forEach(read::add);
+        all.addAll(some);
+      }
+    }
+    assertThat(read).as("the groups that were read").hasSize(groups);
+
+    all.addAll(receiveAndAccept(sent.size() - all.size(), 500));
+    assertThat(bodies(all).stream().collect(groupingBy(group)))
+        .isEqualTo(sent.stream().collect(groupingBy(group)));
+    assertThat(all).as("redeliveries").noneMatch(delivery -> delivery.deliveryCount() > 1);
+    awaitEmpty();
+  }
+
+  private void openGroupedQueue() throws Exception {
+    queue = createGroupedQueue(broker, queue + "-groups");
+    Map<String, String> settings = settings(queue, broker.address());
+    settings.putAll(forGroups());
+    open(settings);
   }
 
   /** SOURCE-18. Optional, so a receiver that ignores the pause only has to lose nothing. */

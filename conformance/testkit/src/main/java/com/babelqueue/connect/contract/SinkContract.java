@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The promises of every sink (SINK-1 to SINK-5 in docs/development/architecture.md), checked on the
@@ -73,6 +75,13 @@ public abstract class SinkContract extends SinkTest {
   @Test
   void aRecordArrivesAsItIs() throws Exception {
     new SinkDelivery(this).aRecordArrivesAsItIs();
+  }
+
+  /** A group for each record, and busy groups. */
+  @ParameterizedTest
+  @ValueSource(ints = {2_000, 50})
+  void manyGroupsArriveEachInItsOrder(int groups) throws Exception {
+    new SinkDelivery(this).manyGroupsArriveEachInItsOrder(groups);
   }
 
   @Test

@@ -3,6 +3,7 @@ package com.babelqueue.connect.contract;
 import static com.babelqueue.connect.contract.SinkTest.assertReason;
 import static com.babelqueue.connect.harness.RecordText.header;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.SinkContract.Untakable;
@@ -11,6 +12,8 @@ import com.babelqueue.connect.harness.OrdinaryMessage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** The scenarios of {@link SinkContract} for what reaches the queue: bodies, headers, delays. */
@@ -34,6 +37,34 @@ final class SinkDelivery {
     assertThat(message.headers()).isEmpty();
     contract.stage().awaitCommitted("plain", "plain", 1);
     contract.rest().delete("plain");
+  }
+
+  void manyGroupsArriveEachInItsOrder(int groups) throws Exception {
+    String name = "groups-" + groups;
+    List<String> bodies = IntStream.range(0, 2_000).mapToObj(Integer::toString).toList();
+    UnaryOperator<String> group = body -> "group-" + Integer.parseInt(body) % groups;
+    contract.create(name);
+    contract
+        .stage()
+        .feed(
+            bodies.stream()
+                .map(body -> Stage.record(name, null, body, Map.of("mq_group", group.apply(body))))
+                .toList());
+    Map<String, String> settings = contract.settings(name, contract.broker().address());
+    settings.put("message.format", "raw");
+    settings.remove("max.in.flight.messages");
+
+    contract.rest().put(name, settings);
+    contract.stage().awaitCommitted(name, name, bodies.size());
+
+    List<String> arrived =
+        contract.take(name, bodies.size()).stream().map(NativeMessage::text).toList();
+    assertThat(arrived).containsExactlyInAnyOrderElementsOf(bodies);
+    if (contract.keepsOrder()) {
+      assertThat(arrived.stream().collect(groupingBy(group)))
+          .isEqualTo(bodies.stream().collect(groupingBy(group)));
+    }
+    contract.rest().delete(name);
   }
 
   void headersTravelAndContractHeadersOfKafkaDoNot() throws Exception {

@@ -23,4 +23,9 @@ class PulsarReceiverContractTest extends ReceiverContract {
   protected boolean pausesQueues() {
     return true;
   }
+
+  @Override
+  protected Map<String, String> forGroups() {
+    return Map.of("pulsar.subscription.type", "Key_Shared");
+  }
 }

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.servicebus;
 
 import com.babelqueue.connect.contract.SystemTest;
+import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.receivers.ReceiverContract;
 import com.babelqueue.connect.source.Receiver;
@@ -24,5 +25,11 @@ class ServiceBusReceiverContractTest extends ReceiverContract {
   @Override
   protected boolean pausesQueues() {
     return true;
+  }
+
+  @Override
+  protected String createGroupedQueue(TestBroker at, String name) {
+    ((ServiceBusTestBroker) at).createQueue(name, EntityOptions.standard().withSessions());
+    return name;
   }
 }
