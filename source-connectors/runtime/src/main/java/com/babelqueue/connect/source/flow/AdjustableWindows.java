@@ -4,7 +4,10 @@ import com.babelqueue.connect.source.flow.CreditAllocator.Grant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Sharing where a window can change while its consumer runs, so that a change costs nothing. */
+/**
+ * Shares the capacity on brokers where a window can change while its consumer runs, so that a
+ * change costs nothing.
+ */
 final class AdjustableWindows<Q> extends WindowSharing<Q> {
 
   AdjustableWindows(Windows<Q> windows) {
@@ -57,6 +60,6 @@ final class AdjustableWindows<Q> extends WindowSharing<Q> {
 
   @Override
   void ended(Window<Q> window) {
-    // Its next window waits for nothing.
+    // The queue's next window does not have to wait for settlements.
   }
 }

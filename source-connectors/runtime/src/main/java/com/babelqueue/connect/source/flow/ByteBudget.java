@@ -10,21 +10,22 @@ import com.babelqueue.connect.logging.EscapingLogger;
  * <p>The first message beyond the limit is an <b>overflow</b>. It and all later ones are refused:
  * the receiver drops their bodies and asks for a reconnect, which requeues them in order.
  *
- * <p><b>Recovery</b> follows, and lasts until no requeued message arrives any more. Credit then
- * goes by the largest message, and requeued messages are admitted even during another overflow. So
- * flow control costs a message one delivery at most (SOURCE-14).
+ * <p><b>Recovery</b> follows, and lasts until requeued messages stop arriving. During recovery,
+ * credit is calculated from the size of the largest message, and requeued messages are admitted
+ * even during another overflow. So flow control costs a message one delivery at most (SOURCE-14).
  *
- * <p>It outlives connections. Thread-safe: the client's threads admit, the engine's takes.
+ * <p>One budget serves all connections of a task. Thread-safe: the client's threads admit messages,
+ * and the engine's thread takes them.
  */
 public final class ByteBudget {
 
-  /** A few large messages. */
+  /** Enough for a few large messages. */
   private static final long SMALLEST_LIMIT = 4L << 20;
 
   /** Half of the default {@code max.in.flight.bytes}. */
   private static final long USUAL_LIMIT = 32L << 20;
 
-  /** Recovery ends after at least so many first deliveries in a row. */
+  /** Recovery ends after at least this many first deliveries in a row. */
   private static final int RECOVERY_MARGIN = 200;
 
   private static final EscapingLogger LOG = EscapingLogger.of(ByteBudget.class);
@@ -32,18 +33,18 @@ public final class ByteBudget {
   private final long maxInFlightBytes;
   private final long limit;
 
-  /** Guarded by this, like all that follows. */
+  /** This field and all that follow are guarded by {@code this}. */
   private final UsualSize usual = new UsualSize();
 
   private int alwaysAdmitted = 1;
 
-  /** Arrived and not taken, refused ones included. */
+  /** How many messages have arrived and were not taken, including refused ones. */
   private int messages;
 
   private long bytes;
   private long redeliveredBytes;
 
-  /** Among those that arrived since the last {@link #reset}. */
+  /** The size of the largest message that arrived since the last {@link #reset}. */
   private int largest;
 
   private boolean overflowed;
@@ -53,10 +54,10 @@ public final class ByteBudget {
 
   private int largestRequeued;
 
-  /** Since the last {@link #takeRequeued}. */
+  /** How many messages were requeued since the last {@link #takeRequeued}. */
   private long requeuedUnseen;
 
-  /** For a task with this {@code max.in.flight.bytes}. */
+  /** Creates the budget for a task with this {@code max.in.flight.bytes}. */
   public ByteBudget(long maxInFlightBytes) {
     this.maxInFlightBytes = maxInFlightBytes;
     this.limit =
@@ -70,7 +71,7 @@ public final class ByteBudget {
     return limit;
   }
 
-  /** So many waiting messages are admitted whatever their size; one by default. */
+  /** Sets how many waiting messages are admitted whatever their size. The default is one. */
   public synchronized void alwaysAdmit(int count) {
     alwaysAdmitted = count;
   }
@@ -78,8 +79,8 @@ public final class ByteBudget {
   /**
    * Counts a message that has arrived.
    *
-   * @param redelivered whether it may be one that was requeued, and requeuing it would cost another
-   *     delivery; always false where requeuing is free
+   * @param redelivered whether the message may have been requeued before, and requeuing it again
+   *     would count towards its delivery limit; always false where requeuing is free
    * @return whether its body is to be kept
    */
   public synchronized boolean admit(int size, boolean redelivered) {
@@ -91,7 +92,7 @@ public final class ByteBudget {
   }
 
   /**
-   * Counts what cannot be refused by itself, such as the rest of a producer's batch.
+   * Counts bytes that cannot be refused individually, such as the rest of a producer's batch.
    *
    * @param count how many messages these bytes count as
    */
@@ -124,7 +125,10 @@ public final class ByteBudget {
     return recoveryLeft > 0;
   }
 
-  /** All consumers have ended, and the broker has requeued what was not taken. */
+  /**
+   * Called when all consumers have ended, and the broker has requeued the messages that were not
+   * taken.
+   */
   public synchronized void reset() {
     if (overflowed) {
       largestRequeued = Math.max(largest, isRecovering() ? largestRequeued : 1);
@@ -145,7 +149,8 @@ public final class ByteBudget {
   }
 
   /**
-   * The same as {@link #reset} within a connection, where an overflow still awaits its reconnect.
+   * Like {@link #reset}, for consumers that are replaced within one connection. It does nothing
+   * after an overflow, which only a reconnect ends.
    */
   public synchronized void consumersReplaced() {
     if (!overflowed) {
@@ -165,14 +170,17 @@ public final class ByteBudget {
     return count;
   }
 
-  /** The most credit for all queues together during recovery; otherwise any number. */
+  /**
+   * The most credit that all queues together may have during recovery; otherwise {@link
+   * Integer#MAX_VALUE}.
+   */
   public synchronized int safeCredit() {
     return isRecovering()
         ? (int) Math.min(Integer.MAX_VALUE, Math.max(1, limit / 2 / largestRequeued))
         : Integer.MAX_VALUE;
   }
 
-  /** Whether so many messages of the usual size could wait at once. */
+  /** Whether {@code count} messages of the usual size could wait at once. */
   public synchronized boolean canHold(int count) {
     return canHold(count, usual.bytes());
   }
@@ -187,14 +195,14 @@ public final class ByteBudget {
     recoveryLeft = Math.max(0, recoveryLeft - 1);
   }
 
-  /** Has a recovery go on for so many more messages, and a margin. */
+  /** Extends a running recovery to at least {@code count} more messages, plus a margin. */
   synchronized void prolongRecovery(int count) {
     if (isRecovering()) {
       recoveryLeft = Math.max(recoveryLeft, count + RECOVERY_MARGIN);
     }
   }
 
-  /** How many messages of the usual size fit into so many bytes, up to {@code most}. */
+  /** How many messages of the usual size fit into {@code free} bytes, up to {@code most}. */
   synchronized int fitting(long free, int most) {
     return usual.fitting(free, most);
   }

@@ -13,11 +13,12 @@ import java.util.Set;
  * Decides how many messages each queue may send ahead: its prefetch window (SOURCE-3). It does no
  * I/O. A receiver reports what it has {@link #received}, asks which changes are {@link #due},
  * applies those that are safe at that moment, and confirms them with {@link #granted} or {@link
- * #ended}. A change that it leaves out is proposed again.
+ * #ended}. A change that the receiver leaves out is proposed again.
  *
  * <p>The capacity is {@code max.in.flight.messages}, or as many messages of the usual size as fit
- * into {@code max.in.flight.bytes}. {@code Windows} keeps the account. One of two policies decides:
- * {@code WindowSharing} as a rule, and {@code Turns} where one message of each queue is too much.
+ * into {@code max.in.flight.bytes}. {@code Windows} tracks the credit. One of two policies sizes
+ * the windows: normally {@code WindowSharing}, and {@code Turns} when even one message from each
+ * queue would exceed the safe credit.
  *
  * <p>Owned by the engine's thread.
  *
@@ -25,7 +26,10 @@ import java.util.Set;
  */
 public final class CreditAllocator<Q> {
 
-  /** How long a turn is expected to bring a message. A receiver asks again within this time. */
+  /**
+   * How long a queue's turn waits for a message. While queues take turns, a receiver calls {@link
+   * #due} again within this time.
+   */
   public static final Duration TURN = Turns.LENGTH;
 
   private final Windows<Q> windows;
@@ -55,12 +59,12 @@ public final class CreditAllocator<Q> {
         terms);
   }
 
-  /** What limits the bytes that its credit brings. */
+  /** The budget that limits the bytes of the prefetched messages. */
   public ByteBudget budget() {
     return windows.budget;
   }
 
-  /** Has exactly these queues from now on, all without credit. */
+  /** Replaces the set of queues with these, and resets the credit of each to zero. */
   public void restart(Collection<Q> queues) {
     endedAll();
     Set<Q> kept = new HashSet<>(queues);
@@ -86,7 +90,7 @@ public final class CreditAllocator<Q> {
     }
   }
 
-  /** Takes the names of the queues from which the receiver is to fetch no more. */
+  /** Sets the names of the queues from which the receiver must stop fetching. */
   public void pause(Set<String> queues) {
     paused = queues;
   }
@@ -102,21 +106,23 @@ public final class CreditAllocator<Q> {
   }
 
   /**
-   * Sizes the windows for so many bytes, where that is below the capacity.
+   * Sets the read-ahead. The windows are sized for this many bytes if that is less than the
+   * capacity.
    *
-   * @return whether messages that the engine takes come on top of the windows
+   * @return whether the messages that the engine has taken count in addition to the windows, and
+   *     not as part of them
    */
   public boolean readAhead(long bytes) {
     windows.readAhead = bytes;
     return windows.terms.refill() != Refill.ON_SETTLEMENT;
   }
 
-  /** As much of {@link #safeCapacity} as the read-ahead uses. */
+  /** How many messages fit into the read-ahead, up to {@link #safeCapacity}. */
   public int usedCapacity() {
     return windows.budget.fitting(windows.readAhead, safeCapacity());
   }
 
-  /** Allows one message at a time, or ends that (SOURCE-15). */
+  /** Turns isolation on or off. In isolation, only one message is allowed at a time (SOURCE-15). */
   public void isolate(boolean oneAtATime) {
     windows.isolated = oneAtATime;
   }
@@ -131,7 +137,7 @@ public final class CreditAllocator<Q> {
     return windows.capacity();
   }
 
-  /** The same, but no more than is safe in recovery or isolation. */
+  /** Like {@link #capacity}, but no more than is safe in recovery or isolation. */
   public int safeCapacity() {
     return Math.min(capacity(), safeCredit());
   }
@@ -156,7 +162,7 @@ public final class CreditAllocator<Q> {
     return windows.reserved();
   }
 
-  /** The broker has been given this window, of one or more. */
+  /** Called when the receiver has given the broker this window, of at least one message. */
   public void granted(Q queue, int size, long now) {
     Window<Q> window = windows.of(queue);
     if (windows.waiting.remove(window)) {
@@ -169,7 +175,7 @@ public final class CreditAllocator<Q> {
     windows.setCredit(window, Math.max(window.credit, size));
   }
 
-  /** The queue's consumer has ended, and the broker has no credit for it any more. */
+  /** Called when the queue's consumer has ended, and the broker has no credit for it any more. */
   public void ended(Q queue) {
     Window<Q> window = windows.of(queue);
     window.size = 0;
@@ -179,12 +185,12 @@ public final class CreditAllocator<Q> {
     turns.ended(window);
   }
 
-  /** All consumers have ended. */
+  /** Called when all consumers have ended. */
   public void endedAll() {
     windows.all().forEach(window -> ended(window.queue));
   }
 
-  /** The engine has taken a message of so many bytes. */
+  /** Called when the engine has taken a message of this size. */
   public void received(Q queue, int bytes, boolean redelivered, long now) {
     sharing.tick(now);
     windows.budget.seen(bytes);
@@ -203,7 +209,8 @@ public final class CreditAllocator<Q> {
   }
 
   /**
-   * Unsettled messages, such as held ones, have filled the queue's window for long, so it may grow.
+   * Called when unsettled messages, such as held ones, have filled the queue's window for a long
+   * time. The window may then grow.
    */
   public void starved(Q queue) {
     if (!paused.contains(queue) && !takesTurns()) {
@@ -245,9 +252,10 @@ public final class CreditAllocator<Q> {
    * A change to make.
    *
    * @param window the queue's new window. Zero ends its consumer, which the receiver does only when
-   *     nothing can be in transit to that; its next window is proposed afterwards
-   * @param pressing whether the queue seems to have a backlog, so that the change is worth waiting
-   *     for what is in transit
+   *     no message can be in transit to that consumer; the queue's next window is proposed
+   *     afterwards
+   * @param pressing whether the queue seems to have a backlog, so that it is worth waiting for the
+   *     messages in transit in order to make the change
    */
   public record Grant<Q>(Q queue, int window, boolean pressing) {}
 }

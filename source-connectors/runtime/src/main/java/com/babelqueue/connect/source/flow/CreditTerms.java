@@ -3,8 +3,8 @@ package com.babelqueue.connect.source.flow;
 /**
  * How a broker grants credit, which is all that {@link CreditAllocator} knows of it.
  *
- * @param largestWindow the most that one queue can use
- * @param parts one queue gets at most one of so many parts of the task's capacity
+ * @param largestWindow the largest window that one queue can use
+ * @param parts one queue gets at most the task's capacity divided by this number
  */
 public record CreditTerms(Refill refill, int largestWindow, int parts) {
 
@@ -32,12 +32,13 @@ public record CreditTerms(Refill refill, int largestWindow, int parts) {
     ON_SETTLEMENT,
 
     /**
-     * When the message is taken from the client. Windows come on top of what is unsettled, so all
-     * together get half of the capacity. Every queue always has one: requeuing is free here.
+     * When the message is taken from the client. Prefetched messages then count in addition to the
+     * unsettled ones, so all windows together get half of the capacity. Every queue always has a
+     * window, because a requeue costs no delivery on such a broker.
      */
     ON_TAKE,
 
-    /** When the receiver asks again, which it does for as much as the window lacks. */
+    /** When the receiver asks for more, which it does to fill the window up again. */
     ON_REQUEST
   }
 }

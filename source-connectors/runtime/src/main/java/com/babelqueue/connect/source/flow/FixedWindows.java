@@ -7,22 +7,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sharing where a window is fixed while its consumer lives ({@link Refill#ON_SETTLEMENT}). A change
- * takes a new consumer, and what the old one left unsettled still uses capacity. So changes are few
- * and large, and a queue may be <b>drained</b>: its next consumer waits for those settlements.
+ * Shares the capacity on brokers where a window is fixed while its consumer lives ({@link
+ * Refill#ON_SETTLEMENT}). A change needs a new consumer, and what the old one left unsettled still
+ * uses capacity. So changes are few and large, and a queue may be <b>drained</b>: its next consumer
+ * waits for those settlements.
  */
 final class FixedWindows<Q> extends WindowSharing<Q> {
-  /** No more queues than this are worth the round trips of a change. */
+  /** At most this many queues count as busy, since each change of a window costs round trips. */
   private static final int MOST_BUSY = 64;
 
-  /** The longest that the next consumer waits for the last one's settlements. */
+  /**
+   * The longest that the next consumer waits for the previous consumer's messages to be settled.
+   */
   private static final long DRAIN = Duration.ofSeconds(2).toNanos();
 
   FixedWindows(Windows<Q> windows) {
     super(windows);
   }
 
-  /** Changes are costly, so those queues count too that are about to be busy. */
+  /** Changes are costly, so the share also allows for queues that are about to become busy. */
   @Override
   int share(int held) {
     long alike = Math.min(activeQueues, 3 * arrivals / 2 / Math.max(1, mostArrivals));
@@ -46,7 +49,10 @@ final class FixedWindows<Q> extends WindowSharing<Q> {
     return held != 0 && window.drainedWithin(DRAIN, now);
   }
 
-  /** A long last step leaves little with the old consumer, which saves draining it. */
+  /**
+   * A window that jumps to its full size leaves few messages with the old consumer, which then need
+   * not be drained.
+   */
   @Override
   boolean skipsToMost(long next, int most) {
     return 2 * GROWTH * next > most;

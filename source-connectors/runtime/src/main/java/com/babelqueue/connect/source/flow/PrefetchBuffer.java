@@ -13,11 +13,12 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
- * What a broker has sent over one connection and the engine has not taken: the handoff from the
- * client's threads to the engine's, within a {@link ByteBudget}.
+ * Holds the messages that a broker has sent over one connection and that the engine has not taken
+ * yet. It passes them from the client's threads to the engine's thread, within a {@link
+ * ByteBudget}.
  *
- * <p>Messages leave in the order in which they arrived. Once one of a queue is refused, so are all
- * later ones of that queue, which would otherwise overtake it.
+ * <p>Messages leave in the order in which they arrived. Once a message is refused, all later
+ * messages of its queue are refused too, since they would otherwise overtake it.
  *
  * <p>Thread-safe; only the engine's thread may wait.
  *
@@ -28,7 +29,7 @@ public final class PrefetchBuffer<T> {
   private final ByteBudget budget;
   private final WakeupSignal signal = new WakeupSignal();
 
-  /** Guarded by this, like all that follows. */
+  /** This field and all that follow are guarded by {@code this}. */
   private final Deque<Entry<T>> entries = new ArrayDeque<>();
 
   private final Set<String> refusedQueues = new HashSet<>();
@@ -78,7 +79,10 @@ public final class PrefetchBuffer<T> {
     signal.signal();
   }
 
-  /** Adds what one call has brought, and leaves it to the caller to signal. Returns its bytes. */
+  /**
+   * Adds the messages of one receive call, and returns their total size. The caller has to signal
+   * the engine.
+   */
   synchronized long addAll(List<T> messages, ToIntFunction<T> sizeOf) {
     long before = bytes;
     for (T message : closed ? List.<T>of() : messages) {
@@ -98,7 +102,8 @@ public final class PrefetchBuffer<T> {
   /**
    * Takes messages, oldest first, without waiting.
    *
-   * @param maxBytes ends the taking once reached, so the last message may exceed it
+   * @param maxBytes no further message is taken once this many bytes are reached, so the last
+   *     message may exceed the limit
    */
   public synchronized List<T> take(int maxMessages, long maxBytes) {
     List<T> taken = new ArrayList<>(Math.min(maxMessages, entries.size()));
@@ -126,7 +131,7 @@ public final class PrefetchBuffer<T> {
     return (int) entries.stream().filter(entry -> condition.test(entry.message())).count();
   }
 
-  /** Shows the messages that wait, in their order. */
+  /** Passes each waiting message to the action, oldest first. */
   public synchronized void forEach(Consumer<T> action) {
     entries.forEach(entry -> action.accept(entry.message()));
   }
@@ -156,7 +161,7 @@ public final class PrefetchBuffer<T> {
     return Set.copyOf(refusedQueues);
   }
 
-  /** Takes wakeups and the connection's failure, which end the waits below. */
+  /** The signal for wakeups and for the connection's failure. Both end {@link #await}. */
   public WakeupSignal signal() {
     return signal;
   }
@@ -170,7 +175,8 @@ public final class PrefetchBuffer<T> {
    * Waits until nothing more is in transit.
    *
    * @param expected the number of {@link #arrivals} after which none can follow
-   * @param quiet how long nothing must arrive where that number is not reached
+   * @param quiet if that number is not reached, the wait ends when nothing has arrived for this
+   *     long
    * @param limit after this time no further wait begins
    */
   public void awaitQuiet(long expected, Duration quiet, Duration limit)

@@ -11,10 +11,11 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Credit for brokers that send only when they are asked, over one connection. They need no windows:
- * each pull takes its credit from what the engine has free, and returns what it has not used.
+ * each pull takes its credit from the engine's free capacity, and returns what it has not used.
  *
- * <p>Pulls of empty queues hold little credit, however long the broker lets them wait. Among many
- * queues they hold none and ask for one message, so a task may have one more of each (SOURCE-3).
+ * <p>Pulls of empty queues hold little credit, however long the broker lets them wait. When there
+ * are many queues, such pulls hold no credit and ask for one message, so a task may exceed its
+ * limit by one message for each queue (SOURCE-3).
  *
  * <p>Thread-safe: the engine's thread takes, pull threads acquire and complete.
  */
@@ -23,13 +24,19 @@ public final class PullCredit {
   /** What a pull thread gets instead of credit once this is closed. */
   public static final int CLOSED = -1;
 
-  /** Empty queues together hold one of so many parts of the credit. */
+  /** Pulls of empty queues together hold at most the credit divided by this number. */
   private static final int FOR_EMPTY_QUEUES = 4;
 
-  /** A call costs hardly less for one message than for so many. */
+  /**
+   * A pull gets at least this much of the available credit, since a call for fewer messages costs
+   * almost as much.
+   */
   private static final int WORTH_A_CALL = 10;
 
-  /** Bounds a pull thread's wait, after which it waits again; none depends on it. */
+  /**
+   * Limits each wait of a pull thread, after which the thread waits again. Only a safeguard: every
+   * change signals the threads.
+   */
   private static final long RECHECK_NANOS = Duration.ofMinutes(10).toNanos();
 
   private final int queues;
@@ -41,8 +48,8 @@ public final class PullCredit {
   private final Condition resumed = lock.newCondition();
 
   /**
-   * The other pulls that wait, oldest first; only the first is woken. Guarded by {@link #lock},
-   * like all that follows.
+   * The other pulls that wait, oldest first; only the first is woken. This field and all that
+   * follow are guarded by {@link #lock}.
    */
   private final Deque<Condition> line = new ArrayDeque<>();
 
@@ -66,12 +73,15 @@ public final class PullCredit {
     this.buffer = new PrefetchBuffer<>(budget);
   }
 
-  /** Takes wakeups, and the failure of a pull thread. */
+  /** The signal for wakeups, and for the failure of a pull thread. */
   public WakeupSignal signal() {
     return buffer.signal();
   }
 
-  /** Grants so much, what is buffered and asked for included, and takes what has arrived. */
+  /**
+   * Grants credit up to these limits, which include the messages that are already buffered or
+   * requested. Then takes the messages that have arrived.
+   */
   public List<Delivery> take(int maxMessages, long maxBytes, Duration wait)
       throws BrokerException, InterruptedException {
     // Several pulls are in flight at once, and none can be told how many bytes to bring.
@@ -92,7 +102,10 @@ public final class PullCredit {
     return takeBuffered(fitting);
   }
 
-  /** Takes what has arrived without granting more. A failure comes behind what was pulled. */
+  /**
+   * Takes the messages that have arrived, without granting more credit. A failure is thrown only
+   * once the buffer is empty.
+   */
   public List<Delivery> takeBuffered(int max) throws BrokerException {
     List<Delivery> taken = buffer.take(max, Long.MAX_VALUE);
     if (taken.isEmpty() && buffer.size() == 0) {
@@ -129,7 +142,9 @@ public final class PullCredit {
     }
   }
 
-  /** Sends all pull threads away, and ignores what they still bring. */
+  /**
+   * Wakes all pull threads with {@link #CLOSED}, and ignores the messages that they still bring.
+   */
   public void close() {
     lock.lock();
     try {
@@ -143,10 +158,11 @@ public final class PullCredit {
   }
 
   /**
-   * Waits for credit, in turn. For a queue that has messages.
+   * Waits for credit to pull from a queue that has messages. Callers are served in the order of
+   * their calls.
    *
    * @param batch the most that one pull asks for
-   * @return what to ask for, or {@link #CLOSED}
+   * @return how many messages to ask for, or {@link #CLOSED}
    */
   public int acquire(int batch) throws InterruptedException {
     lock.lock();
@@ -159,7 +175,7 @@ public final class PullCredit {
       int share = Math.max(WORTH_A_CALL, credit / line.size());
       return closed ? CLOSED : begin(Math.min(Math.min(share, credit), batch));
     } finally {
-      // However this one leaves, the next in line must hear of it, or nobody would wake it.
+      // Wake the next pull in line even after an interrupt, since nothing else would wake it.
       line.remove(turn);
       wakeFirst();
       lock.unlock();
@@ -167,10 +183,11 @@ public final class PullCredit {
   }
 
   /**
-   * Waits until something may be received. For a queue that was empty.
+   * Waits until receiving is allowed, to pull from a queue that was empty.
    *
    * @param batch the most that one pull asks for
-   * @return its credit, or {@link #CLOSED}; with 0 it asks for one message all the same
+   * @return the pull's credit, or {@link #CLOSED}; with a credit of 0, the pull still asks for one
+   *     message
    */
   public int acquireForEmptyQueue(int batch) throws InterruptedException {
     lock.lock();
@@ -193,7 +210,9 @@ public final class PullCredit {
     return acquired;
   }
 
-  /** A pull that had acquired so much has brought these. */
+  /**
+   * Called when a pull has ended. Buffers its messages, and returns the credit that it did not use.
+   */
   public void complete(int acquired, List<Delivery> pulled) {
     boolean awaited;
     lock.lock();

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The policy for when one message of each queue is too much, after an overflow or in isolation: the
- * queues take turns, with a window of one. Owned by the engine's thread.
+ * The policy for when even one message from each queue would exceed the safe credit, as after an
+ * overflow or in isolation. The queues then take turns, with a window of one. Owned by the engine's
+ * thread.
  */
 final class Turns<Q> {
   /** See {@link CreditAllocator#TURN}. */
@@ -32,7 +33,7 @@ final class Turns<Q> {
     return windows.terms.refill() != Refill.ON_TAKE && windows.safeCredit() < windows.count();
   }
 
-  /** A queue that had no credit has some now. */
+  /** Called when a queue that had no credit has been granted some. */
   void started(Window<Q> window, long now) {
     if (areNeeded()) {
       window.turnStart = now;

@@ -1,17 +1,20 @@
 package com.babelqueue.connect.source.flow;
 
 /**
- * Says how many messages to ask a broker for that can be told a number, but no bytes: as many as
- * would fit if they were like those before. Owned by one thread.
+ * Estimates how many messages fit into a number of bytes, from the sizes of earlier messages.
+ * Brokers take a limit in messages, but not in bytes. Owned by one thread.
  */
 final class UsualSize {
-  /** Taken for the size of a message until one has been seen: begin with few. */
+  /**
+   * The size that is assumed until a message has been seen. It is large so that a task begins with
+   * few messages.
+   */
   private static final int ASSUMED_BYTES = 2 * 1024 * 1024;
 
   /** Weight of the newest message in the moving mean of sizes. */
   private static final double NEWEST = 1.0 / 16;
 
-  /** The mean is no bound, so part of the bytes stays free for what is larger. */
+  /** Only this part of the bytes is planned for, since messages can be larger than the mean. */
   static final double USED_PART = 0.75;
 
   private double meanBytes;
@@ -21,7 +24,7 @@ final class UsualSize {
     meanBytes = meanBytes == 0 ? bytes : meanBytes + (bytes - meanBytes) * NEWEST;
   }
 
-  /** Takes messages to be at least so large, until others are seen. */
+  /** Raises the mean to at least this size. Later messages can lower it again. */
   void assume(int bytes) {
     meanBytes = Math.max(meanBytes, bytes);
   }
@@ -32,9 +35,9 @@ final class UsualSize {
   }
 
   /**
-   * How many messages fit into so many bytes, as far as is known.
+   * Estimates how many messages fit into this many bytes.
    *
-   * @param most the answer where more would fit
+   * @param most the upper limit of the result
    */
   int fitting(long bytes, int most) {
     double fitting =

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /**
- * Where the engine's thread waits for a client's threads. Only the engine's thread waits; any
- * thread may signal, and takes no lock for it.
+ * Lets the engine's thread wait for a client's threads. Only the engine's thread waits; any thread
+ * may signal, and takes no lock for it.
  */
 public final class WakeupSignal {
 
@@ -18,7 +18,10 @@ public final class WakeupSignal {
   private final AtomicBoolean woken = new AtomicBoolean();
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
 
-  /** Has a waiting thread test its condition again. Call it after changing what that reads. */
+  /**
+   * Makes a waiting thread test its condition again. Call it after changing the state that the
+   * condition reads.
+   */
   public void signal() {
     if (changed.availablePermits() == 0) {
       changed.release();
@@ -32,7 +35,7 @@ public final class WakeupSignal {
   }
 
   /**
-   * Ends all waits from now on. The first cause counts.
+   * Ends all waits from now on. Only the first cause is kept.
    *
    * @param cause a {@link BrokerException}, or unchecked
    */

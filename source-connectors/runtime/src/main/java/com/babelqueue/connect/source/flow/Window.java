@@ -5,11 +5,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The prefetch window of one queue, and how the queue uses it. Owned by the engine's thread. */
 final class Window<Q> {
-  /** Fewer messages in a period are no backlog, however small the window. */
+  /** A queue with fewer messages than this in a period is not busy, however small its window is. */
   private static final int LEAST_BUSY = 4;
 
   /**
-   * So many messages make the mean that the read-ahead goes by: one large one changes no window.
+   * The read-ahead uses the mean size of this many messages, so that one large message does not
+   * change a window.
    */
   private static final int STEADY_MESSAGES = 512;
 
@@ -19,22 +20,22 @@ final class Window<Q> {
   private double steadyBytes;
   private int seen;
 
-  /** As last granted. */
+  /** The size of the window, as last granted. */
   int size;
 
   /**
-   * What the broker may have; above {@link #size} for a while after that has shrunk. Set by {@link
-   * Windows}, which keeps the sum.
+   * The credit that the broker may still have. It stays above {@link #size} for a while after the
+   * window has shrunk. Set by {@link Windows}, which keeps the sum.
    */
   int credit;
 
-  /** In this period. */
+  /** How many messages arrived in this period. */
   int arrivals;
 
-  /** In the period before; -1 if there was none. */
+  /** How many messages arrived in the previous period; -1 if there was no such period. */
   int lastArrivals = -1;
 
-  /** In this period, since the last grant. */
+  /** How many messages arrived in this period since the last grant. */
   int used;
 
   boolean resized;
@@ -56,12 +57,17 @@ final class Window<Q> {
     steadyBytes += (bytes - steadyBytes) / seen;
   }
 
-  /** How many of its messages make a read-ahead of so many bytes, up to {@code most}. */
+  /**
+   * How many of this queue's messages fit into a read-ahead of this many bytes, up to {@code most}.
+   */
   int ahead(long bytes, int most) {
     return (int) Math.min(most, bytes * UsualSize.USED_PART / Math.max(1, steadyBytes));
   }
 
-  /** Whether round trips are what limits its rate. */
+  /**
+   * Whether the queue has used its window twice in this period, which suggests that the window
+   * limits its rate.
+   */
   boolean isSaturated() {
     return used >= Math.max(LEAST_BUSY, 2 * size);
   }

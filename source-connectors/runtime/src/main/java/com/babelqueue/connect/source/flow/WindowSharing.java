@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * The usual policy: all queues have credit at once, and the busy ones share the capacity.
  *
  * <ul>
- *   <li>Every queue has a window of one at least, so none starves. Among many queues that one is
- *       not counted, so idle queues cost busy ones nothing.
+ *   <li>Every queue has a window of one at least, so none starves. When there are many queues, that
+ *       first credit is not counted, so idle queues cost busy ones nothing.
  *   <li>A queue that uses its window twice within a period is <b>busy</b>. Its window grows
  *       sixteenfold at a time, up to an even share among the busy queues.
  *   <li>Only when a busy queue lacks credit do the others give up what they do not use.
@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
   static final int GROWTH = 16;
 
-  /** One of so many parts stays free for the next queue that becomes busy. */
+  /** The capacity divided by this number stays free for the next queue that becomes busy. */
   static final int HEADROOM = 16;
 
-  /** A window that is short by one of so many parts is good enough. */
+  /** A window is not enlarged if it lacks less than its wanted size divided by this number. */
   static final int TOLERANCE = 64;
 
-  /** What all queues together begin with, since any of them may be idle. */
+  /** The credit that all queues together begin with. It is small, since any of them may be idle. */
   private static final int FIRST_CREDIT = 32;
 
   private static final long PERIOD = Duration.ofSeconds(1).toNanos();
@@ -42,15 +42,18 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
 
   long lastArrival;
 
-  /** In this period: all messages, the queues that had any, and the most that one had. */
+  /**
+   * This field and the next two count, for this period: all messages, the queues that had any, and
+   * the messages of the busiest queue.
+   */
   long arrivals;
 
   int activeQueues;
   int mostArrivals;
 
   /**
-   * Runs only while messages arrive, by a {@link #TICK} at most for each. So no queue seems idle
-   * because Kafka is slow or the connector is paused.
+   * This clock advances only when a message arrives, and by at most one {@link #TICK} each time. So
+   * no queue seems idle because Kafka is slow or the connector is paused.
    */
   private long clock;
 
@@ -61,7 +64,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
     this.windows = windows;
   }
 
-  /** What each busy queue is entitled to. */
+  /** The window that each busy queue is entitled to. */
   abstract int share(int held);
 
   /** Whether a queue that uses up its window counts as busy. */
@@ -73,20 +76,23 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
   /** Whether a queue waits for settlements instead of starting with a smaller window. */
   abstract boolean awaitsSettlements(Window<Q> window, int held, long now);
 
-  /** Whether a window that would grow to {@code next} gets the most at once. */
+  /** Whether a window that would grow to {@code next} gets its full size, {@code most}, at once. */
   abstract boolean skipsToMost(long next, int most);
 
   /**
    * Proposes a busy queue's next window, if a change is due.
    *
-   * @return how much of the free credit that takes
+   * @return how much of the free credit the change uses
    */
   abstract int resize(Window<Q> window, int wanted, int free, long now, List<Grant<Q>> grants);
 
-  /** The change that frees what a window has beyond enough; null where that is not worth it. */
+  /**
+   * Returns the change that shrinks a window to {@code enough}, or null if the change is not worth
+   * making.
+   */
   abstract @Nullable Grant<Q> shrink(Window<Q> window, int enough);
 
-  /** The queue's consumer has ended. */
+  /** Called when the queue's consumer has ended. */
   abstract void ended(Window<Q> window);
 
   final void remove(Window<Q> window) {
@@ -207,7 +213,10 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
     mostArrivals = 0;
   }
 
-  /** An even part for each of so many queues, with headroom if there are others. */
+  /**
+   * Divides the total evenly among this many queues, and leaves headroom if the task has further
+   * queues.
+   */
   final int evenShare(int total, long queues) {
     int sharing = (int) Math.max(1, queues);
     return Math.max(1, (total - (windows.count() > sharing ? total / HEADROOM : 0)) / sharing);
@@ -223,7 +232,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
     return Math.max(1, window.usual.bytes() == 0 ? most : window.usual.fitting(bytes, most));
   }
 
-  /** What is enough for a queue that is not busy. */
+  /** The window that is enough for a queue that is not busy. */
   private int modest(Window<Q> window) {
     int even = (windows.total() + windows.count() - 1) / windows.count();
     int use = window.lastArrivals < 0 ? FIRST_CREDIT / windows.count() : window.lastArrivals;

@@ -10,8 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The account of a task's windows: the credit that each has, and what the limits leave. It decides
- * nothing. Owned by the engine's thread.
+ * Tracks the credit of each of a task's windows, and how much the limits leave free. It makes no
+ * decisions. Owned by the engine's thread.
  */
 final class Windows<Q> {
   /** See {@link #isMany}. */
@@ -95,7 +95,7 @@ final class Windows<Q> {
     return Math.max(0, credit - (isMany() ? count() - waiting.size() : 0));
   }
 
-  /** What all windows together may have. */
+  /** The credit that all windows together may have. */
   int total() {
     int total = Math.min(safeCredit(), capacity() / (terms.refill() == Refill.ON_TAKE ? 2 : 1));
     return isMany() ? total : Math.max(total, count());
@@ -106,12 +106,17 @@ final class Windows<Q> {
     return total() + (isMany() ? count() : 0) - credit - held;
   }
 
-  /** What {@code max.in.flight.messages} leaves, whatever the size of the messages. */
+  /**
+   * The credit that {@code max.in.flight.messages} leaves free, whatever the size of the messages.
+   */
   int unused(int held) {
     return (isMany() ? maxMessages + count() : Math.max(maxMessages, count())) - credit - held;
   }
 
-  /** Each queue with requeued messages delivers one before all credit has been used twice. */
+  /**
+   * Extends recovery until all credit has been used twice. Within that time, every queue that has
+   * requeued messages delivers one.
+   */
   void prolongRecovery() {
     budget.prolongRecovery(2 * (credit + count()));
   }

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The broker knows what is unacknowledged, so no offset is ever read. It only names the message for
- * transforms.
+ * Tracking for at-least-once delivery. The broker knows which messages are unacknowledged, so the
+ * task never reads an offset. A record's offset only identifies its message to transforms.
  */
 class AtLeastOnceTracking implements DeliveryTracking {
   private static final String DELIVERY = "delivery";
@@ -36,7 +36,10 @@ class AtLeastOnceTracking implements DeliveryTracking {
         identity == null ? Map.of(DELIVERY, sequence++) : new Named(identity));
   }
 
-  /** Few offsets are ever read, so the digest that an identity may need is computed only then. */
+  /**
+   * An offset that computes the digest of its identity only when it is read, since few offsets are
+   * ever read.
+   */
   private static final class Named extends AbstractMap<String, Object> {
     private final String identity;
 

@@ -4,12 +4,12 @@ import com.babelqueue.connect.broker.BoundedMap;
 import java.util.Map;
 
 /**
- * The stored offsets of which a task of this worker has acknowledged every message before it
- * stopped. Connect lets a stopping task store nothing, so a next task on another worker has only
- * the offset to go by. Any thread; guarded by its map.
+ * Remembers the stored offsets whose messages a task of this worker had all acknowledged when it
+ * stopped. Connect does not let a stopping task store another offset, so only a task on the same
+ * worker can know that these messages are gone. Any thread may call it; the map is the lock.
  */
 final class CleanStops {
-  /** Queues; the one that was stopped longest ago is forgotten first. */
+  /** How many queues are remembered. The queue that was stopped longest ago is forgotten first. */
   private static final int REMEMBERED = 10_000;
 
   private static final Map<Queue, Mark> LAST = BoundedMap.byUse(REMEMBERED);

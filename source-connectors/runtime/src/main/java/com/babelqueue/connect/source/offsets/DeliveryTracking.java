@@ -12,17 +12,17 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 
 /**
- * Decides what Connect stores as the offset of a record, and uses what it stored before. There is
- * one implementation for each delivery guarantee. The defaults suit those that recognize no
- * redelivery.
+ * Decides what Connect stores as the offset of a record, and uses the offsets that Connect stored
+ * earlier. There is one implementation for each delivery guarantee. The default methods suit an
+ * implementation that does not recognize redeliveries.
  *
  * <p>Called by the engine's thread, unless a method says otherwise.
  */
 public interface DeliveryTracking {
   /**
-   * The tracking that a task's settings ask for.
+   * Creates the implementation that a task's settings ask for.
    *
-   * @param stored asked only with exactly-once
+   * @param stored supplies the reader of stored offsets; called only with exactly-once
    * @param forgotten counts messages whose redelivery will no longer be recognized
    */
   static DeliveryTracking of(
@@ -42,31 +42,40 @@ public interface DeliveryTracking {
   default void read(SourceConfig config) {}
 
   /**
-   * Whether the message has a record already, so that this delivery must not become another.
+   * Returns whether the message already has a record, so that this delivery must not be written
+   * again.
    *
-   * @param acknowledge then runs as soon as that record is in Kafka, which may be at once
+   * @param acknowledge if the result is true, runs as soon as that record is in Kafka, which may be
+   *     at once
    */
   default boolean skips(TrackedDelivery message, Runnable acknowledge) {
     return false;
   }
 
-  /** Whether {@link #skips} can tell better after a {@link #compare} with the queue's next one. */
+  /**
+   * Whether the caller should wait for the queue's next delivery, and pass both to {@link
+   * #compare}, before it calls {@link #skips} for this one.
+   */
   default boolean needsNextDelivery(TrackedDelivery message) {
     return false;
   }
 
-  /** Takes note of two consecutive deliveries of a queue, before either is asked about. */
+  /**
+   * Notes the order of two consecutive deliveries of a queue, before {@link #skips} is called for
+   * either.
+   */
   default void compare(TrackedDelivery first, TrackedDelivery second) {}
 
   /**
-   * The message becomes one or more records.
+   * Called when the message is turned into one or more records.
    *
-   * @param envelopeId the id that its body gives it; blank for none
+   * @param envelopeId the id in the message's envelope; blank if it has none
    */
   default void record(TrackedDelivery message, String envelopeId) {}
 
   /**
-   * The source partition and offset of a record, asked in the order in which Connect gets them.
+   * Returns the source partition and offset of a record. Call it in the order in which Connect gets
+   * the records.
    *
    * @param last whether it is the last record of its message
    */
@@ -74,75 +83,94 @@ public interface DeliveryTracking {
       TrackedDelivery message, boolean last);
 
   /**
-   * Connect is done with the message's records. Runs the action as soon as the broker may be told.
+   * Called when Connect is done with the message's records. Runs the action as soon as it is safe
+   * to acknowledge the message.
    */
   default void whenSafe(TrackedDelivery message, Runnable acknowledge) {
     acknowledge.run();
   }
 
   /**
-   * The broker has confirmed the acknowledgement.
+   * Called when the broker has confirmed the message's acknowledgement.
    *
    * @param forGood see {@link Receiver#isGoneForGood}
    */
   default void settled(TrackedDelivery message, boolean forGood) {}
 
   /**
-   * Whether the message must not be requeued, since only the redelivery flag that a closed
-   * connection sets can tell it from a new one.
+   * Whether the message must not be requeued, but left for the closing connection to return. Only a
+   * closed connection is sure to set the redelivery flag, which is needed to tell this message from
+   * a new one.
    */
   default boolean needsRedeliveryFlag(TrackedDelivery message) {
     return false;
   }
 
   /**
-   * Whether the next transaction should wait for more messages, to see whether they repeat. Task's
-   * thread.
+   * Whether the next transaction should wait for more messages, to see whether any of them are
+   * equal. Task's thread.
    */
   default boolean needsSample() {
     return false;
   }
 
-  /** Takes, after each receive, which queues could deliver more. Only their silence counts. */
+  /**
+   * Called after each receive with the queues that were free to deliver more. Only such a queue
+   * counts as empty when it delivers nothing.
+   */
   default void mayDeliver(Predicate<String> queue) {}
 
-  /** Takes whether that wait ended because no more messages came. Task's thread. */
+  /**
+   * Called after the wait that {@link #needsSample} asked for, with whether it ended because no
+   * more messages came. Task's thread.
+   */
   default void sampleTaken(boolean drained) {}
 
   /**
-   * Whether a message that is prefetched and then requeued may be taken for another. Any thread.
+   * Whether messages are recognized by their content, so that a message that is prefetched and then
+   * requeued could be mistaken for an equal one. Any thread.
    */
   default boolean recognizesContent() {
     return false;
   }
 
-  /** Runs the acknowledgements that were put off in the hope of a flagged redelivery. */
+  /**
+   * Called when the broker will not flag redeliveries. Runs the acknowledgements that were
+   * postponed because such a flag was expected.
+   */
   default void awaitNoRedeliveryFlag() {}
 
-  /** The task stops over this message, and Connect may take its record for written. Any thread. */
+  /**
+   * Called when the task fails because of this message. Connect may still store its record's offset
+   * as if the record had been written. Any thread.
+   */
   default void unwritten(TrackedDelivery message) {}
 
-  /** Its record may turn out garbled, so no offset may count it as written. Task's thread. */
+  /**
+   * Called when the message's record may have been written with a garbled value, so that no offset
+   * may count the message as written. Task's thread.
+   */
   default void unverified(TrackedDelivery message) {}
 
-  /** The connection has failed, perhaps because the broker has crashed. */
+  /** Called when the connection has failed, perhaps because the broker has crashed. */
   default void connectionLost() {}
 
-  /** The task has settled what it could, and ends. */
+  /** Called when the task stops, after it has settled all the messages that it could. */
   default void stopped() {}
 
   /**
-   * A connection has ended, and nothing has been received on the next one yet.
+   * Called after a connection has ended, before anything is received on the next one.
    *
    * @param rolledBack see {@link Receiver#hasRolledBack}
    */
   default void sessionOver(Predicate<String> rolledBack) {}
 
   /**
-   * Records for a transaction that is aborted only to store their offsets. Task's thread.
+   * Returns the records for a transaction that will be aborted; they are written only so that
+   * Connect stores their offsets. Task's thread.
    *
-   * @param like what they hold beside their offsets
-   * @param busy whether records wait, of whichever queue
+   * @param like the record whose topic, key, value and headers they copy
+   * @param busy whether records of any queue are waiting for Connect
    */
   default List<SourceRecord> corrections(SourceRecord like, boolean busy) {
     return List.of();

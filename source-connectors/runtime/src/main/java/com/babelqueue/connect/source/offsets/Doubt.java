@@ -10,30 +10,34 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages without a number that one task or connection left in Kafka and perhaps on their
- * queue, and the evidence that a delivery is one of them. Guarded by the lock of their {@link
- * QueueOffset}.
+ * Holds the unnumbered messages that one task or connection wrote to Kafka and may have left on
+ * their queue, and decides whether a delivery is a redelivery of one of them. Guarded by the lock
+ * of their {@link QueueOffset}.
  *
- * <p>Equal content alone is no evidence, since another message may be equal. A delivery is one of
- * these if it is <b>owed</b>: its acknowledgement was never sent, so it has to come again.
- * Otherwise it can only be <b>assumed</b> to be, where the queue has never repeated a message and
- * the order agrees: a broker redelivers in order, so from its first redelivery that is not in Kafka
- * on, all are new.
+ * <p>Equal content alone is no evidence, since another message may be equal. A delivery is
+ * certainly a redelivery if the equal message is <b>owed</b>: its acknowledgement was never sent,
+ * so the broker has to deliver it again. Otherwise a redelivery can only be <b>assumed</b>, and
+ * only if the queue has never had two equal messages and the order agrees. A broker redelivers in
+ * order, so once it redelivers a message that is not in Kafka, none of the later ones is in Kafka
+ * either.
  */
 final class Doubt {
   /**
-   * What was unsettled comes before anything new once the broker misses the connection, which it
-   * does in less.
+   * A broker notices a dead connection within this time. From then on it delivers that connection's
+   * unsettled messages before any new ones.
    */
   static final Duration REQUEUED_WITHIN = Duration.ofMinutes(3);
 
-  /** Which start of a task names these messages in its offset. */
+  /** The number of the start whose offset names these messages. */
   final long start;
 
-  /** Epoch ms. */
+  /** When this task learned of these messages, in epoch ms. */
   private final long since;
 
-  /** Whether a connection left it, so that it is known which acknowledgements were confirmed. */
+  /**
+   * Whether a connection of this task left these messages, so that the task knows which
+   * acknowledgements were confirmed.
+   */
   private final boolean ofThisTask;
 
   /** By identity, in the order of their deliveries. */
@@ -42,17 +46,24 @@ final class Doubt {
   /** Whether the broker may have forgotten that it has delivered them. */
   private boolean mayComeAsNew;
 
-  /** Whether an offset of version 1 named them, which does not say whether the queue repeats. */
+  /**
+   * Whether the messages come from an offset of version 1, which does not say whether the queue has
+   * had equal messages.
+   */
   private boolean unconfirmed;
 
   private boolean hasVersion1;
   private boolean newIdsCame;
 
-  // Whether a redelivery was written: any, one with an id.
+  // Whether a redelivery that matched none of these messages has been written to Kafka, and
+  // whether such a redelivery had an id.
   private boolean passed;
   private boolean passedById;
 
-  /** Whether only those are left whose redelivery keeps no order. */
+  /**
+   * Whether the in-order redeliveries are over, so that only messages remain that can come again
+   * out of order.
+   */
   private boolean ended;
 
   private Doubt(long start, long since, boolean ofThisTask) {
@@ -62,20 +73,21 @@ final class Doubt {
   }
 
   /**
-   * What an earlier start left.
+   * Creates an empty instance for the messages that an earlier start's offset names.
    *
    * @param followed whether its {@link Evidence#followed} still holds
    */
   static Doubt ofOffset(StoredOffset offset, long now, boolean followed) {
     Doubt doubt = new Doubt(offset.start(), now, false);
-    // The later message would come before any new one.
+    // The unwritten message that followed these is still on the queue, ahead of any new message.
+    // So an equal delivery that comes before it is a redelivery, even without a flag.
     doubt.mayComeAsNew = followed;
     doubt.unconfirmed = offset.evidence().equals(Evidence.NONE);
     return doubt;
   }
 
   /**
-   * What a connection of this start left.
+   * Creates an empty instance for the messages that a closed connection of this start left.
    *
    * @param rolledBack whether the broker is known to have lost acknowledgements
    */
@@ -86,9 +98,10 @@ final class Doubt {
   }
 
   /**
-   * Adds a message, in the order of their deliveries. Of equal ones only those that are owed count.
+   * Adds a message; call it in the order of delivery. Several equal messages are kept only if they
+   * are owed.
    *
-   * @param owed whether it has to come again
+   * @param owed whether the broker has to deliver it again
    */
   void add(RecordedMessage message, boolean owed) {
     Entry equal = entries.get(message.identity);
@@ -100,15 +113,16 @@ final class Doubt {
     hasVersion1 |= MessageIdentity.isOfContentInVersion1(message.identity);
   }
 
-  /** Whether one of these equals the delivery. */
+  /** Whether one of the messages in doubt equals the delivery. */
   boolean has(Delivery delivery, String identity) {
     return find(delivery, identity) != null;
   }
 
   /**
-   * Takes out the message that a delivery may be.
+   * Removes the message in doubt that equals the delivery, and returns it if the delivery counts as
+   * its redelivery.
    *
-   * @return null without evidence that it is
+   * @return null if no message is equal, or if there is too little evidence of a redelivery
    */
   @Nullable Match take(Delivery delivery, String identity, Repeats repeats) {
     Entry entry = find(delivery, identity);
@@ -122,7 +136,8 @@ final class Doubt {
         repeats.isUnique(message)
             && (delivery.isRedelivered() ? isInOrder(delivery, message) : isExpected(message));
     if (!certain && !assumed) {
-      // It may be a repeat. The next task must not find these in an offset and skip it after all.
+      // The delivery may be a new, equal message, so it is written. Forget the other messages of
+      // this kind, or the next task could find them in an offset and skip such a message after all.
       keep(other -> other.owed || other.message.hasId != message.hasId);
       return null;
     }
@@ -131,14 +146,19 @@ final class Doubt {
     return new Match(message, certain);
   }
 
-  /** Artemis may delay each redelivery differently, but flags none that a stop has requeued. */
+  /**
+   * Whether the order of redeliveries allows this match. The order is ignored for a message that
+   * its sender identifies: Artemis may delay each redelivery differently, but does not flag a
+   * message that a stop has requeued.
+   */
   private boolean isInOrder(Delivery delivery, RecordedMessage message) {
     return !(message.hasId ? passedById : passed) || delivery.isIdentityFromSender();
   }
 
   /**
-   * Redis and Artemis forget in a crash what they have delivered. Without their flag it takes an
-   * id, and a reason to expect the message or the sender's timestamp as well.
+   * Whether a delivery without the redelivery flag may still be this message, since Redis and
+   * Artemis forget in a crash what they have delivered. The message must have an id, and there must
+   * also be either a reason to expect it again or a timestamp from its sender.
    */
   private boolean isExpected(RecordedMessage message) {
     return message.hasId
@@ -149,8 +169,8 @@ final class Doubt {
   }
 
   /**
-   * A delivery that is none of these becomes a record. Messages without ids may be left out of an
-   * offset, so one of them says nothing about those with ids.
+   * Called when a delivery that matched no message in doubt becomes a record. An offset may leave
+   * out messages without ids, so such a delivery says nothing about the messages with ids.
    */
   void passedBy(Delivery other, boolean hasId) {
     newIdsCame |= hasId;
@@ -171,15 +191,18 @@ final class Doubt {
   }
 
   /**
-   * Whether a redelivery equals one of these, and is that message only if the one that was named
-   * after it comes next. So it is with the first on a queue that may be full of equal messages. It
-   * is also so behind new messages, where a quorum queue puts what it requeues a second time.
+   * Whether a redelivery equals a message in doubt, but counts as that message only if the next
+   * delivery matches the next message in doubt. That check is needed for the first redelivery of a
+   * queue that may be full of equal messages. It is also needed after new messages have come,
+   * because a quorum queue puts a message behind those when it requeues it a second time.
    */
   boolean needsNextDelivery(Delivery delivery) {
     return (passed ? delivery.deliveryCount() > 2 : unconfirmed) && after(delivery) != null;
   }
 
-  /** Takes note of whether two consecutive deliveries are consecutive here too. */
+  /**
+   * Checks that two consecutive redeliveries arrive in the stored order, and remembers the result.
+   */
   void compare(Delivery first, Delivery second) {
     if (!needsNextDelivery(first)) {
       return;
@@ -204,7 +227,10 @@ final class Doubt {
         : entry;
   }
 
-  /** Another connection has left messages on the queue, which may be equal to these. */
+  /**
+   * Marks all messages as no longer owed. A later connection has also left messages on the queue,
+   * and a redelivery could be one of those.
+   */
   void mixWithLater() {
     for (Entry entry : entries.values()) {
       entry.owed = false;
@@ -212,7 +238,10 @@ final class Doubt {
     }
   }
 
-  /** Forgets what would have come again by now, since new messages come. Time is epoch ms. */
+  /**
+   * Called while new messages arrive. Forgets the messages that the broker would have redelivered
+   * by now. The time is in epoch ms.
+   */
   void forgetOld(long now) {
     if (now - since >= NumberedMessages.REMEMBERED.toMillis()) {
       entries.clear();
@@ -227,7 +256,10 @@ final class Doubt {
     entries.values().removeIf(wanted.negate());
   }
 
-  /** Those whose acknowledgement the broker has not confirmed; one of equal ones. */
+  /**
+   * Returns the messages whose acknowledgement the broker has not confirmed. Of several equal
+   * messages, only the first is returned.
+   */
   List<RecordedMessage> unsettled() {
     return entries.values().stream().map(one -> one.message).filter(one -> !one.settled).toList();
   }
@@ -239,7 +271,7 @@ final class Doubt {
   /**
    * A message that is delivered again.
    *
-   * @param certain false if that is assumed
+   * @param certain false if the redelivery is only assumed
    */
   record Match(RecordedMessage message, boolean certain) {}
 
@@ -247,10 +279,10 @@ final class Doubt {
     final RecordedMessage message;
     boolean owed;
 
-    /** The next equal one; all of them are owed. */
+    /** The next entry with an equal message. All entries in such a chain are owed. */
     @Nullable Entry later;
 
-    /** The last of those; kept by the first. */
+    /** The last entry of the chain. Only the first entry keeps this up to date. */
     private Entry last = this;
 
     Entry(RecordedMessage message, boolean owed) {

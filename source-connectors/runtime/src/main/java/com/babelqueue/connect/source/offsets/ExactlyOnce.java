@@ -15,7 +15,7 @@ public final class ExactlyOnce {
 
   private ExactlyOnce() {}
 
-  /** Reports what would break the promise. */
+  /** Reports each setting that would break exactly-once. */
   public static void check(SourceConfig config, BiConsumer<String, String> problems) {
     if (!config.isExactlyOnce()) {
       return;

@@ -22,20 +22,30 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 
 /**
- * Recognizes redeliveries of what is in Kafka by the offsets of each queue (SOURCE-10); see {@link
- * QueueOffset}.
+ * Uses the offsets of each queue to recognize redeliveries of messages that are already in Kafka
+ * (SOURCE-10); see {@link QueueOffset}.
  */
 final class ExactlyOnceTracking implements DeliveryTracking {
-  /** How many more settled messages a task knows where its broker may lose acknowledgements. */
+  /**
+   * How many additional settled messages a task remembers if its broker may lose acknowledgements.
+   */
   private static final int UNSAVED = 20_000;
 
-  /** On average, since Connect logs each. */
+  /**
+   * The average time between offset corrections on a queue that is not idle. They are limited
+   * because Connect logs each one.
+   */
   private static final Duration BETWEEN_UPDATES = Duration.ofMinutes(1);
 
-  /** What may be made up for after a time without updates. */
+  /**
+   * How much unused time is saved up, which allows a burst of corrections after a time without any.
+   */
   private static final Duration UPDATES_SAVED = BETWEEN_UPDATES.multipliedBy(9);
 
-  /** After so long without a message an offset is corrected however many were before. */
+  /**
+   * Once a queue has stored no offset for this long, its offset is corrected regardless of the rate
+   * limit.
+   */
   private static final Duration IDLE = Duration.ofMillis(700);
 
   private static final EscapingLogger LOG = EscapingLogger.of(ExactlyOnceTracking.class);
@@ -47,10 +57,16 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   private final LongAdder forgotten;
   private final Clock clock;
 
-  /** The queue of each of those, the one longest ago first; owned by the engine's thread. */
+  /**
+   * One entry for each remembered settled message, giving its queue, oldest first; owned by the
+   * engine's thread.
+   */
   private final Queue<QueueOffset> unsaved = new ArrayDeque<>();
 
-  /** Those that may need a sample; the engine's thread adds, the task's removes. */
+  /**
+   * The queues that may need a sample. The engine's thread adds them, and the task's thread removes
+   * them.
+   */
   private final Set<QueueOffset> sampling = ConcurrentHashMap.newKeySet();
 
   // Both are set before the first message.
@@ -58,14 +74,15 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   private volatile int mostUnsaved;
 
   /**
-   * Whether the user has set {@code identical.messages}, or the engine's thread has asked for it.
+   * Whether the user has set {@code identical.messages}, or the engine's thread has already logged
+   * the warning that asks for it.
    */
   private volatile boolean asked;
 
   /** Written by the engine's thread. */
   private volatile boolean recognizesContent;
 
-  /** In epoch ms; owned by the task's thread. */
+  /** When the rate limit allows the next correction, in epoch ms; owned by the task's thread. */
   private long nextUpdate;
 
   ExactlyOnceTracking(OffsetStorageReader reader, LongAdder forgotten, Clock clock) {
@@ -190,8 +207,9 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   }
 
   /**
-   * Its record may be in Kafka or still get there. A redelivery that came as the task ended may
-   * have an older one.
+   * True for a message without an identity whose record may be in Kafka or may still get there.
+   * That includes a redelivery that arrived as the task ended, since an earlier delivery may have
+   * been written.
    */
   @Override
   public boolean needsRedeliveryFlag(TrackedDelivery message) {
@@ -205,16 +223,17 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   }
 
   /**
-   * Records for a transaction that is to be aborted: Connect stores their offsets all the same
-   * (CONNECT-23), and who reads committed records never sees them.
+   * Returns the records for a transaction that will be aborted. Connect stores their offsets all
+   * the same (CONNECT-23), and a {@code read_committed} consumer never sees the records.
    *
-   * <p>The last offset names messages that are settled since then. If one of them is sent again,
-   * byte for byte, and the task dies before it is in Kafka, its next delivery would be taken for
-   * theirs. Or the broker may have crashed, and the offset lacks what it may have forgotten. Task's
-   * thread.
+   * <p>An offset needs such a correction in two cases. First, it names messages that have been
+   * settled since it was stored. If a producer sends one of them again, byte for byte, and the task
+   * dies before the copy is in Kafka, the next task would mistake the copy for a redelivery.
+   * Second, the broker may have crashed, and the offset does not name the messages whose
+   * acknowledgements the broker may have lost. Task's thread.
    *
-   * @param like what they hold beside their offsets
-   * @return empty when there is no need, or there were too many lately
+   * @param like the record whose topic, key, value and headers they copy
+   * @return empty if no offset needs a correction, or if the rate limit allows none
    */
   @Override
   public List<SourceRecord> corrections(SourceRecord like, boolean busy) {

@@ -6,19 +6,23 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message that arrives just after an offset was stored, and equals one that the offset names. If
- * the named one were acknowledged and the task ended, the copy would be taken for it. So the named
- * one waits until the copy is in Kafka: until then both come again, and one is skipped. Guarded by
- * the lock of its {@link QueueOffset}.
+ * Protects a copy: a new message that arrives just after an offset was stored, and equals a message
+ * that the offset names. If the named message were acknowledged and the task then ended, the next
+ * task would mistake the copy for its redelivery and skip it. So the named message is not
+ * acknowledged until the copy is in Kafka. If the task ends before that, the broker redelivers
+ * both, and only one is skipped. Guarded by the lock of its {@link QueueOffset}.
  */
 final class LateCopy {
   private Set<String> named = Set.of();
   private @Nullable RecordedMessage copy;
 
-  /** The acknowledgement that waits, if only a redelivery flag would tell of its message. */
+  /** The postponed acknowledgement, if its message can be recognized only by a redelivery flag. */
   private @Nullable Runnable needsFlag;
 
-  /** Takes what an offset names with no other message behind, which would come before a copy. */
+  /**
+   * Notes the identities that a stored offset names. The list is empty if another message follows
+   * them, since that message would be redelivered before any copy.
+   */
   void offsetStored(List<String> identities) {
     named = new HashSet<>(identities);
   }
@@ -27,7 +31,10 @@ final class LateCopy {
     return named.contains(identity);
   }
 
-  /** Takes a message that equals an earlier one. Later copies come behind the first. */
+  /**
+   * Notes a message that equals an earlier one. Only the first copy is tracked, since later copies
+   * are behind it on the queue.
+   */
   void recorded(RecordedMessage message) {
     if (!isAwaited() && isNamed(message.identity)) {
       copy = message;
@@ -35,7 +42,10 @@ final class LateCopy {
     }
   }
 
-  /** Returns whether the acknowledgement of a message has to wait, and then runs it in time. */
+  /**
+   * Returns whether the acknowledgement of a message has to wait. If so, it runs once the copy is
+   * decided.
+   */
   boolean delays(RecordedMessage message, Runnable acknowledge) {
     if (copy == null || !isAwaited() || !copy.identity.equals(message.identity)) {
       return false;
@@ -45,7 +55,10 @@ final class LateCopy {
     return true;
   }
 
-  /** Neither will come again with a flag. Returns the acknowledgement that then waits in vain. */
+  /**
+   * Called when the broker will flag neither message as redelivered. Returns the postponed
+   * acknowledgement, which no longer has a reason to wait.
+   */
   Runnable ignore() {
     if (needsFlag == null || !isAwaited()) {
       return () -> {};

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Stores how far a stream was read (SOURCE-12). In a transaction that alone is exactly-once. */
+/**
+ * Stores how far a stream was read (SOURCE-12). If the position is stored in the records'
+ * transaction, that is enough for exactly-once.
+ */
 final class LogTracking extends AtLeastOnceTracking {
   /** By queue, the first position that no offset may pass; written by Connect's threads. */
   private final Map<String, Long> unwritten = new ConcurrentHashMap<>();
@@ -16,7 +19,7 @@ final class LogTracking extends AtLeastOnceTracking {
     super(clock);
   }
 
-  /** All records of a message but the last say that it is still to be read. */
+  /** Only the last record of a message advances the position past that message. */
   @Override
   public Map.Entry<Map<String, String>, Map<String, Object>> offsetOf(
       TrackedDelivery message, boolean last) {
@@ -26,7 +29,8 @@ final class LogTracking extends AtLeastOnceTracking {
     }
     String queue = message.delivery().queue();
     long next = last ? position + 1 : position;
-    // Connect reads it when it stores it, by which time it has reported all earlier records.
+    // The offset is computed when Connect stores it. By then Connect has reported all earlier
+    // records, so any unwritten one is known.
     return Map.entry(
         StoredPosition.of(queue, next).getKey(),
         new AbstractMap<>() {

@@ -19,15 +19,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes for a digest all that is the same in each delivery of a message: ids, body, headers and
- * properties. Each value goes in with its type and length, so different messages never give the
- * same bytes. Offsets store these digests: a change needs a new version in {@link MessageIdentity}.
- * Used by one thread.
+ * Feeds a digest with the parts of a message that are the same in every delivery: ids, body,
+ * headers and properties. Each value goes in with its type and length, so different messages never
+ * give the same bytes. Offsets store these digests: a change needs a new version in {@link
+ * MessageIdentity}. Used by one thread.
  */
 final class MessageContent {
   /**
-   * Headers and metadata that describe a delivery. One that is missing here makes duplicates after
-   * a crash, never a loss.
+   * Headers and metadata that can differ between deliveries of one message, and are left out. If a
+   * name is missing from this list, a crash causes duplicates, but never a loss.
    */
   private static final Set<String> OF_THE_DELIVERY =
       Set.of(
@@ -42,7 +42,8 @@ final class MessageContent {
           "artemis.expiration");
 
   /**
-   * Properties that some broker has in neither headers nor metadata, and that no delivery changes.
+   * Properties that are added separately, because some broker reports them in neither headers nor
+   * metadata. They are the same in every delivery.
    */
   private static final List<MessageProperty> IN_NO_METADATA =
       List.of(

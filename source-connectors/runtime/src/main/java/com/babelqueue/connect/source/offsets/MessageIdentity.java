@@ -11,14 +11,14 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what a message is known by in offsets: what its broker gives to no other message, else a
- * digest of its content, which several may share. Stateless.
+ * Computes the identity under which offsets name a message. That is the broker's unique id if there
+ * is one. Otherwise it is a digest of the content, which several messages may share. Stateless.
  *
  * <p>A digest begins with {@code #} if it includes the delivery's identity, else with {@code ~}.
  * Then comes its version and a dot, from version 2 on. Version 1 left out headers and properties.
  */
 public final class MessageIdentity {
-  /** An offset names thousands of them. */
+  /** Identities must be short, since an offset can name thousands of them. */
   static final int MAX_LENGTH = 64;
 
   private static final char CONTENT = '~';
@@ -26,18 +26,23 @@ public final class MessageIdentity {
 
   private static final String VERSION = "2";
 
-  /** More than enough that nobody can make two messages with the same digest. */
+  /** Long enough that nobody can construct two messages with the same digest. */
   private static final int DIGEST_BYTES = 16;
 
   private static final Base64.Encoder TEXT = Base64.getUrlEncoder().withoutPadding();
 
-  /** One for each thread, since a new one takes longer than a digest of a usual message. */
+  /**
+   * One for each thread, since creating an instance takes longer than hashing a typical message.
+   */
   private static final ThreadLocal<MessageDigest> SHA_256 =
       ThreadLocal.withInitial(MessageIdentity::sha256);
 
   private MessageIdentity() {}
 
-  /** Printable, without spaces, and at most {@link #MAX_LENGTH} long. */
+  /**
+   * Returns the delivery's identity: printable, without spaces, and at most {@link #MAX_LENGTH}
+   * characters long.
+   */
   public static String of(Delivery delivery) {
     if (hasNumber(delivery)) {
       return ofVersion1(delivery);
@@ -47,7 +52,7 @@ public final class MessageIdentity {
     return (delivery.identity() == null ? CONTENT : DIGESTED) + VERSION + "." + text(digest);
   }
 
-  /** What release 1.0.0 named it by. */
+  /** Returns the identity that release 1.0.0 gave the delivery. */
   static String ofVersion1(Delivery delivery) {
     String own = delivery.identity();
     if (own == null) {
@@ -62,27 +67,32 @@ public final class MessageIdentity {
     return isPlain(own) ? own : DIGESTED + digest(own.getBytes(UTF_8));
   }
 
-  /** Whether its broker gives it something that no other message has. */
+  /** Whether the broker gave the message an id that no other message has. */
   static boolean hasNumber(Delivery delivery) {
     return delivery.identity() != null && !delivery.isIdentityFromSender();
   }
 
-  /** Whether no other message can have it. */
+  /** Whether the identity comes from the broker, so that no other message can have it. */
   static boolean isNumber(String identity) {
     return !isOfContent(identity) && !isOfSender(identity);
   }
 
-  /** Whether it is a digest of content with an id and a timestamp that the sender chose. */
+  /**
+   * Whether the identity is a digest of content that includes an id and a timestamp that the sender
+   * chose.
+   */
   static boolean isOfSender(String identity) {
     return identity.startsWith(DIGESTED + VERSION + ".");
   }
 
-  /** Whether it is a digest of content without those. */
+  /** Whether the identity is a digest of content without the sender's id and timestamp. */
   static boolean isOfContent(String identity) {
     return identity.charAt(0) == CONTENT;
   }
 
-  /** Whether it is a digest of body and message id alone, which only release 1.0.0 made. */
+  /**
+   * Whether the identity is a digest of body and message id alone, which only release 1.0.0 made.
+   */
   static boolean isOfContentInVersion1(String identity) {
     return isOfContent(identity) && identity.indexOf('.') < 0;
   }
@@ -122,7 +132,7 @@ public final class MessageIdentity {
 
   private static MessageDigest newDigest() {
     MessageDigest digest = SHA_256.get();
-    // An error may have left something.
+    // An earlier call that failed may have left input in the digest.
     digest.reset();
     return digest;
   }

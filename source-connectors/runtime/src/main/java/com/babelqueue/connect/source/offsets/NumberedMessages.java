@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of one queue that have a record and that their broker numbers. A number is proof: a
- * delivery that has it is that message, whenever it comes. Guarded by the lock of their {@link
+ * The messages of one queue that have a record and that their broker numbers. A delivery with a
+ * known number is certainly a redelivery, whenever it comes. Guarded by the lock of their {@link
  * QueueOffset}.
  */
 final class NumberedMessages {
@@ -24,20 +24,29 @@ final class NumberedMessages {
 
   private final Map<String, RecordedMessage> known = new HashMap<>();
 
-  /** What this start gave to Connect and is not certainly settled, in that order. */
+  /**
+   * The messages that this start gave to Connect and that are not certainly settled, in the order
+   * in which Connect got them.
+   */
   private final Set<RecordedMessage> unsettled = new LinkedHashSet<>();
 
-  /** What earlier starts left in doubt, those of the earliest first; some may be settled. */
+  /**
+   * The messages that earlier starts left in doubt, earliest start first. Some may have been
+   * settled since.
+   */
   private final Deque<RecordedMessage> leftOver = new ArrayDeque<>();
 
-  /** Takes a message that an earlier start named at the given time, in epoch ms. */
+  /**
+   * Adds a message that an earlier start's offset names. That offset was written at the given time,
+   * in epoch ms.
+   */
   void load(RecordedMessage message, long written) {
     message.since = written;
     leftOver.add(message);
     add(message);
   }
 
-  /** The message that is delivered again; null for a new one. */
+  /** Returns the message of which this is a redelivery, or null if the delivery is new. */
   @Nullable RecordedMessage find(Delivery delivery) {
     RecordedMessage message = known.get(MessageIdentity.of(delivery));
     // A Redis that has lost entries in a crash may give their ids to others.
@@ -46,7 +55,10 @@ final class NumberedMessages {
         : message;
   }
 
-  /** The same for a redelivery that the first release named by its sender's id, like a number. */
+  /**
+   * Like {@link #find}, for a message that release 1.0.0 named by its sender's id as if that were a
+   * number.
+   */
   @Nullable RecordedMessage findBySendersId(Delivery delivery) {
     if (known.isEmpty() || !delivery.isIdentityFromSender() || !delivery.isRedelivered()) {
       return null;
@@ -77,27 +89,30 @@ final class NumberedMessages {
     return checksum.getValue();
   }
 
-  /** Connect gets the last record of the message. */
+  /** Called when Connect gets the last record of the message. */
   void sent(RecordedMessage message) {
     unsettled.add(message);
   }
 
-  /** Not left to the next offset: where a transform drops everything there is none. */
+  /**
+   * Removes the message at once. That cannot wait for the next offset, because none is stored while
+   * a transform drops every record.
+   */
   void settled(RecordedMessage message) {
     unsettled.remove(message);
   }
 
-  /** A delivery of it will be taken for a new message. */
+  /** Forgets the message, so that its redelivery will be treated as a new message. */
   void forget(RecordedMessage message) {
     message.forgotten = true;
     known.remove(message.identity, message);
   }
 
   /**
-   * The broker will deliver again what belonged to a session that is over.
+   * Called when a session has ended, so that the broker will redeliver its unsettled messages.
    *
-   * @param most how many an offset may name
-   * @return how many had to be forgotten for that
+   * @param most how many messages an offset may name
+   * @return how many messages had to be forgotten to stay within that limit
    */
   int sessionOver(long now, int most) {
     for (RecordedMessage message : List.copyOf(known.values())) {
@@ -120,7 +135,7 @@ final class NumberedMessages {
     return forgotten;
   }
 
-  /** Forgets what no broker keeps any more. */
+  /** Forgets the messages that are older than any broker's retention. */
   void forgetOld(long now) {
     known.values().stream()
         .filter(one -> isInDoubt(one) && one.isDecided())
@@ -129,7 +144,7 @@ final class NumberedMessages {
         .forEach(this::forget);
   }
 
-  /** How many may come again of which no delivery is here. */
+  /** Counts the messages that may be redelivered and that the task does not hold at present. */
   long inDoubt() {
     return known.values().stream().filter(NumberedMessages::isInDoubt).count();
   }
@@ -138,7 +153,10 @@ final class NumberedMessages {
     return message.latest == null && !message.settled;
   }
 
-  /** What an offset has to name that is stored with the records up to this position. */
+  /**
+   * Returns the messages that an offset must name if it is stored with the records up to this
+   * position.
+   */
   List<RecordedMessage> named(long position) {
     unsettled.removeIf(message -> message.forgotten);
     List<RecordedMessage> named = new ArrayList<>(unsettled.size());
@@ -151,7 +169,10 @@ final class NumberedMessages {
     return named;
   }
 
-  /** The first start of which a message may still come again; {@link Long#MAX_VALUE} for none. */
+  /**
+   * Returns the earliest start that still has a message in doubt, or {@link Long#MAX_VALUE} if
+   * there is none.
+   */
   long since() {
     leftOver.removeIf(message -> message.settled || message.forgotten);
     return leftOver.isEmpty() ? Long.MAX_VALUE : leftOver.getFirst().start;

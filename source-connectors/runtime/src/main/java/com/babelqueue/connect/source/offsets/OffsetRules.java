@@ -8,8 +8,9 @@ import java.util.Map;
 /**
  * What a task's settings mean for the offset of each of its queues.
  *
- * @param mostNamed how many unsettled messages an offset names
- * @param leastSettled how many settled ones are known at least, since a broker may be late
+ * @param mostNamed the most unsettled messages that an offset names
+ * @param leastSettled the fewest settled messages that are remembered, since a redelivery can
+ *     arrive after its message was settled
  * @param brokerForgets see {@link SourceConfig#mayLoseAcknowledgements}
  * @param mayDuplicate see {@link ExactlyOnceSettings#IDENTICAL_MESSAGES}
  * @param mayDrop whether a message with a record may be acknowledged although Connect stores no
@@ -23,7 +24,10 @@ record OffsetRules(
     boolean mayDuplicate,
     boolean mayDrop,
     boolean corrects) {
-  /** Beyond those in flight: a lost connection leaves some of which nobody heard the end. */
+  /**
+   * How many messages an offset names in addition to those in flight. A lost connection leaves
+   * messages whose acknowledgement was never confirmed.
+   */
   private static final int MOST_IN_DOUBT = 2_000;
 
   private static final int SETTLED = 100;

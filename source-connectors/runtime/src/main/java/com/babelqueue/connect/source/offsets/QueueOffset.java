@@ -29,14 +29,15 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li><b>Complete.</b> A stored offset, with those of earlier starts that it refers to, names
  *       every recognizable message that is in Kafka and not certainly settled.
- *   <li><b>Committed only.</b> It names no message whose last record comes after it.
+ *   <li><b>Committed only.</b> An offset names no message whose last record comes after that
+ *       offset's own record.
  * </ul>
  *
  * <p>Called by the engine's thread, and by the task's when Connect stores an offset. Guarded by its
  * own lock.
  */
 final class QueueOffset {
-  /** So many identities of the greatest length fit into a record of 1 MiB. */
+  /** This many identities of the greatest length fit into a record of 1 MiB. */
   private static final int MOST_IDENTITIES = 15_000;
 
   private static final Duration BETWEEN_SWEEPS = Duration.ofMinutes(1);
@@ -52,30 +53,35 @@ final class QueueOffset {
   private final UnnumberedMessages unnumbered;
   private final SettledMessages settled = new SettledMessages();
 
-  /** Settled messages that their broker does not let go of before others, by their batch. */
+  /**
+   * Settled messages that the broker keeps until the rest of their producer's batch is settled, by
+   * batch.
+   */
   private final Map<String, List<RecordedMessage>> batches = new HashMap<>();
 
   private long positions;
 
-  /** How far the last offset reaches that Connect stored. */
+  /** The position of the record whose offset Connect stored last. */
   private long stored;
 
-  /** When that was, in epoch ms. */
+  /** When Connect stored that offset, in epoch ms. */
   private long storedAt;
 
-  /** That offset, if it names messages without a number. */
+  /** The last stored offset, if it names messages without a number. */
   private @Nullable StoredOffset lastUnnumbered;
 
-  /** Whether a lost connection has made acknowledgements doubtful since that offset. */
+  /**
+   * Whether a lost connection has made acknowledgements doubtful since the last offset was stored.
+   */
   private boolean lacksDoubtful;
 
-  /** When to forget what is too old, in epoch ms. */
+  /** When to next forget the messages that are too old, in epoch ms. */
   private long sweepAt;
 
   /**
    * @param queue as {@link Delivery#queue} names it
-   * @param earlier what earlier starts wrote, in their order
-   * @param isSettled whether all that one of those names is known to be acknowledged
+   * @param earlier the offsets that earlier starts wrote, oldest first
+   * @param isSettled tells whether all messages that an offset names are known to be acknowledged
    */
   QueueOffset(
       String queue,
@@ -110,7 +116,7 @@ final class QueueOffset {
       return;
     }
     if (offset.start() + StoredOffset.STARTS == start) {
-      // This start's own offset takes its place.
+      // This start's offset has the same key, and will overwrite that one.
       forgotten.add(offset.messages().size());
       return;
     }
@@ -132,11 +138,12 @@ final class QueueOffset {
   }
 
   /**
-   * Finds out whether a delivery is of a message that has its record.
+   * Finds out whether a delivery is the redelivery of a message that already has a record.
    *
    * @param acknowledge kept for later where the verdict is {@link Verdict#WAIT}
-   * @return {@link Verdict#DUPLICATE} if it only has to be settled, {@link Verdict#WAIT} if it will
-   *     be once Connect is done with the record
+   * @return {@link Verdict#DUPLICATE} if the delivery only has to be settled, {@link Verdict#WAIT}
+   *     if it can be settled once Connect is done with the record, and {@link Verdict#RUN} if it is
+   *     new
    */
   synchronized Verdict admit(TrackedDelivery tracked, Runnable acknowledge) {
     Delivery delivery = tracked.delivery();
@@ -180,7 +187,7 @@ final class QueueOffset {
   }
 
   /**
-   * Notes that a record is made of a delivery that was admitted to run.
+   * Notes that a record is made of a delivery that {@link #admit} found to be new.
    *
    * @param hasId whether its sender or its envelope gave it an id
    */
@@ -194,9 +201,9 @@ final class QueueOffset {
   }
 
   /**
-   * The source partition and offset of a record, asked in the order of the records.
+   * Returns the source partition and offset of a record. Call it in the order of the records.
    *
-   * @param whole whether Connect has all records of the message with this one
+   * @param whole whether this is the message's last record
    */
   synchronized Map.Entry<Map<String, String>, Map<String, Object>> offsetOf(
       RecordedMessage message, boolean whole) {
@@ -211,7 +218,8 @@ final class QueueOffset {
   }
 
   /**
-   * Connect is done with the message's records. Returns the acknowledgements that waited for that.
+   * Called when Connect is done with the message's records. Returns the acknowledgements that
+   * waited for that.
    */
   synchronized List<Runnable> decided(RecordedMessage message) {
     return message.decide();
@@ -220,7 +228,7 @@ final class QueueOffset {
   /**
    * Whether a decided message may be acknowledged now; see {@link LateCopy}.
    *
-   * @param later runs when it may, if not now
+   * @param later if the result is false, runs once the message may be acknowledged
    */
   synchronized boolean mayAcknowledge(RecordedMessage message, TrackedDelivery by, Runnable later) {
     if (unnumbered.lateCopy().delays(message, later)) {
@@ -250,10 +258,12 @@ final class QueueOffset {
     return unnumbered.lateCopy().ignore();
   }
 
-  /** The broker has confirmed the acknowledgement of one of the message's deliveries. */
+  /**
+   * Called when the broker has confirmed the acknowledgement of one of the message's deliveries.
+   */
   synchronized void settled(RecordedMessage message, TrackedDelivery by, boolean forGood) {
     if (message.latest != by) {
-      // SQS says yes to the receipt of an earlier delivery, and keeps the message.
+      // SQS confirms a delete with an earlier delivery's receipt handle, but keeps the message.
       return;
     }
     message.latest = null;
@@ -281,7 +291,10 @@ final class QueueOffset {
     }
   }
 
-  /** Makes space for another settled message of the task. */
+  /**
+   * Forgets this queue's oldest settled message, to keep the task within its limit of remembered
+   * messages.
+   */
   synchronized void forgetOldestSettled() {
     RecordedMessage oldest = settled.removeBeyond(rules.leastSettled());
     if (oldest != null && oldest.isNumbered()) {
@@ -294,8 +307,9 @@ final class QueueOffset {
   /**
    * See {@link ExactlyOnceTracking#corrections}.
    *
-   * @return partition and offset; null unless the last offset names settled messages that others
-   *     could be taken for, or lacks those that a lost connection may bring back
+   * @return the partition and a corrected offset, or null if no correction is needed. One is needed
+   *     if the last offset names settled messages that a new message could be mistaken for, or if
+   *     it does not name those that a lost connection may bring back
    */
   synchronized Map.@Nullable Entry<Map<String, String>, Map<String, Object>> update() {
     return settledOffset() == null && !(lacksDoubtful && settled.areDoubtful(clock.millis()))
@@ -312,7 +326,7 @@ final class QueueOffset {
         : lastUnnumbered;
   }
 
-  /** The connection has failed, perhaps because the broker has crashed. */
+  /** Called when the connection has failed, perhaps because the broker has crashed. */
   synchronized void connectionLost() {
     if (rules.brokerForgets()) {
       long now = clock.millis();
@@ -323,8 +337,8 @@ final class QueueOffset {
   }
 
   /**
-   * The broker will deliver again what belonged to a session that is over. Called before anything
-   * is received in the next one.
+   * Called when a session has ended, before anything is received in the next one. The broker will
+   * redeliver the unsettled messages of that session.
    *
    * @param rolledBack see {@link Receiver#hasRolledBack}
    */
@@ -348,15 +362,16 @@ final class QueueOffset {
     return storedAt;
   }
 
-  /** How many messages may come again of which no delivery is here. */
+  /** Counts the messages that may be redelivered and that the task does not hold at present. */
   synchronized long inDoubt() {
     return numbered.inDoubt() + unnumbered.inDoubt();
   }
 
   /**
-   * Called when Connect stores it.
+   * Builds the offset for the records up to this position, at the moment when Connect stores it.
    *
-   * @param corrects whether it is stored without a message, to name nothing that is surely settled
+   * @param corrects whether the offset is a correction, which has no message of its own and leaves
+   *     out the messages that are certainly settled
    */
   private synchronized StoredOffset upTo(long position, boolean corrects) {
     stored = position;
@@ -388,12 +403,13 @@ final class QueueOffset {
   }
 
   /**
-   * The offset of a record. Connect turns only the last one of a transaction into bytes, at its
-   * commit (CONNECT-20), so no other needs to be made.
+   * The offset of a record. Connect serializes only the last offset of a transaction, at its commit
+   * (CONNECT-20), so each offset is built only when it is read.
    *
-   * <p>Connect gives the first transform the very record whose offset it stores, and tells the task
-   * nothing before it does. So only the call stack shows whether a read means that it is stored. A
-   * transform sees an offset with the record's own message, which is cheap and changes nothing.
+   * <p>A transform can read the offset too, since Connect passes it the same record, and Connect
+   * does not tell the task when it stores an offset. So only the call stack shows who is reading. A
+   * transform gets an offset that names only the record's own message, which is cheap and changes
+   * no state.
    */
   private final class UpTo extends AbstractMap<String, Object> {
     private final long position;

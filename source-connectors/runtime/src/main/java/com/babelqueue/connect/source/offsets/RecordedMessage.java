@@ -6,33 +6,40 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message whose record is in Kafka or may get there, as its {@link QueueOffset} knows it. All
- * fields that change are guarded by the lock of that.
+ * fields that change are guarded by the lock of that {@code QueueOffset}.
  */
 final class RecordedMessage {
   /** See {@link MessageIdentity}. */
   final String identity;
 
-  /** Which start of a task brought it to Kafka. */
+  /** The number of the start that wrote the message to Kafka. */
   final long start;
 
   /**
-   * The delivery that its records are made of; null once it is decided, so that its body is freed.
+   * The delivery that its records are made of; null once the message is decided, so that the body
+   * can be freed.
    */
   private @Nullable TrackedDelivery origin;
 
-  /** The delivery that settles it; null when its session is over and no other has come yet. */
+  /**
+   * The delivery through which the message is settled; null if that delivery's session has ended
+   * and no redelivery has come yet.
+   */
   @Nullable TrackedDelivery latest;
 
-  /** The place of its last record among those for Connect; 0 before, and without a record. */
+  /**
+   * The position of the message's last record among the records given to Connect; 0 until that
+   * record is given, or if there is none.
+   */
   long position;
 
   /** Whether the broker has confirmed its acknowledgement. */
   boolean settled;
 
-  /** When that was, or since when it may come again, in epoch ms. */
+  /** When the message was settled, or since when it has been in doubt, in epoch ms. */
   long since;
 
-  /** Whether a delivery of it would be taken for a new message. */
+  /** Whether a redelivery would be treated as a new message. */
   boolean forgotten;
 
   /** Whether offsets leave it out, so that the next task writes it again. */
@@ -49,13 +56,13 @@ final class RecordedMessage {
   /** Whether the broker may have had its acknowledgement. */
   boolean acknowledged;
 
-  /** Counts the lost connections before its delivery. */
+  /** The number of connections that were lost before the message was delivered. */
   int session;
 
   /** The acknowledgements that wait until it is decided. */
   private List<Runnable> waiting = List.of();
 
-  /** Takes a new message, or without an origin one that is in Kafka already. */
+  /** Creates a new message or, if {@code origin} is null, one that is already in Kafka. */
   RecordedMessage(String identity, long start, @Nullable TrackedDelivery origin) {
     this.identity = identity;
     this.start = start;
@@ -73,7 +80,7 @@ final class RecordedMessage {
     return MessageIdentity.isNumber(identity);
   }
 
-  /** Whether Connect has its record, or had. */
+  /** Whether the message's record has been given to Connect. */
   boolean isWithConnect() {
     return origin == null || origin.isWithConnect();
   }
@@ -88,7 +95,7 @@ final class RecordedMessage {
     return latest != null && latest.isOpen();
   }
 
-  /** Puts an acknowledgement off until it is decided. */
+  /** Postpones an acknowledgement until the message is decided. */
   void await(Runnable acknowledge) {
     if (waiting.isEmpty()) {
       waiting = new ArrayList<>(1);

@@ -5,24 +5,29 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Notices equal messages on a queue that numbers none. A queue that has repeated a message will
- * repeat another, so none of its messages counts as unique any more. Guarded by the lock of its
- * {@link QueueOffset}.
+ * Notices equal messages on a queue whose broker does not number them. A queue that has repeated a
+ * message is likely to repeat another, so none of its messages counts as unique any more. Guarded
+ * by the lock of its {@link QueueOffset}.
  */
 final class Repeats {
   /**
-   * Ids count as unique again after so many without a repeat: a producer that once sent a message
-   * twice, having missed its confirmation, must not cost the queue its guarantee for ever.
+   * Ids count as unique again after this many messages without a repeat: a producer that once sent
+   * a message twice, having missed its confirmation, must not cost the queue its guarantee for
+   * ever.
    */
   static final int IDS_UNTIL_UNIQUE = 100_000;
 
   /**
-   * A prefetch window begins with one message, so a task may store an offset before it has seen the
-   * second of a backlog that is all repeats. So many messages are a fair sample.
+   * How many messages a task should see before it assumes that they all differ. A prefetch window
+   * begins with one message, so a task could otherwise store an offset before it has seen the
+   * second message of a backlog in which all are equal.
    */
   private static final int SAMPLE = 8;
 
-  /** The first may be the one that brought the latest message, or that gave the credit. */
+  /**
+   * How many receives in a row show that a queue is empty. One is not enough, because it may be the
+   * receive that brought the latest message or that granted the credit.
+   */
   private static final int FREE_RECEIVES = 2;
 
   private final boolean mayDuplicate;
@@ -36,34 +41,34 @@ final class Repeats {
   /** How many messages this start has seen, up to {@link #SAMPLE}. */
   private int sampled;
 
-  /** Whether some of those have come since the last {@link #sampleTaken}. */
+  /** Whether messages have arrived since the last {@link #sampleTaken}. */
   private boolean sampling;
 
   /** How many receives in a row have left the queue free to deliver, since its latest message. */
   private int freeReceives;
 
-  /** Whether more messages may have waited when the sample was last found too small. */
+  /** Whether the queue may still have had messages when the last wait for a sample ended. */
   private boolean backlog;
 
   Repeats(boolean mayDuplicate) {
     this.mayDuplicate = mayDuplicate;
   }
 
-  /** Takes what an earlier start knew of the queue. */
+  /** Restores what an earlier start knew about repeats on the queue. */
   void load(Evidence evidence) {
     contentRepeats = evidence.contentRepeats();
     idsUntilUnique = evidence.idsUntilUnique();
   }
 
-  /** Takes a message that is in Kafka and delivered again. */
+  /** Notes the redelivery of a message that is already in Kafka. */
   void redelivered(RecordedMessage message) {
     recent.put(message.identity, message);
   }
 
-  /** Takes a new message, and returns whether a recent one is equal to it. */
+  /** Notes a new message, and returns whether a recent message is equal to it. */
   boolean add(RecordedMessage message) {
     RecordedMessage equal = recent.put(message.identity, message);
-    // The equal of what a lost connection had may just be a duplicate.
+    // A message that equals one from an earlier connection may be a redelivery, not a repeat.
     boolean repeat = equal != null && equal != message && equal.session == message.session;
     if (message.hasId) {
       idsUntilUnique = repeat ? IDS_UNTIL_UNIQUE : Math.max(0, idsUntilUnique - 1);
@@ -81,31 +86,36 @@ final class Repeats {
     return sampling && sampled < SAMPLE && !contentRepeats && !mayDuplicate;
   }
 
-  /** Takes, after each receive, whether the queue could deliver another message if it had one. */
+  /**
+   * Called after each receive, with whether the queue could deliver another message if it had one.
+   */
   void mayDeliver(boolean may) {
     freeReceives = may ? Math.min(FREE_RECEIVES, freeReceives + 1) : 0;
   }
 
   /**
-   * Takes whether that wait ended because no more came. The sample is then all there is, unless no
-   * more could come.
+   * Called after the wait for a sample, with whether it ended because no more messages came. The
+   * queue then counts as empty, unless it was not free to deliver.
    */
   void sampleTaken(boolean drained) {
     sampling = false;
     backlog = !drained || freeReceives < FREE_RECEIVES;
   }
 
-  /** An equal message will no longer be noticed. */
+  /** Forgets the message, so that an equal one no longer counts as a repeat. */
   void forget(RecordedMessage message) {
     recent.remove(message.identity, message);
   }
 
-  /** Whether the message is ever skipped. */
+  /** Whether the settings allow a redelivery of the message to be skipped at all. */
   boolean maySkip(RecordedMessage message) {
     return message.hasId || !mayDuplicate;
   }
 
-  /** Whether a redelivery that equals the message may be taken for it. */
+  /**
+   * Whether the message counts as unique, so that an equal redelivery may be assumed to be this
+   * message.
+   */
   boolean isUnique(RecordedMessage message) {
     return !mayDuplicate
         && (message.hasId
@@ -113,7 +123,7 @@ final class Repeats {
             : !contentRepeats && !(backlog && sampled < SAMPLE));
   }
 
-  /** What an offset says beside the messages that it names. */
+  /** Returns the evidence that an offset stores with the messages that it names. */
   Evidence evidence(int withoutId, boolean followed) {
     return new Evidence(withoutId, followed, idsUntilUnique, contentRepeats);
   }

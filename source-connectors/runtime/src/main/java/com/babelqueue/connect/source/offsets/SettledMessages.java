@@ -10,45 +10,55 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest settled messages of one queue. A broker confirms an acknowledgement before that is on
- * its disk, so these may come again after its crash. Guarded by the lock of their {@link
- * QueueOffset}; times are epoch ms.
+ * The latest settled messages of one queue. A broker confirms an acknowledgement before it has
+ * written it to disk, so it may redeliver these messages after a crash. Guarded by the lock of
+ * their {@link QueueOffset}; times are epoch ms.
  */
 final class SettledMessages {
-  /** How long an acknowledgement is taken to need to reach the broker's disk. */
+  /** The time within which an acknowledgement is assumed to reach the broker's disk. */
   static final Duration UNTIL_DURABLE = Duration.ofSeconds(10);
 
-  /** An offset names so many: a classic queue of RabbitMQ writes after 4,096. */
+  /**
+   * The most settled messages that an offset names. A RabbitMQ classic queue writes its
+   * acknowledgements to disk after 4,096.
+   */
   static final int MOST_NAMED = 5_000;
 
   /**
-   * Below this rate, in a second, a transaction holds only a few messages, and offsets that named
-   * settled ones would be many times the size of their records.
+   * Messages a second. Below this rate, a transaction holds only a few messages, and offsets that
+   * named settled ones would be many times the size of their records.
    */
   private static final int BUSY = 500;
 
-  /** The one longest ago first. */
+  /** In the order in which they were settled. */
   private final Deque<RecordedMessage> messages = new ArrayDeque<>();
 
-  /** From when on a lost connection has made acknowledgements doubtful. */
+  /** After a lost connection, acknowledgements from this time on are doubtful. */
   private long doubtfulFrom;
 
-  /** Until when offsets name those; {@link Long#MAX_VALUE} while there is no connection. */
+  /**
+   * Until when offsets name the messages with doubtful acknowledgements; {@link Long#MAX_VALUE}
+   * while there is no connection.
+   */
   private long doubtfulUntil;
 
   void add(RecordedMessage message) {
     messages.add(message);
   }
 
-  /** Takes out the one longest ago, if there are more than so many. */
+  /**
+   * Removes and returns the oldest message if there are more than {@code kept}; otherwise returns
+   * null.
+   */
   @Nullable RecordedMessage removeBeyond(int kept) {
     return messages.size() > kept ? messages.remove() : null;
   }
 
   /**
-   * The broker may have crashed.
+   * Called when the connection is lost, which may mean that the broker has crashed.
    *
-   * @param inFlight whether messages were in flight: a half-open connection is noticed late
+   * @param inFlight whether messages were in flight. If so, the broker counts as alive only until
+   *     the last settlement, since a half-open connection is noticed late
    */
   void connectionLost(long now, boolean inFlight) {
     if (!areDoubtful(now)) {
@@ -58,7 +68,10 @@ final class SettledMessages {
     doubtfulUntil = Long.MAX_VALUE;
   }
 
-  /** A classic queue of RabbitMQ keeps thousands, however old, in memory until it is idle. */
+  /**
+   * Returns the time of the oldest acknowledgement that may not be on disk. A RabbitMQ classic
+   * queue keeps thousands of acknowledgements in memory, however old they are, until it is idle.
+   */
   private long unsavedFrom(long alive) {
     long first = alive;
     Iterator<RecordedMessage> all = messages.descendingIterator();
@@ -73,9 +86,10 @@ final class SettledMessages {
   }
 
   /**
-   * There is a new connection. Returns what the broker may have forgotten, if one was lost.
+   * Called for each new connection. If the previous one was lost, returns the messages whose
+   * acknowledgements the broker may have forgotten.
    *
-   * @param rolledBack whether the broker is known to have gone back, however far
+   * @param rolledBack whether the broker is known to have returned to an earlier state, of any age
    */
   List<RecordedMessage> reconnected(long now, boolean rolledBack) {
     if (isConnected()) {
@@ -89,12 +103,12 @@ final class SettledMessages {
     return doubtfulUntil != Long.MAX_VALUE;
   }
 
-  /** Whether a connection was lost so lately that some may be about to come again. */
+  /** Whether a connection was lost so recently that settled messages may still be redelivered. */
   boolean areDoubtful(long now) {
     return now < doubtfulUntil;
   }
 
-  /** What an offset names of them, in their order. */
+  /** Returns the settled messages that an offset should name, oldest first. */
   List<RecordedMessage> named(long now) {
     if (areDoubtful(now)) {
       return latest(doubtfulFrom, MOST_NAMED);

@@ -10,21 +10,23 @@ import java.util.TreeMap;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * What Connect stores of a queue in the transaction that brings records of it to Kafka, in a form
- * that a person can read. Each start of a task writes one of its own, so that those before it stay
- * as a crash left them.
+ * The offset that Connect stores for a queue, in the same transaction as the queue's records and in
+ * a form that a person can read. Each start of a task writes its own offset, so that the offsets of
+ * earlier starts stay as a crash left them.
  *
  * <p>Version 2 adds the {@link Evidence}. Offsets of queues whose broker numbers messages need none
  * and keep version 1, which every release reads.
  *
  * @param start counts the starts that brought messages of the queue to Kafka, from 1
- * @param since the first start of which messages may still come again
- * @param written when, for a person and for what is too old
- * @param messages what is in Kafka and perhaps not settled; those without an id last
+ * @param since the earliest start whose messages may still be redelivered
+ * @param written when the offset was written; for human readers, and to ignore offsets that are too
+ *     old
+ * @param messages the identities of the messages that are in Kafka and perhaps not settled;
+ *     messages without an id come last
  */
 public record StoredOffset(
     long start, long since, Instant written, List<String> messages, Evidence evidence) {
-  /** So many starts are remembered; the next one takes the place of the first. */
+  /** How many starts are remembered. The next start overwrites the offset of the oldest. */
   static final int STARTS = 50;
 
   private static final String QUEUE = "queue";
@@ -44,22 +46,23 @@ public record StoredOffset(
   }
 
   /**
-   * What tells the redelivery of a message without a number from an equal message.
+   * The facts that help to tell the redelivery of an unnumbered message from a new, equal message.
    *
    * @param withoutId how many of the messages have no id; -1 where the offset does not say
-   * @param followed whether a later message with an id is not in Kafka. It stays on the queue until
-   *     another offset is stored, and comes again before any that equals one of the named
+   * @param followed whether a later message with an id is not in Kafka. That message stays on the
+   *     queue until another offset is stored, so it is redelivered before any new message that
+   *     equals a named one
    * @param idsUntilUnique how many more messages with an id have to come without a repeat until ids
    *     count as unique
    * @param contentRepeats whether the queue has ever had two equal messages without an id
    */
   public record Evidence(
       int withoutId, boolean followed, int idsUntilUnique, boolean contentRepeats) {
-    /** That of version 1. */
+    /** The evidence of an offset of version 1, which stores none. */
     static final Evidence NONE = new Evidence(-1, false, 0, false);
   }
 
-  /** Whether one of the messages is known to have an id. */
+  /** Whether the message at this index is known to have an id. */
   boolean hasId(int index) {
     return evidence.withoutId() < 0
         ? !MessageIdentity.isOfContent(messages.get(index))
@@ -96,7 +99,7 @@ public record StoredOffset(
   /**
    * Reads what {@link #toMap} made, and ignores further fields.
    *
-   * @throws ConnectException when it is anything else
+   * @throws ConnectException if the fields are not such an offset
    */
   static StoredOffset of(Map<String, ?> fields) {
     boolean hasEvidence = String.valueOf(fields.get(VERSION)).equals("2");
@@ -151,7 +154,7 @@ public record StoredOffset(
    * An offset of any kind has version 1 unless it says otherwise.
    *
    * @param what begins the error's sentence
-   * @throws ConnectException when it has another
+   * @throws ConnectException if the offset has another version
    */
   public static void requireKnownVersion(String what, Map<String, ?> fields) {
     Object version = fields.get(VERSION);
@@ -170,7 +173,7 @@ public record StoredOffset(
   }
 
   /**
-   * Looks at an offset that somebody wants to store by hand.
+   * Validates an offset that a user wants to store through Connect's REST API.
    *
    * @throws ConnectException when no task could have written it
    */

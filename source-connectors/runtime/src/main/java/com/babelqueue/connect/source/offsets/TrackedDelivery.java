@@ -24,12 +24,17 @@ public abstract class TrackedDelivery {
     return delivery;
   }
 
-  /** Whether it is taken for a redelivery although an equal message would look the same. */
+  /**
+   * Whether the message is skipped as a redelivery, although it could also be a new, equal message.
+   */
   public final boolean isSkippedOnAssumption() {
     return skippedOnAssumption;
   }
 
-  /** Whether a stored offset names an equal message, for which the next task could take it. */
+  /**
+   * Whether a stored offset names an equal message, so that the next task could mistake this
+   * message for a redelivery.
+   */
   public final boolean equalsNamedMessage() {
     return equalsNamedMessage;
   }

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Guarded by the lock of their {@link QueueOffset}.
  *
  * <p>A stop acknowledges all that is in Kafka, but cannot store another offset. So an offset must
- * also be right when all that it names is gone. It therefore names nothing that equals a message
- * which would then come first, and nothing at all on a queue that {@link Repeats} itself.
+ * still be right after all the messages that it names have left the queue. It therefore names no
+ * message that equals one which would then be delivered first, and none at all on a queue that has
+ * had equal messages ({@link Repeats}).
  */
 final class UnnumberedMessages {
   private final long start;
@@ -27,16 +28,21 @@ final class UnnumberedMessages {
   private final Repeats repeats;
   private final LateCopy lateCopy = new LateCopy();
 
-  /** What is received and not settled, with a record or not, in the order of its delivery. */
+  /**
+   * The messages that are received and not settled, with or without a record, in the order of their
+   * delivery.
+   */
   private final Set<RecordedMessage> received = new LinkedHashSet<>();
 
-  /** The earliest first. */
+  /** The messages in doubt from earlier starts and connections, earliest first. */
   private final List<Doubt> doubts = new ArrayList<>();
 
-  /** That of the last message; -1 for none, null before the first message. */
+  /** The priority of the last message; -1 if it had none, null before the first message. */
   private @Nullable Integer priority;
 
-  /** Whether later messages may overtake others. */
+  /**
+   * Whether messages have had different priorities, so that later ones may overtake earlier ones.
+   */
   private boolean prioritized;
 
   private int session;
@@ -52,12 +58,12 @@ final class UnnumberedMessages {
   }
 
   /**
-   * Takes what an earlier start left in doubt, that of the earliest first.
+   * Adds the messages that an earlier start left in doubt. Call it for the earliest start first.
    *
    * @param now in epoch ms
    */
   void load(StoredOffset offset, List<RecordedMessage> named, long now) {
-    // The later message may be gone once another start has written.
+    // The message that followed the named ones may be gone if another start has written since.
     boolean followed =
         offset.evidence().followed() && offset.start() + 1 == start && !rules.mayDrop();
     Doubt doubt = Doubt.ofOffset(offset, now, followed);
@@ -67,7 +73,7 @@ final class UnnumberedMessages {
     }
   }
 
-  /** Takes a delivery, and returns whether its message has a record already. */
+  /** Notes a delivery, and returns whether its message already has a record. */
   boolean admit(TrackedDelivery tracked) {
     Delivery delivery = tracked.delivery();
     String identity = MessageIdentity.of(delivery);
@@ -99,7 +105,7 @@ final class UnnumberedMessages {
   private RecordedMessage again(Doubt.Match match, String identity) {
     RecordedMessage message = match.message();
     if (message.isDecided()) {
-      // What is settled stays among the settled, as it was.
+      // Use a new object, since the old one may be among the settled messages and must not change.
       message = new RecordedMessage(identity, start, null);
       message.hasId = match.message().hasId;
     }
@@ -135,18 +141,19 @@ final class UnnumberedMessages {
   }
 
   /**
-   * What was rejected or requeued is not reported here. The task's thread may see a delivery as
-   * open for a moment longer than it is, which only keeps it here.
+   * Removes the messages that were rejected or requeued, since this class is not told of them. The
+   * task's thread may see a delivery as open for a moment longer than it is, which only delays its
+   * removal.
    */
   private void dropUnwritten() {
     received.removeIf(one -> one.position == 0 && !one.isDecided() && !one.isOpen());
   }
 
   /**
-   * The broker will deliver again what belonged to a session that is over.
+   * Called when a session has ended, so that the broker will redeliver its unsettled messages.
    *
-   * @param unsaved acknowledgements that the broker may have lost
-   * @param rolledBack whether it is known to have lost some
+   * @param unsaved settled messages whose acknowledgements the broker may have lost
+   * @param rolledBack whether the broker is known to have lost acknowledgements
    * @return how many messages had to be forgotten, since an offset cannot name them all
    */
   int sessionOver(long now, List<RecordedMessage> unsaved, boolean rolledBack) {
@@ -188,8 +195,9 @@ final class UnnumberedMessages {
   }
 
   /**
-   * Finds what would come first if the broker had the acknowledgements of some. That is not
-   * reliable where it may vanish without another offset, or other messages may overtake it.
+   * Finds the messages that the broker would deliver first if those that match {@code gone} were
+   * acknowledged. The result is not reliable if such a message can vanish without another offset
+   * being stored, or if other messages can overtake it.
    */
   private Following following(Iterable<RecordedMessage> messages, Predicate<RecordedMessage> gone) {
     Set<String> first = new HashSet<>();
@@ -210,14 +218,16 @@ final class UnnumberedMessages {
   }
 
   /**
-   * What an offset has to say that is stored with the records up to this position.
+   * Returns what an offset must say about unnumbered messages if it is stored with the records up
+   * to this position.
    *
-   * @param settled acknowledgements that may not be on the broker's disk
+   * @param settled settled messages whose acknowledgements may not be on the broker's disk
    */
   Named named(long position, List<RecordedMessage> settled) {
     dropUnwritten();
     Following following = following(received, one -> one.isWrittenBy(position));
-    // An offset that stays would have a later, equal message skipped, however much later.
+    // Name a message without an id only if this offset will soon be replaced. Otherwise an equal
+    // message could be skipped, however much later it comes.
     boolean soonReplaced = rules.corrects() || (following.any() && !rules.mayDrop());
     List<String> all = new ArrayList<>();
     List<String> withoutId = new ArrayList<>();
@@ -237,7 +247,7 @@ final class UnnumberedMessages {
     return new Named(all, repeats.evidence(withoutId.size(), following.reliably()));
   }
 
-  /** What lost connections of this start left in doubt. */
+  /** Returns the messages that lost connections of this start left in doubt. */
   private List<RecordedMessage> ofThisStart() {
     return doubts.stream()
         .filter(doubt -> doubt.start == start)
@@ -245,7 +255,7 @@ final class UnnumberedMessages {
         .toList();
   }
 
-  /** Whether this start has had such a message. */
+  /** Whether this start has received an unnumbered message. */
   boolean isUsed() {
     return priority != null;
   }
@@ -265,12 +275,15 @@ final class UnnumberedMessages {
     doubts.forEach(doubt -> doubt.forgetOld(now));
   }
 
-  /** How many may come again of which no delivery is here. */
+  /** Counts the messages that may be redelivered and that the task does not hold at present. */
   long inDoubt() {
     return doubts.stream().mapToLong(doubt -> doubt.unsettled().size()).sum();
   }
 
-  /** The first start of which a message may still come again; {@link Long#MAX_VALUE} for none. */
+  /**
+   * Returns the earliest start that still has a message in doubt, or {@link Long#MAX_VALUE} if
+   * there is none.
+   */
   long since() {
     doubts.removeIf(Doubt::isEmpty);
     return doubts.isEmpty() ? Long.MAX_VALUE : doubts.get(0).start;
