@@ -76,7 +76,7 @@ nav:
       - Retries and dead letters: dead-letters.md
       - Transforms: transforms.md
       - Avro and schema registries: avro.md
-      - JSON to Avro with ParseJson: parse-json.md
+      - Schemas for ParseJson: parse-json.md
       - Recipes: recipes.md
       - From a database to a queue: databases.md
       - Frameworks: frameworks.md
@@ -98,6 +98,8 @@ nav:
       - Sink settings: reference/sink.md
       - Transform settings: reference/transforms.md
       - Re-injection settings: reference/reinject.md
+      - Types and names in ParseJson: reference/json-types.md
+      - Converted connectors: reference/conversions.md
       - Metrics: reference/metrics.md
       - Dead-letter reasons: reference/dead-letter-reasons.md
       - Envelope contract: reference/contract.md
