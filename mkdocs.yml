@@ -1,14 +1,13 @@
 # The documentation site: .ci/site builds it, and ".ci/site serve" shows it.
 site_name: BabelQueue for Kafka Connect
 site_description: Kafka Connect sources and sinks for SQS, RabbitMQ, Service Bus, Pulsar, Redis and Artemis
+repo_url: https://github.com/babelqueue/babelqueue-kafka-connect
 site_dir: target/site
 exclude_docs: /site/
 extra_css: [site.css]
 hooks: [docs/site/hooks.py]
 
 extra:
-  # Not repo_url, and no web fonts: with either, the pages would call other hosts.
-  repository: https://github.com/babelqueue/babelqueue-kafka-connect
   include:
     README.md: index.md
     CHANGELOG.md: changelog.md
@@ -19,8 +18,9 @@ extra:
 
 theme:
   name: material
-  font: false
-  features: [content.code.copy, navigation.footer, navigation.sections, search.highlight]
+  custom_dir: docs/site/theme
+  font: false  # With web fonts, the pages would call other hosts.
+  features: [content.code.copy, navigation.footer, search.highlight]
   palette:
     - {media: "(prefers-color-scheme: light)", scheme: default, primary: blue grey}
     - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: blue grey}
@@ -30,7 +30,7 @@ plugins:
 
 markdown_extensions:
   - pymdownx.superfences
-  - pymdownx.highlight
+  - pymdownx.highlight: {pygments_lang_class: true}
   - tables
   - toc:
       permalink: true

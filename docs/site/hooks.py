@@ -1,7 +1,8 @@
 """Lets the same Markdown work in the repository and on the site.
 
 Files outside docs/ that mkdocs.yml lists under extra.include become pages. Links to any other file
-outside docs/ lead to the repository.
+outside docs/ lead to the repository. The descriptions of settings and metrics are plain text, since
+Connect shows them too, so the pages that they name become links here.
 """
 
 import posixpath
@@ -11,6 +12,8 @@ from pathlib import Path
 from mkdocs.structure.files import File
 
 LINK = re.compile(r"\]\((?!https?:)([^)#\s]+)(#[^)\s]*|)\)")
+GENERATED = "<!-- Generated"
+NAMED_PAGE = re.compile(r"(?<= )docs/([\w/-]+\.md)")
 
 
 def included(config):
@@ -38,8 +41,14 @@ def on_page_markdown(markdown, page, config, files):
     def relink(link):
         path = posixpath.normpath(posixpath.join(posixpath.dirname(source), link[1]))
         if path not in targets and not path.startswith("docs/"):
-            return f"]({config.extra['repository']}/blob/main/{path}{link[2]})"
+            return f"]({config.repo_url}/blob/main/{path}{link[2]})"
         target = targets.get(path, path.removeprefix("docs/"))
         return f"]({posixpath.relpath(target, posixpath.dirname(here) or '.')}{link[2]})"
 
-    return LINK.sub(relink, markdown)
+    def link_page(name):
+        target = posixpath.relpath(name[1], posixpath.dirname(here) or ".")
+        title = files.get_file_from_path(name[1]).content_string.partition("\n")[0].removeprefix("# ")
+        return f"[{title}]({target})"
+
+    written, marker, generated = LINK.sub(relink, markdown).partition(GENERATED)
+    return written + marker + NAMED_PAGE.sub(link_page, generated)
