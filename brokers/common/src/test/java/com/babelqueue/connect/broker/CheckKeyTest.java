@@ -18,6 +18,8 @@ class CheckKeyTest {
     "JMX, jmx, errors",
     "UNKNOWN, unknown, value",
     "WARNINGS, warnings, value",
+    "CONSUMERS, consumers, value",
+    "SESSIONS, sessions, value",
     "CLUSTER, cluster, value",
     "CLUSTER_MISMATCH, cluster.mismatch, value",
     "CONNECTION, connection, value",

@@ -36,6 +36,10 @@ final class BrokerRow {
     Map<String, String> example =
         ConnectorExample.read(call(row, "prefix") + "-" + direction + ".json").settings();
     example.computeIfPresent("rabbitmq.uri", (key, placeholder) -> "amqp://localhost");
+    example.computeIfPresent(
+        "servicebus.connection.string",
+        (key, placeholder) ->
+            "Endpoint=sb://localhost/;SharedAccessKeyName=any;SharedAccessKey=any");
     for (Object key : (List<?>) call(row, "addressKeys")) {
       assertThat(definition.names()).contains(key.toString());
     }
@@ -50,7 +54,8 @@ final class BrokerRow {
     assertThat(call(configure(example), "queuesSetting")).isEqualTo(call(row, "queuesKey"));
     String[] stream = call(row, "stream").toString().split("=", -1);
     String[] subscription = call(row, "subscription").toString().split("=", -1);
-    for (String key : List.of(stream[0], subscription[0])) {
+    String[] groups = call(row, "groups").toString().split("=", -1);
+    for (String key : List.of(stream[0], subscription[0], groups[0])) {
       assertThat(key.isEmpty() || definition.names().contains(key)).as(key).isTrue();
     }
     if (stream.length > 1) {
@@ -64,6 +69,8 @@ final class BrokerRow {
   private void verifySink(Map<String, String> example) throws ReflectiveOperationException {
     assertThat(call(configure(example), "destinationSetting"))
         .isEqualTo(call(row, "destinationKey"));
+    String group = call(row, "groupKey").toString();
+    assertThat(group.isEmpty() || definition.names().contains(group)).as(group).isTrue();
     Enum<?> strongest =
         (Enum<?>) call(ReflectionSupport.newInstance(connector), "strongestDelivery");
     for (Object delivery : strongest.getDeclaringClass().getEnumConstants()) {

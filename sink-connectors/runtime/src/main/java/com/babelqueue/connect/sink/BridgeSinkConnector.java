@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.idempotency.IdempotencySettings;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
@@ -19,6 +20,7 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.sink.SinkConnector;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +65,16 @@ public abstract class BridgeSinkConnector extends SinkConnector {
   /** The same where the settings choose among several such keys. */
   protected String addressSetting(SinkConfig parsed) {
     return addressSetting();
+  }
+
+  /**
+   * Asks the broker whether the destination refuses messages without a session. Only {@code check}
+   * and {@code apply} ask, and they ignore a failure. Any thread.
+   *
+   * @return false, the default, also where the broker does not tell
+   */
+  protected boolean requiresSessions(SinkConfig parsed) throws BrokerException {
+    return false;
   }
 
   /** The strongest promise that the broker can keep; at-least-once by default. */
@@ -153,6 +165,13 @@ public abstract class BridgeSinkConnector extends SinkConnector {
     @Override
     public void connect(SinkConfig parsed) throws BrokerException, InterruptedException {
       tryConnection(parsed);
+    }
+
+    @Override
+    public List<ConfigValue> survey(SinkConfig parsed) throws BrokerException {
+      return requiresSessions(parsed)
+          ? List.of(CheckKey.SESSIONS.answer(List.of("true")))
+          : List.of();
     }
 
     @Override

@@ -94,7 +94,7 @@ public abstract class SinkConfig extends BridgeConfig {
                   + ".");
 
   public static final Setting<NullValues> NULL_VALUES =
-      Setting.oneOf("null.values", NullValues.SKIP)
+      Setting.oneOf(Keys.NULL_VALUES, NullValues.SKIP)
           .medium(
               "Records without a value",
               "What happens to a record with a null value (a tombstone): skip, dead-letter, fail, or send (a message without a body, with the record's key in the header mq_key)."

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.harness.ConnectErrorMetrics;
+import com.babelqueue.connect.harness.LogCapture;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
@@ -78,6 +81,37 @@ class LostDeadLettersTest {
 
       assertThat(reasons).hasSize(reports);
       assertThat(walk.committable(ORDERS_0)).isEqualTo(committable);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, true, 0", "6, true, 1", "30, false, 0"})
+  void deadLettersThatKafkaWouldSoonDeleteAreOneWarning(int days, boolean kept, int warnings) {
+    long time = SinkWalk.CLOCK.millis() - Duration.ofDays(days).toMillis();
+    SinkWalk walk =
+        SinkWalk.reportingTo(
+                (record, error) -> new CompletableFuture<>(), kept ? KEPT : new String[0])
+            .open(ORDERS_0);
+
+    try (LogCapture log = LogCapture.of("dead letters can be lost")) {
+      for (int offset = 0; offset < 2; offset++) {
+        walk.put(
+            List.of(
+                new SinkRecord(
+                    "orders",
+                    0,
+                    null,
+                    null,
+                    null,
+                    new byte[] {'?'},
+                    offset,
+                    time,
+                    TimestampType.CREATE_TIME)));
+      }
+
+      assertThat(log.lines())
+          .hasSize(warnings)
+          .allMatch(line -> line.contains("is 6 days old") && line.contains("topic lost"));
     }
   }
 

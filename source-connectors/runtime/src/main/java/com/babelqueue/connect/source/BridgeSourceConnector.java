@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigValue;
@@ -52,6 +53,9 @@ import org.jspecify.annotations.Nullable;
 public abstract class BridgeSourceConnector extends SourceConnector {
 
   private static final Duration DEPTH_WAIT = Duration.ofMillis(1_500);
+
+  /** Of the queues that wildcards match. Each may cost {@code check} a round trip. */
+  private static final int MOST_SURVEYED = 100;
 
   private Map<String, String> settings = Map.of();
 
@@ -121,6 +125,22 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   protected DepthCheck depthCheck(SourceConfig parsed) throws BrokerException {
     return () -> depths(parsed);
   }
+
+  /**
+   * Asks the broker how many consumers would share each queue's messages with this source. Only
+   * {@code check} and {@code apply} ask, and they ignore a failure. Any thread.
+   *
+   * @return by queue, without those whose count is unknown; empty by default
+   */
+  protected Map<String, Integer> countConsumers(SourceConfig parsed) throws BrokerException {
+    return Map.of();
+  }
+
+  /**
+   * Reports as {@link PluginWarnings} what takes requests that a validation does not need. Called
+   * like {@link #countConsumers}; does nothing by default.
+   */
+  protected void surveyQueues(SourceConfig parsed) throws BrokerException {}
 
   final QueueSearch.Broker broker() {
     return new QueueSearch.Broker(listing(), this::configure, this::tryConnection);
@@ -343,6 +363,30 @@ public abstract class BridgeSourceConnector extends SourceConnector {
       return List.of(
           new OtherServer(KafkaSettings.BOOTSTRAP_SERVERS, () -> TopicCheck.run(parsed)),
           new OtherServer(IdempotencySettings.STORE.key(), parsed.idempotency()::tryConnection));
+    }
+
+    @Override
+    public List<ConfigValue> survey(SourceConfig parsed) throws BrokerException {
+      SourceConfig real = parsed;
+      if (patterns.any()) {
+        List<String> queues =
+            Stream.concat(
+                    patterns.names().stream(),
+                    patterns.in(Objects.requireNonNull(listing()), parsed).stream())
+                .distinct()
+                .limit(MOST_SURVEYED)
+                .toList();
+        if (queues.isEmpty()) {
+          return List.of();
+        }
+        real = configure(patterns.with(parsed.originalsStrings(), queues));
+      }
+      surveyQueues(real);
+      PluginWarnings.of(parsed).addAll(PluginWarnings.of(real));
+      return countConsumers(real).entrySet().stream()
+          .filter(queue -> queue.getValue() > 0)
+          .map(queue -> CheckKey.CONSUMERS.answerOn(queue.getKey(), queue.getValue().toString()))
+          .toList();
     }
 
     /** New queues are tried before they are read; those that are named have to be there now. */

@@ -103,9 +103,9 @@ public abstract class SourceConfig extends BridgeConfig {
               "Record key",
               "What becomes the record key: none, id (the message id; an envelope's meta.id), "
                   + "trace_id (an envelope's, otherwise the correlation id), group (message group, "
-                  + "session, routing or partition key), property:NAME, header:NAME, body.PATH (a "
+                  + "session, routing or partition key), queue (the queue's name), property:NAME, header:NAME, body.PATH (a "
                   + "value in a JSON body, such as body.customer.id) or data.PATH (the same in an "
-                  + "envelope's data). A message that lacks the value gets a null key.");
+                  + "envelope's data). A message that lacks the value gets a null key. On several partitions only records with the same key keep their order.");
 
   static final Setting<Duration> DEPTH_INTERVAL =
       Setting.number("queue.depth.interval.ms", 30_000, Range.atLeast(0))
@@ -216,7 +216,7 @@ public abstract class SourceConfig extends BridgeConfig {
               + "all messages.");
 
   public static final Setting<Integer> MAX_DELIVERIES =
-      Setting.integer("max.deliveries", 0, Range.atLeast(0))
+      Setting.integer(Keys.MAX_DELIVERIES, 0, Range.atLeast(0))
           .low(
               "Delivery limit",
               "A message with more deliveries than this is handled according to poison.policy;"

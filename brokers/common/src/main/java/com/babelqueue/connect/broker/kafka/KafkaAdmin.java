@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -353,6 +355,41 @@ public final class KafkaAdmin implements AutoCloseable {
     return List.copyOf(found);
   }
 
+  /**
+   * How long after its producer's timestamp Kafka deletes a record of a topic, or would if the
+   * topic were created with the brokers' defaults.
+   *
+   * @return empty if it never does, goes by its own clock, or does not tell this user
+   */
+  public Optional<Duration> retentionByCreateTime(String topic)
+      throws BrokerException, InterruptedException {
+    Map<String, String> own = topicSettings(List.of(topic)).get(topic);
+    Map<String, String> values = own == null ? brokerSettings() : own;
+    String prefix = own == null ? "log." : "";
+    if (values
+            .getOrDefault(prefix + TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, LOG_APPEND_TIME)
+            .equals(LOG_APPEND_TIME)
+        || !values
+            .getOrDefault(prefix + TopicConfig.CLEANUP_POLICY_CONFIG, "")
+            .contains("delete")) {
+      return Optional.empty();
+    }
+    // The brokers have three settings for it, and the finest one counts.
+    for (var unit :
+        List.of(
+            Map.entry("ms", TimeUnit.MILLISECONDS),
+            Map.entry("minutes", TimeUnit.MINUTES),
+            Map.entry("hours", TimeUnit.HOURS))) {
+      String time = values.get(prefix + "retention." + unit.getKey());
+      if (time != null) {
+        return time.matches("\\d{1,15}")
+            ? Optional.of(Duration.ofMillis(unit.getValue().toMillis(Long.parseLong(time))))
+            : Optional.empty();
+      }
+    }
+    return Optional.empty();
+  }
+
   /** Creates a topic whose records carry the broker's clock, on which retry waits rest (TIER-2). */
   public void createWithLogAppendTime(String topic, Optional<Integer> partitions)
       throws BrokerException, InterruptedException {
@@ -388,6 +425,17 @@ public final class KafkaAdmin implements AutoCloseable {
       }
       return offsets;
     };
+  }
+
+  /** The time of the oldest among the first records of these partitions; empty without any. */
+  public OptionalLong firstTimestamp(Collection<TopicPartition> partitions)
+      throws BrokerException, InterruptedException {
+    Map<TopicPartition, OffsetSpec> wanted = new HashMap<>();
+    partitions.forEach(partition -> wanted.put(partition, OffsetSpec.forTimestamp(0)));
+    return await("listing offsets by time", admin().listOffsets(wanted).all()).values().stream()
+        .mapToLong(found -> found.timestamp())
+        .filter(time -> time >= 0)
+        .min();
   }
 
   /** The consumer groups that this user may see. */

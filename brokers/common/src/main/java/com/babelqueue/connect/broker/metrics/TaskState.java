@@ -58,6 +58,13 @@ public class TaskState implements TaskStateMXBean {
   /** Ticker value. */
   private volatile long undeliveredAt;
 
+  private volatile @Nullable LastDeadLetter lastDeadLetter;
+
+  /**
+   * @param at ticker value
+   */
+  private record LastDeadLetter(String reason, long at) {}
+
   /**
    * @param ticker gives nanoseconds that only ever grow
    */
@@ -169,6 +176,15 @@ public class TaskState implements TaskStateMXBean {
   }
 
   /**
+   * Notes why a message is dead-lettered or rejected.
+   *
+   * @param reason its code and detail, as the log has them
+   */
+  public final void deadLetterReason(String reason) {
+    lastDeadLetter = new LastDeadLetter(reason, now());
+  }
+
+  /**
    * Notes how many messages the transforms have dropped so far, and whether any has passed them.
    */
   public final void filtered(long dropped, boolean passedAny) {
@@ -207,7 +223,16 @@ public class TaskState implements TaskStateMXBean {
             Code.DELIVERS_NOTHING,
             "has dead-lettered or skipped its last "
                 + undeliveredInARow
-                + " messages; check message.format and the converters, and see dlq list or the log");
+                + " messages; "
+                + causeOfUndelivered());
+  }
+
+  /** A task does not see why Connect drops a record in a converter or a transform. */
+  private String causeOfUndelivered() {
+    @Nullable LastDeadLetter last = lastDeadLetter;
+    return last == null || now() - last.at() > UNDELIVERED_MEMORY.toNanos()
+        ? "check the converters and transforms, and see dlq list or the log"
+        : "the latest dead letter has the reason " + last.reason() + "; see dlq list or the log";
   }
 
   /** Notes that the task has failed. Any thread. */

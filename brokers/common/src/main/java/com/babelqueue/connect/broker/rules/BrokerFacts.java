@@ -16,6 +16,8 @@ import java.util.stream.Stream;
  * @param alwaysNumbers whether it numbers the messages of every queue; a stream's always are
  * @param stream the key, or key=value, with which a source reads streams
  * @param subscription the key, or key=default, by which each of several readers gets all messages
+ * @param groups key=regex: the setting that shows that a source reads groups which keep their order
+ * @param groupKey the key that gives a sink's messages their group or session
  * @param skipsByOffsetWith the {@code delivery.guarantee} with which its sink skips by offset
  */
 public record BrokerFacts(
@@ -26,18 +28,20 @@ public record BrokerFacts(
     boolean alwaysNumbers,
     String stream,
     String subscription,
+    String groups,
+    String groupKey,
     String skipsByOffsetWith,
     List<String> addressKeys) {
 
   /** The columns are the components above. Each key lacks its broker's prefix. */
   public static final List<BrokerFacts> ALL =
       """
-      Sqs        queues queue  true  true  -                 -                            -                endpoint,region
-      RabbitMq   queues queue  false false stream.offset     -                            -                addresses,uri
-      ServiceBus queues entity false true  -                 -                            -                namespace,connection.string
-      Pulsar     topics topic  true  true  -                 subscription.name=babelqueue exactly-once     service.url
-      Redis      queues queue  false false queue.type=stream stream.group                 exactly-once     host.and.ports,uri
-      Artemis    queues queue  false false -                 subscription                 effectively-once uri
+      Sqs        queues queue  true  true  -                 -                            queues=.*[.]fifo             message.group.id -                endpoint,region
+      RabbitMq   queues queue  false false stream.offset     -                            -                            -                -                addresses,uri
+      ServiceBus queues entity false true  -                 -                            sessions.enabled=true        session.id       -                namespace,connection.string
+      Pulsar     topics topic  true  true  -                 subscription.name=babelqueue subscription.type=Key_Shared -                exactly-once     service.url
+      Redis      queues queue  false false queue.type=stream stream.group                 -                            -                exactly-once     host.and.ports,uri
+      Artemis    queues queue  false false -                 subscription                 -                            group.id         effectively-once uri
       """
           .lines()
           .map(line -> parse(line.split(" +", -1)))
@@ -58,8 +62,10 @@ public record BrokerFacts(
         Boolean.parseBoolean(row[4]),
         key.apply(row[5]),
         key.apply(row[6]),
-        row[7].equals("-") ? "" : row[7],
-        Stream.of(row[8].split(",", -1)).map(key).toList());
+        key.apply(row[7]),
+        key.apply(row[8]),
+        row[9].equals("-") ? "" : row[9],
+        Stream.of(row[10].split(",", -1)).map(key).toList());
   }
 
   /** The row of one of the six brokers, by its {@link #prefix}. */
@@ -85,7 +91,7 @@ public record BrokerFacts(
             .findFirst()
             .orElse(prefix + "queues");
     return new BrokerFacts(
-        name, queues, prefix + "queue", false, false, "", "", "", List.of(prefix + "uri"));
+        name, queues, prefix + "queue", false, false, "", "", "", "", "", List.of(prefix + "uri"));
   }
 
   public boolean isListed() {
@@ -105,6 +111,22 @@ public record BrokerFacts(
   public boolean readsStreams(ConnectorSettings source) {
     String[] setting = stream.split("=", 2);
     return setting.length == 1 ? source.has(stream) : source.is(setting[0], setting[1]);
+  }
+
+  /** Whether the settings show that a source reads FIFO groups, sessions or keys in their order. */
+  public boolean readsGroups(ConnectorSettings source) {
+    String key = groups.replaceFirst("=.*", "");
+    return source.list(key).stream().anyMatch(value -> showsGroups(key, value));
+  }
+
+  /** Whether a queue's name alone shows that it has groups. */
+  public boolean isFifo(String queue) {
+    return showsGroups(queuesKey, queue);
+  }
+
+  private boolean showsGroups(String key, String value) {
+    return groups.startsWith(key + "=")
+        && value.matches("(?i)" + groups.substring(key.length() + 1));
   }
 
   /** Whether a redelivery is recognized by its number, and so whatever its content is. */

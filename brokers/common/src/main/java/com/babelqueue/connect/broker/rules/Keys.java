@@ -18,6 +18,7 @@ public final class Keys {
   public static final String ERRORS_TOPIC = "errors.deadletterqueue.topic.name";
   public static final String EXACTLY_ONCE = "exactly.once.support";
   public static final String BOUNDARY = "transaction.boundary";
+  public static final String OFFSET_RESET = "consumer.override.auto.offset.reset";
   public static final String ISOLATION = "consumer.override.isolation.level";
 
   // Ours.
@@ -25,6 +26,10 @@ public final class Keys {
   public static final String TOPIC_SANITIZE = "kafka.topic.sanitize";
   public static final String KAFKA_KEY = "kafka.key";
   public static final String NO_KEY = "none";
+  public static final String GROUP_AS_KEY = "group";
+  public static final String QUEUE_AS_KEY = "queue";
+  public static final String MAX_DELIVERIES = "max.deliveries";
+  public static final String NULL_VALUES = "null.values";
   public static final String DEAD_LETTER_TOPIC = "dead.letter.topic";
   public static final String POISON_POLICY = "poison.policy";
   public static final String DROPPED_RECORDS = "dropped.records";

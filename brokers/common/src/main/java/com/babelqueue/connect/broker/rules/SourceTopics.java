@@ -215,6 +215,13 @@ public final class SourceTopics {
         .findFirst();
   }
 
+  /** The partitions with which Connect would create the topic; empty for the brokers' default. */
+  public Optional<Integer> createdPartitions(String topic) {
+    return Optional.of(createdWith(topic, "partitions"))
+        .filter(count -> count.matches("\\d{1,9}"))
+        .map(Integer::valueOf);
+  }
+
   /** The size limit with which Connect would create the topic; the largest int without one. */
   public int createdMaxBytes(String topic) {
     String bytes = createdWith(topic, "max.message.bytes");

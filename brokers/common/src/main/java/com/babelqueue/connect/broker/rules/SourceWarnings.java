@@ -38,7 +38,24 @@ public final class SourceWarnings {
                   + " After a crash, messages without an id can arrive twice, and one that reuses an id can be lost",
               "Set transaction.boundary=connector"));
     }
+    settings.queues().stream()
+        .filter(queue -> queue.matches("(?i).*/\\$deadletterqueue"))
+        .forEach(queue -> ofDeadLetterQueue(settings, queue).ifPresent(warnings::add));
     return warnings;
+  }
+
+  /** For a dead-letter queue of SQS or Service Bus, where a message keeps its delivery count. */
+  public static Optional<Finding> ofDeadLetterQueue(ConnectorSettings settings, String queue) {
+    long limit = settings.number(Keys.MAX_DELIVERIES, 0).orElse(0);
+    return limit == 0
+        ? Optional.empty()
+        : Optional.of(
+            Finding.warning(
+                Keys.MAX_DELIVERIES,
+                ("%s is a dead-letter queue, whose messages keep the delivery count from their first queue."
+                        + " Those that were delivered %d times there are handled according to poison.policy, and never reach the topic")
+                    .formatted(queue, limit),
+                "Remove max.deliveries"));
   }
 
   /** What the readers of an exactly-once source's topic need. Advice, since no setting is wrong. */

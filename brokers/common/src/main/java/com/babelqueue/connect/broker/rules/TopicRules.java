@@ -167,13 +167,20 @@ public final class TopicRules {
     };
   }
 
-  private static Optional<Finding> compacted(SourceTopics source, Written one, TopicFacts facts) {
+  private Optional<Finding> compacted(SourceTopics source, Written one, TopicFacts facts) {
     boolean created = source.isCreatedCompacted(one.topic());
     if (facts.exists() ? facts.state() != TopicState.COMPACTED : !created) {
       return Optional.empty();
     }
     String fact = subject(one, facts) + " is compacted, so it ";
     if (one.setting().equals(Keys.KAFKA_TOPIC)) {
+      if (settings.is(Keys.KAFKA_KEY, Keys.QUEUE_AS_KEY) && !settings.transforms().maySetKey()) {
+        return Optional.of(
+            warning(
+                Keys.KAFKA_KEY,
+                fact + "keeps only the last message of each queue",
+                "Choose another kafka.key, or give the topic cleanup.policy=delete."));
+      }
       Severity severity = facts.exists() ? one.severity() : Severity.WARNING;
       return source.areKeyless()
           ? Optional.of(

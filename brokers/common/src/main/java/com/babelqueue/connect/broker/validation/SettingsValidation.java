@@ -17,12 +17,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.ConfigValue;
 
 /**
  * Validates a connector's settings as a whole, the same way for sources and sinks: unknown keys
@@ -132,10 +134,31 @@ public final class SettingsValidation {
               });
       if (!problems.any()) {
         ClusterCheck.addTo(byKey, parsed);
+        byKey.configValues().addAll(survey(rules, parsed));
       }
     }
     findings.addAll(PluginWarnings.of(parsed));
     return byKey;
+  }
+
+  /** Has a time limit of its own, and drops a failure, so that it cannot fail the validation. */
+  private static <T extends AbstractConfig> List<ConfigValue> survey(Rules<T> rules, T parsed) {
+    // Filled by the check's thread, which may outlive this call.
+    List<ConfigValue> answers = new CopyOnWriteArrayList<>();
+    if (PluginWarnings.areWanted(parsed)) {
+      ConnectionCheck.runWithWarmUp(
+          () -> {
+            try {
+              answers.addAll(rules.survey(parsed));
+            } catch (BrokerException e) {
+              LOG.debug("The broker does not tell how its queues are used", e);
+            }
+          },
+          List.of(),
+          rules.address(parsed),
+          ConnectionKeys.validateTimeout(parsed));
+    }
+    return answers;
   }
 
   /**
@@ -233,6 +256,16 @@ public final class SettingsValidation {
      * @throws InterruptedException when the time is up
      */
     void connect(T parsed) throws BrokerException, InterruptedException;
+
+    /**
+     * Asks the broker what only {@code check} wants to know, after {@link #connect} has succeeded
+     * and on such a thread. It may also report {@link PluginWarnings}.
+     *
+     * @return answers of {@link CheckKey}
+     */
+    default List<ConfigValue> survey(T parsed) throws BrokerException {
+      return List.of();
+    }
 
     /** The servers to try after {@link #connect}, on its thread. */
     default List<ConnectionCheck.OtherServer> otherServers(T parsed) {

@@ -13,14 +13,19 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.pulsar.client.api.Authentication;
 import org.apache.pulsar.client.api.AuthenticationDataProvider;
 import org.jspecify.annotations.Nullable;
 
-/** Reads backlogs from Pulsar's admin API, since its client cannot ask for them. For one thread. */
+/**
+ * Reads backlogs and consumers from Pulsar's admin API, since its client cannot ask for them. For
+ * one thread.
+ */
 public final class TopicStats implements AutoCloseable {
   public static final Setting<String> ADMIN_URL =
       Setting.text("pulsar.admin.url", "", new HttpAddress())
@@ -32,6 +37,7 @@ public final class TopicStats implements AutoCloseable {
   private static final int CONNECT_MS = 5_000;
   private static final int MOST_BYTES = 8 << 20;
 
+  private static final int MOST_CONSUMERS = 100;
   private static final String PLAIN = "/stats";
   private static final String PARTITIONED = "/partitioned-stats?perPartition=false";
 
@@ -55,6 +61,34 @@ public final class TopicStats implements AutoCloseable {
 
   /** How many entries of the subscription are due and unacknowledged; a batch counts as one. */
   public Optional<Long> backlog(PulsarTopic topic) throws BrokerException {
+    return read(topic)
+        .map(
+            stats ->
+                JsonScalars.at(
+                    stats, List.of("subscriptions", subscription, "msgBacklogNoDelayed")))
+        .map(Long::valueOf);
+  }
+
+  /** How many consumers the subscription has; 0 also if it does not exist. */
+  public int consumers(PulsarTopic topic) throws BrokerException {
+    byte[] stats = read(topic).orElse(new byte[0]);
+    Set<String> names = new HashSet<>();
+    for (int i = 0; i < MOST_CONSUMERS; i++) {
+      String name =
+          JsonScalars.at(
+              stats,
+              List.of(
+                  "subscriptions", subscription, "consumers", Integer.toString(i), "consumerName"));
+      if (name == null) {
+        break;
+      }
+      // A consumer is listed once for each partition.
+      names.add(name);
+    }
+    return names.size();
+  }
+
+  private Optional<byte[]> read(PulsarTopic topic) throws BrokerException {
     String path =
         URLEncoder.encode(topic.fullName().replace("://", "/"), UTF_8).replace("%2F", "/");
     try {
@@ -73,11 +107,7 @@ public final class TopicStats implements AutoCloseable {
         if (call.getResponseCode() != HttpURLConnection.HTTP_NOT_FOUND) {
           resources.put(path, resource);
           try (InputStream body = call.getInputStream()) {
-            return Optional.ofNullable(
-                    JsonScalars.at(
-                        body.readNBytes(MOST_BYTES),
-                        List.of("subscriptions", subscription, "msgBacklogNoDelayed")))
-                .map(Long::valueOf);
+            return Optional.of(body.readNBytes(MOST_BYTES));
           }
         }
       }

@@ -2,9 +2,13 @@ package com.babelqueue.connect.sink.errors;
 
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.DeadLetterAge;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.logging.ConnectErrors;
+import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.SinkConfig;
+import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectErrorReporter implements ErrantRecordHandler {
 
+  private static final EscapingLogger LOG = EscapingLogger.of(ConnectErrorReporter.class);
+
   private static final String UNWRITTEN =
       "Connect did not confirm its dead letter in the topic of errors.deadletterqueue.topic.name; the worker's log has the cause."
           + " Check that the topic exists and that Connect's producer has permission to write it. If the record is too large,"
@@ -44,15 +50,24 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
 
   private final ErrorCounter unwritten;
 
+  private final ConnectorSettings settings;
+  private final Clock clock;
+
+  /** Owned by the task's thread. */
+  private boolean warnedOfAge;
+
   ConnectErrorReporter(
       String task,
       @Nullable ErrantRecordReporter reporter,
       SinkConfig config,
-      ErrorCounter unwritten) {
+      ErrorCounter unwritten,
+      Clock clock) {
     this.task = task;
     this.reporter = reporter;
     this.keeps = config.keepsFaultyRecords();
-    this.remedy = remedy(ConnectorSettings.of(config));
+    this.settings = ConnectorSettings.of(config);
+    this.remedy = remedy(settings);
+    this.clock = clock;
     this.unwritten = unwritten;
   }
 
@@ -84,7 +99,26 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
     if (written == null) {
       throw ConnectErrors.fatal("Task " + task + " stops. " + message + ". " + UNWRITTEN);
     }
+    warnIfOld(errant);
     return written;
+  }
+
+  private void warnIfOld(ErrantRecord errant) {
+    Long time = errant.record().timestamp();
+    if (warnedOfAge || time == null || time < 0 || !DeadLetterAge.applies(settings)) {
+      return;
+    }
+    Duration age = Duration.ofMillis(clock.millis() - time);
+    if (age.compareTo(DeadLetterAge.critical(DeadLetterAge.DEFAULT_RETENTION)) >= 0) {
+      warnedOfAge = true;
+      LOG.warn(
+          "Task {}: dead letters can be lost. The record at {} is {} days old, and Connect gives its dead letter the same time,"
+              + " so Kafka soon deletes it if its topic has the default settings. This is logged once. {}",
+          task,
+          errant.origin(),
+          age.toDays(),
+          DeadLetterAge.remedy(settings));
+    }
   }
 
   /** Null when Connect's producer may have refused the record at once. */

@@ -88,7 +88,8 @@ public final class ErrantRecords {
               reporter,
               config,
               new ErrorCounter(
-                  config.connectorName(), config.taskId(), "deadletterqueue-produce-failures")),
+                  config.connectorName(), config.taskId(), "deadletterqueue-produce-failures"),
+              clock),
           null,
           metrics,
           ticker);
@@ -107,6 +108,7 @@ public final class ErrantRecords {
   public void add(ErrantRecord errant, OffsetTracker.Entry entry) {
     metrics.faults.increment();
     RecordError error = errant.error();
+    metrics.deadLetterReason(error.toString());
     warnings.warn(
         error.reason(), "Task {} cannot send the record at {}: {}", task, errant.origin(), error);
     reported.addLast(new Reported(errant.origin(), entry, handler.take(errant)));

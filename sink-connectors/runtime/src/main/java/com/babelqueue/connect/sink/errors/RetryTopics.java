@@ -55,6 +55,7 @@ final class RetryTopics implements ErrantRecordHandler {
           errant.origin(),
           next,
           errant.error());
+      metrics.deadLetterReason(errant.error().toString());
       return deadLetters.take(errant, Reason.FAILED);
     }
     CarriedRecord carried = RepublishedRecord.carry(errant.record());

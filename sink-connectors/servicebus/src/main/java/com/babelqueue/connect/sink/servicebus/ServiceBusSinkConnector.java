@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink.servicebus;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
 import com.babelqueue.connect.broker.servicebus.ServiceBusSettings;
 import com.babelqueue.connect.config.NameTemplate;
@@ -74,16 +75,23 @@ public final class ServiceBusSinkConnector extends BridgeSinkConnector {
       sender.openAndLook(failure -> {});
     }
     Optional<BrokerException> missingSession = config.missingSession();
-    if (missingSession.isPresent()
-        && ServiceBusClients.of(config.settings())
-            .hasSessions(config.fixedEntity().orElseThrow())
-            .blockOptional()
-            .orElse(false)) {
+    if (missingSession.isPresent() && requiresSessions(config)) {
       throw missingSession.get();
     }
     if (config.delivery() == SinkConfig.Delivery.EFFECTIVELY_ONCE) {
       requireDuplicateDetection(config);
     }
+  }
+
+  @Override
+  protected boolean requiresSessions(SinkConfig parsed) throws BrokerException {
+    ServiceBusSinkConfig config = (ServiceBusSinkConfig) parsed;
+    Optional<EntityPath> entity = config.fixedEntity();
+    return entity.isPresent()
+        && ServiceBusClients.of(config.settings())
+            .hasSessions(entity.get())
+            .blockOptional()
+            .orElse(false);
   }
 
   private static void requireDuplicateDetection(ServiceBusSinkConfig config)

@@ -75,25 +75,42 @@ public final class ArtemisSourceConnector extends BridgeSourceConnector {
 
   @Override
   protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
-    ArtemisSourceConfig config = (ArtemisSourceConfig) parsed;
     Map<String, Long> depths = new HashMap<>();
+    describe((ArtemisSourceConfig) parsed)
+        .forEach(
+            (name, queue) -> {
+              long all = queue.path("messageCount").asLong(-1);
+              if (all >= 0) {
+                long notReady =
+                    queue.path("deliveringCount").asLong() + queue.path("scheduledCount").asLong();
+                depths.put(name, Math.max(0, all - notReady));
+              }
+            });
+    return depths;
+  }
+
+  @Override
+  protected Map<String, Integer> countConsumers(SourceConfig parsed) throws BrokerException {
+    Map<String, Integer> counts = new HashMap<>();
+    describe((ArtemisSourceConfig) parsed)
+        .forEach((name, queue) -> counts.put(name, queue.path("consumerCount").asInt()));
+    return counts;
+  }
+
+  /** What the management address says of each queue. */
+  private static Map<String, JsonNode> describe(ArtemisSourceConfig config) throws BrokerException {
+    Map<String, JsonNode> described = new HashMap<>();
     // The broker would also count what a selector leaves to others.
     if (config.attachment().toTopics() || config.attachment().selector() != null) {
-      return depths;
+      return described;
     }
     List<String> queues = config.queues();
     List<String> names = queues.stream().map(queue -> queue.replaceFirst(".*?::", "")).toList();
     List<JsonNode> found =
         BrokerManagement.ask(config, management -> management.queuesNamed(names));
     for (int i = 0; i < queues.size(); i++) {
-      JsonNode queue = found.get(i);
-      long all = queue.path("messageCount").asLong(-1);
-      if (all >= 0) {
-        long notReady =
-            queue.path("deliveringCount").asLong() + queue.path("scheduledCount").asLong();
-        depths.put(queues.get(i), Math.max(0, all - notReady));
-      }
+      described.put(queues.get(i), found.get(i));
     }
-    return depths;
+    return described;
   }
 }

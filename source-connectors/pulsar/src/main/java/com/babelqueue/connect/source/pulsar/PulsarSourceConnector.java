@@ -6,12 +6,16 @@ import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.pulsar.PassThrough;
 import com.babelqueue.connect.broker.pulsar.PulsarClients;
 import com.babelqueue.connect.broker.pulsar.PulsarSettings;
+import com.babelqueue.connect.broker.pulsar.PulsarTopic;
+import com.babelqueue.connect.broker.pulsar.TopicStats;
 import com.babelqueue.connect.source.BridgeSourceConnector;
 import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.SourceConfig;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 import org.apache.pulsar.client.api.PulsarClient;
@@ -77,5 +81,19 @@ public final class PulsarSourceConnector extends BridgeSourceConnector {
         .openStats()
         .<DepthCheck>map(stats -> new PulsarDepthCheck(stats, parsed.queues()))
         .orElse(Map::of);
+  }
+
+  @Override
+  protected Map<String, Integer> countConsumers(SourceConfig parsed) throws BrokerException {
+    Map<String, Integer> counts = new HashMap<>();
+    Optional<TopicStats> opened = ((PulsarSourceConfig) parsed).openStats();
+    if (opened.isPresent()) {
+      try (TopicStats stats = opened.get()) {
+        for (String topic : parsed.queues()) {
+          counts.put(topic, stats.consumers(new PulsarTopic(topic)));
+        }
+      }
+    }
+    return counts;
   }
 }

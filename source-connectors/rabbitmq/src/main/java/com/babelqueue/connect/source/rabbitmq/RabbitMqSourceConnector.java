@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 
@@ -94,23 +95,33 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
 
   @Override
   protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
-    RabbitMqSourceConfig config = (RabbitMqSourceConfig) parsed;
-    Map<String, Long> depths = new HashMap<>();
-    // A stream also counts what has been read.
+    return count((RabbitMqSourceConfig) parsed, "-depth", counts -> (long) counts.messages());
+  }
+
+  @Override
+  protected Map<String, Integer> countConsumers(SourceConfig parsed) throws BrokerException {
+    return count((RabbitMqSourceConfig) parsed, "-validation", QueueCounts::consumers);
+  }
+
+  private static <T> Map<String, T> count(
+      RabbitMqSourceConfig config, String purpose, Function<QueueCounts, T> which)
+      throws BrokerException {
+    Map<String, T> found = new HashMap<>();
+    // A stream also counts what has been read, and gives each consumer every message.
     if (!config.readsLogs()) {
-      new RabbitMqConnections(config.broker(), config.connectorName() + "-depth")
+      new RabbitMqConnections(config.broker(), config.connectorName() + purpose)
           .look(
               (connection, failures) -> {
                 try (Channel channel = connection.createChannel()) {
                   for (String queue : config.queues()) {
                     QueueCounts.of(channel, queue, System::nanoTime)
-                        .ifPresent(counts -> depths.put(queue, (long) counts.messages()));
+                        .ifPresent(counts -> found.put(queue, which.apply(counts)));
                   }
                 } catch (IOException | TimeoutException | ShutdownSignalException e) {
                   throw failures.inUse("cannot count messages", e);
                 }
               });
     }
-    return depths;
+    return found;
   }
 }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 import redis.clients.jedis.CommandArguments;
@@ -25,6 +26,7 @@ import redis.clients.jedis.Connection;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
+import redis.clients.jedis.resps.StreamConsumerInfo;
 import redis.clients.jedis.resps.StreamGroupInfo;
 
 /**
@@ -36,6 +38,9 @@ import redis.clients.jedis.resps.StreamGroupInfo;
 public final class RedisSourceConnector extends BridgeSourceConnector {
   /** A validation of a thousand queues then takes some fifty round trips. */
   private static final int QUEUES_OF_A_CONNECTION = 25;
+
+  /** A stream's consumer that has read within this time counts as running. */
+  private static final Duration ACTIVE = Duration.ofMinutes(1);
 
   @Override
   public ConfigDef config() {
@@ -168,5 +173,39 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
       }
     }
     return depths;
+  }
+
+  /** Redis knows no consumers of a list, and keeps those of a stream after they have gone. */
+  @Override
+  protected Map<String, Integer> countConsumers(SourceConfig parsed) throws BrokerException {
+    RedisSourceConfig config = (RedisSourceConfig) parsed;
+    Map<String, Integer> counts = new HashMap<>();
+    if (!config.readsStreams()) {
+      return counts;
+    }
+    RedisConnections connections =
+        new RedisConnections(config.redis(), config.clientName() + "-validation");
+    String own = Pattern.quote(config.connectorName()) + "-\\d+";
+    for (List<String> ofNode : connections.byNode(config.queues())) {
+      try (BoundedConnection connection = connections.open(ofNode.get(0), Duration.ZERO)) {
+        for (String queue : ofNode) {
+          consumersOf(new Jedis(connection), queue, config.streamGroup()).stream()
+              .filter(one -> one.getIdle() < ACTIVE.toMillis() && !one.getName().matches(own))
+              .forEach(one -> counts.merge(queue, 1, Integer::sum));
+        }
+      } catch (JedisException e) {
+        throw connections.failures().inUse("counting consumers", RedisSourceConfig.QUEUES.key(), e);
+      }
+    }
+    return counts;
+  }
+
+  private static List<StreamConsumerInfo> consumersOf(Jedis redis, String stream, String group) {
+    try {
+      return redis.xinfoConsumers2(stream, group);
+    } catch (JedisDataException e) {
+      // The stream or the group does not exist yet, or the user may not ask.
+      return List.of();
+    }
   }
 }

@@ -220,7 +220,7 @@ final class DeliveryProcessor {
     deduplication.failed(message);
     if (!message.deadLetter || message.wasStopped) {
       metrics.deadLettered.increment();
-      warn(
+      warnOfDeadLetter(
           message,
           Objects.requireNonNullElse(message.poison, Poison.OF_REFUSED),
           "went to its dead-letter topic");
@@ -480,7 +480,7 @@ final class DeliveryProcessor {
       mapped.add(message);
       countDeadLetter(message, inParts.poison(), "goes in parts to topic ");
     } else if (result instanceof RecordMappingResult.Reject reject) {
-      warn(message, reject.poison(), "is rejected");
+      warnOfDeadLetter(message, reject.poison(), "is rejected");
       settlements.reject(message, reject.poison().code());
     } else if (result instanceof RecordMappingResult.Hold hold) {
       hold(message, hold.poison(), mapped);
@@ -496,7 +496,7 @@ final class DeliveryProcessor {
     message.poison = poison;
     if (poison != null && !message.wasStopped) {
       metrics.deadLettered.increment();
-      warn(message, poison, outcome + message.topic());
+      warnOfDeadLetter(message, poison, outcome + message.topic());
     }
   }
 
@@ -575,6 +575,11 @@ final class DeliveryProcessor {
       requeue(message, Poison.of(e), mapped);
     }
     write(mapped);
+  }
+
+  private void warnOfDeadLetter(InFlightMessage message, Poison poison, String outcome) {
+    metrics.deadLetterReason(describe(poison));
+    warn(message, poison, outcome);
   }
 
   private void warn(InFlightMessage message, Poison poison, String outcome) {

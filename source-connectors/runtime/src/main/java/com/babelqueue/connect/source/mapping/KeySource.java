@@ -25,7 +25,7 @@ public final class KeySource {
   private static final String PROPERTY_PREFIX = "property:";
   private static final String DATA_PREFIX = "data.";
   private static final String FORM =
-      "none, id, trace_id, group, header:NAME, property:NAME, body.PATH or data.PATH";
+      "none, id, trace_id, group, queue, header:NAME, property:NAME, body.PATH or data.PATH";
 
   private final Function<InboundMessage, @Nullable Object> key;
 
@@ -88,7 +88,8 @@ public final class KeySource {
                   message.envelope() == null
                       ? message.property(MessageProperty.CORRELATION_ID)
                       : message.envelope().traceId());
-      case "group" -> new KeySource(false, KeySource::group);
+      case Keys.GROUP_AS_KEY -> new KeySource(false, KeySource::group);
+      case Keys.QUEUE_AS_KEY -> new KeySource(false, message -> message.delivery().queue());
       default -> throw new ConfigException(setting, text, "must be " + FORM);
     };
   }

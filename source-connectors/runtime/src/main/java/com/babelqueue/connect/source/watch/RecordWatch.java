@@ -32,6 +32,7 @@ public final class RecordWatch {
           + " registry's timeout. Restart the task, and raise errors.retry.timeout";
 
   private final DeliveryTracking tracking;
+  private final SpreadGroups groups;
   private final boolean tolerant;
 
   /** Whether the settings call for following each record through the transforms. */
@@ -75,6 +76,7 @@ public final class RecordWatch {
   public RecordWatch(SourceConfig config, DeliveryTracking tracking) {
     ConnectorSettings settings = ConnectorSettings.of(config);
     this.tracking = tracking;
+    this.groups = new SpreadGroups(config.taskId() + " of " + config.connectorName());
     this.tolerant = settings.toleratesErrors();
     boolean mayGarble = ConverterCheck.mayWriteAddresses(settings);
     this.mayWriteToString = mayGarble && !settings.transforms().endsInText();
@@ -123,8 +125,13 @@ public final class RecordWatch {
    */
   public boolean accepts(
       SourceRecord record, @Nullable RecordMetadata metadata, boolean onTaskThread) {
-    return !(record instanceof BridgeSourceRecord own)
-        || (isSafe(own, metadata, onTaskThread) && isLastReport(own, metadata != null));
+    if (!(record instanceof BridgeSourceRecord own)) {
+      return true;
+    }
+    if (metadata != null && !own.progress().letter) {
+      groups.written(own.message().delivery(), metadata);
+    }
+    return isSafe(own, metadata, onTaskThread) && isLastReport(own, metadata != null);
   }
 
   /**

@@ -184,6 +184,7 @@ class SourceEngineStateTest {
     }
     assertThat(TaskStalls.report(0, walk.metrics).code())
         .isEqualTo(TaskReport.Code.DELIVERS_NOTHING);
+    assertThat(walk.metrics.stall().text()).contains("the reason malformed_json (");
     walk.broker.sendMany(1);
     walk.acknowledge(walk.poll());
     walk.settleDue();

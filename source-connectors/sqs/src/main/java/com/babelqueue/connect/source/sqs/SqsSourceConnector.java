@@ -3,19 +3,24 @@ package com.babelqueue.connect.source.sqs;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.SourceWarnings;
 import com.babelqueue.connect.broker.settings.PluginWarnings;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsFailures;
+import com.babelqueue.connect.broker.sqs.SqsQueue;
 import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.source.BridgeSourceConnector;
 import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.connector.Task;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityBatchRequestEntry;
@@ -118,6 +123,51 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
                 "Grant sqs:ChangeMessageVisibility"));
       }
     }
+  }
+
+  @Override
+  protected void surveyQueues(SourceConfig parsed) throws BrokerException {
+    SqsSourceConfig config = (SqsSourceConfig) parsed;
+    int limit = SourceConfig.MAX_DELIVERIES.of(config);
+    if (limit == 0) {
+      return;
+    }
+    try (SqsClients clients =
+        SqsClients.open(config.settings(), SqsSourceConfig.QUEUES.key(), config.references())) {
+      for (SqsQueue queue : config.references()) {
+        if (getsDeadLettersAbove(limit, clients, clients.resolve(queue))) {
+          SourceWarnings.ofDeadLetterQueue(ConnectorSettings.of(config), queue.name())
+              .ifPresent(warning -> PluginWarnings.report(config, warning));
+        }
+      }
+    }
+  }
+
+  /** Whether a redrive policy may move messages here that have used up so many deliveries. */
+  private static boolean getsDeadLettersAbove(int limit, SqsClients clients, ResolvedQueue queue) {
+    List<String> origins;
+    try {
+      origins =
+          clients
+              .sqs()
+              .listDeadLetterSourceQueues(request -> request.queueUrl(queue.url()))
+              .queueUrls();
+    } catch (SdkException e) {
+      // A source needs this permission only for wildcards.
+      return false;
+    }
+    for (String origin : origins) {
+      try {
+        if (clients.resolve(SqsQueue.parse(SqsSourceConfig.QUEUES.key(), origin)).maxReceives()
+            >= limit) {
+          return true;
+        }
+      } catch (BrokerException | ConfigException e) {
+        // A source need not have access to the queue that its dead letters come from.
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override

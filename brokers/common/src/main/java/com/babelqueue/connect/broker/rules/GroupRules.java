@@ -1,0 +1,181 @@
+package com.babelqueue.connect.broker.rules;
+
+import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.envelope.HeaderText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/** What FIFO groups and sessions need to keep their order, in both directions. Stateless. */
+public final class GroupRules {
+  private static final String KEY = "${key}";
+  private static final String GROUP_HEADER = MessageProperty.GROUP.header();
+  private static final String ANY_GROUP = "message.group";
+  private static final String SET_KEY =
+      "Set kafka.key=group, with a key.converter such as ByteArrayConverter.";
+
+  /**
+   * Counts some records of the topics that a sink reads.
+   *
+   * @param ungrouped those that bring no group in a header
+   * @param keyless those of the ungrouped ones that have no key
+   * @param binary those of the ungrouped ones whose key is not UTF-8
+   */
+  public record Sample(int size, int ungrouped, int keyless, int binary) {
+    public static Sample of(List<ConsumerRecord<byte[], byte[]>> records) {
+      int ungrouped = 0;
+      int keyless = 0;
+      int binary = 0;
+      for (ConsumerRecord<byte[], byte[]> record : records) {
+        if (record.headers().lastHeader(GROUP_HEADER) == null) {
+          ungrouped++;
+          keyless += record.key() == null ? 1 : 0;
+          binary += record.key() != null && HeaderText.of(record.key()) == null ? 1 : 0;
+        }
+      }
+      return new Sample(records.size(), ungrouped, keyless, binary);
+    }
+  }
+
+  private GroupRules() {}
+
+  /** Whether a source reads groups, and gives their records no key for certain. */
+  public static boolean lacksKey(ConnectorSettings source) {
+    return source.broker().readsGroups(source) && !new SourceTopics(source).maySpread();
+  }
+
+  /** The topics that get groups without a key, as far as the settings name them. */
+  public static Set<String> topicsWithoutKey(ConnectorSettings source) {
+    if (!lacksKey(source)) {
+      return Set.of();
+    }
+    List<String> fifo = source.queues().stream().filter(source.broker()::isFifo).toList();
+    Map<String, String> topics =
+        new SourceTopics(source).named(fifo.isEmpty() ? source.queues() : fifo);
+    topics.values().removeIf(setting -> !setting.equals(Keys.KAFKA_TOPIC));
+    return topics.keySet();
+  }
+
+  /** For one of the {@link #topicsWithoutKey} that has several partitions, or will have. */
+  public static Finding ofSeveralPartitions(String topic, int partitions) {
+    return Finding.warning(
+        Keys.KAFKA_KEY,
+        "The records have no key, so the messages of one group or session are spread over the %d partitions of topic %s and lose their order"
+            .formatted(partitions, topic),
+        SET_KEY);
+  }
+
+  /** For a task that has seen it happen. */
+  public static Finding ofSpreadGroup(String queue, String topic) {
+    return Finding.warning(
+        Keys.KAFKA_KEY,
+        "Messages of one group or session of queue %s went to different partitions of topic %s, since their records have no key, so consumers can get them out of order"
+            .formatted(queue, topic),
+        SET_KEY);
+  }
+
+  /** For a sink to a FIFO queue whose settings choose no group. */
+  public static Optional<Finding> ofSingleGroup(ConnectorSettings sink) {
+    return isFifo(sink) && template(sink).isEmpty()
+        ? Optional.of(
+            Finding.note(
+                sink.broker().groupKey(),
+                "Records without the header %s all go into one message group of %s, so only one consumer at a time gets messages"
+                    .formatted(GROUP_HEADER, destination(sink)),
+                "For a group for each key, set %s=%s.".formatted(sink.broker().groupKey(), KEY)))
+        : Optional.empty();
+  }
+
+  /**
+   * Whether {@link #ofSink} can judge by a sample, so that it is worth reading one.
+   *
+   * @param sessions whether the broker was seen to refuse messages without a session
+   */
+  public static boolean needsSample(ConnectorSettings sink, boolean sessions) {
+    // A setting that names the header, or another project's transform, may add it.
+    boolean mayAddGroup =
+        sink.asMap().values().stream().anyMatch(value -> value.contains(GROUP_HEADER))
+            || sink.transforms().steps().stream().anyMatch(step -> step.name().contains("."));
+    return (sessions || isFifo(sink))
+        && !mayAddGroup
+        && (template(sink).isEmpty()
+            || (template(sink).contains(KEY) && !sink.transforms().maySetKey()));
+  }
+
+  /** What becomes of records such as these, for a sink that {@link #needsSample}. */
+  public static Optional<Finding> ofSink(ConnectorSettings sink, boolean sessions, Sample sample) {
+    String setting = sink.broker().groupKey();
+    boolean undecoded = sink.text(Keys.KEY_CONVERTER).contains("ByteArray");
+    int binary = undecoded ? sample.binary() : 0;
+    String decode =
+        "Some keys are not text, so %s has no value for them: set key.converter to the converter that decodes them, such as LongConverter, or use ${partition}."
+            .formatted(KEY);
+    if (!sessions) {
+      if (template(sink).isEmpty()) {
+        return ofSingleGroup(sink)
+            .filter(any -> sample.ungrouped() > sample.keyless())
+            .map(
+                one ->
+                    binary == 0
+                        ? one
+                        : Finding.note(setting, one.cause(), one.remedy() + " " + decode));
+      }
+      String cause = "%d of %d recent records would share one message group of %s";
+      return Optional.of(
+              Finding.note(
+                  setting, cause.formatted(binary, sample.size(), destination(sink)), decode))
+          .filter(any -> binary > 0);
+    }
+    List<String> remedies = new ArrayList<>();
+    if (template(sink).isEmpty()) {
+      remedies.add("Set %s=%s.".formatted(setting, KEY));
+    }
+    if (binary > 0) {
+      remedies.add(decode);
+    }
+    if (sample.keyless() > 0 && !sink.transforms().maySetKey()) {
+      remedies.add(
+          "Some records have no key: for those, set %s=${partition}.".formatted(ANY_GROUP));
+    }
+    return ofSessions(sink, sample, binary, String.join(" ", remedies));
+  }
+
+  private static Optional<Finding> ofSessions(
+      ConnectorSettings sink, Sample sample, int binary, String remedy) {
+    String setting = sink.broker().groupKey();
+    String refuses =
+        destination(sink) + " has sessions, so it refuses a message without a session id";
+    if (template(sink).isEmpty() && sample.size() == 0) {
+      return Optional.of(
+          Finding.note(
+              setting,
+              refuses + ", and only records with the header " + GROUP_HEADER + " get one",
+              remedy));
+    }
+    int refused = template(sink).isEmpty() ? sample.ungrouped() : binary + sample.keyless();
+    return refused == 0
+        ? Optional.empty()
+        : Optional.of(
+            Finding.warning(
+                setting,
+                "%s, and %d of %d recent records would get none"
+                    .formatted(refuses, refused, sample.size()),
+                remedy));
+  }
+
+  private static boolean isFifo(ConnectorSettings sink) {
+    return sink.broker().isFifo(destination(sink));
+  }
+
+  private static String destination(ConnectorSettings sink) {
+    return sink.text(sink.broker().destinationKey());
+  }
+
+  /** The template that decides last, which is the one that must have a value. */
+  private static String template(ConnectorSettings sink) {
+    return sink.has(ANY_GROUP) ? sink.text(ANY_GROUP) : sink.text(sink.broker().groupKey());
+  }
+}

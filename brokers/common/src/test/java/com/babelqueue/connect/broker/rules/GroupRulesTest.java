@@ -1,0 +1,73 @@
+package com.babelqueue.connect.broker.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** When groups and sessions get a finding, and when a sound set-up gets none. */
+class GroupRulesTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    SqsSource sqs.queues=a.fifo,b kafka.topic=${queue} | a.fifo
+    SqsSource sqs.queues=a-*.fifo kafka.topic=t | t
+    ServiceBusSource servicebus.queues=a servicebus.sessions.enabled=TRUE kafka.topic=t | t
+    SqsSource sqs.queues=a.fifo kafka.topic=t kafka.key=queue | ''
+    SqsSource sqs.queues=a.fifo kafka.topic=t transforms=x transforms.x.type=a.Mine | ''
+    SqsSource sqs.queues=a.fifo kafka.topic=t producer.override.partitioner.class=a.Mine | ''
+    ServiceBusSource servicebus.queues=a kafka.topic=t | ''
+    """)
+  void namesTheTopicsThatGetGroupsWithoutAKey(String settings, String topics) {
+    assertThat(String.join(",", GroupRules.topicsWithoutKey(parse(settings)))).isEqualTo(topics);
+  }
+
+  /** The numbers count ten records: without a group, of those without a key, with a binary key. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    ServiceBusSink | 10 | 0 | 0 | warning.*10 of 10.*session.id=..key..
+    ServiceBusSink | 0 | 0 | 0 | ''
+    ServiceBusSink servicebus.session.id=${key} | 10 | 0 | 0 | ''
+    ServiceBusSink servicebus.session.id=${key} | 10 | 3 | 0 | warning.*3 of 10.*no key.*
+    ServiceBusSink servicebus.session.id=${key} | 10 | 0 | 4 | warning.*4 of 10.*not text.*
+    ServiceBusSink servicebus.session.id=${key} key.converter=LongConverter | 10 | 0 | 4 | ''
+    ServiceBusSink servicebus.session.id=${key} message.group=${partition} | 10 | 3 | 4 | ''
+    ServiceBusSink servicebus.session.id=${key} transforms=x transforms.x.type=ValueToKey | 10 | 10 | 0 | ''
+    ServiceBusSink servicebus.session.id=${body.id} | 10 | 10 | 0 | ''
+    ServiceBusSink headers.rename=tenant=mq_group | 10 | 0 | 0 | ''
+    ServiceBusSink transforms=x transforms.x.type=a.Mine | 10 | 0 | 0 | ''
+    SqsSink sqs.queue=q.fifo | 10 | 0 | 0 | note.*one message group.*group.id=..key..
+    SqsSink sqs.queue=q.fifo | 10 | 10 | 0 | ''
+    SqsSink sqs.queue=q.fifo | 0 | 0 | 0 | ''
+    SqsSink sqs.queue=q | 10 | 0 | 0 | ''
+    """)
+  void judgesASinkByItsRecords(
+      String settings, int ungrouped, int keyless, int binary, String expected) {
+    ConnectorSettings sink = parse(settings);
+    boolean sessions = settings.startsWith("ServiceBus");
+
+    String found =
+        GroupRules.ofSink(sink, sessions, new GroupRules.Sample(10, ungrouped, keyless, binary))
+            .filter(any -> GroupRules.needsSample(sink, sessions))
+            .map(finding -> finding.kind() + " " + finding.line())
+            .orElse("");
+
+    assertThat(found).matches(expected);
+  }
+
+  private static ConnectorSettings parse(String words) {
+    Map<String, String> settings = new HashMap<>(Map.of("key.converter", "ByteArrayConverter"));
+    for (String word : ("connector.class=" + words).split(" ", -1)) {
+      String[] pair = word.split("=", 2);
+      settings.put(pair[0], pair[1]);
+    }
+    return new ConnectorSettings(settings);
+  }
+}
