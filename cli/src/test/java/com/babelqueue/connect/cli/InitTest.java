@@ -71,9 +71,54 @@ class InitTest {
 
     assertThat(run.json().path("config").path("redis.queue").asText()).isEqualTo("jobs");
     assertThat(run.err()).contains("loop");
-    assertThat(InProcess.piped("init", "sink", "redis").err()).isEmpty();
+    assertThat(InProcess.piped("init", "sink", "redis").err()).doesNotContain("loop");
     assertThat(InProcess.piped("init", "sink", "redis", "--topic", "a", "--queue", "b").err())
         .doesNotContain("loop");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "sqs --queue orders.fifo, group",
+    "sqs --queue https://sqs.eu-west-1.amazonaws.com/123456789012/orders.fifo, group",
+    "'sqs --queue plain,orders-*.fifo', group",
+    "sqs --set sqs.queues=orders.fifo, group",
+    "servicebus --set servicebus.sessions.enabled=true, group",
+    "pulsar --set pulsar.subscription.type=Key_Shared, group",
+    "sqs --queue orders.fifo --set kafka.key=body.id, body.id",
+    "sqs --queue orders.fifo --set kafka.key=, ''",
+    "sqs --queue orders.fifo --set transforms=k --set transforms.k.type=ValueToKey, ''",
+    "sqs --queue fifo, ''",
+    "rabbitmq --queue orders.fifo, ''"
+  })
+  void groupsBecomeKeysUnlessTheUserChoosesAnother(String words, String key) {
+    Run run = InProcess.piped((Object[]) ("init source " + words).split(" ", -1)).exits(0);
+
+    assertThat(run.json().path("config").path("kafka.key").asText()).isEqualTo(key);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    source sqs | --queue orders --topic orders --region eu-west-1 | --queue orders --topic t --region us-east-1
+    sink redis | --queue shipping --topic orders --address localhost:6379 | --queue q --topic t --address r:1
+    source rabbitmq --queue jobs | defaults: --topic jobs | --set kafka.topic=t
+    source redis | removes what it reads from orders | --set redis.queue.type=stream
+    source pulsar | from the subscription babelqueue | --set pulsar.subscription.name=mine
+    sink artemis | starts at the beginning | --set consumer.override.auto.offset.reset=latest
+    sink sqs --queue q.fifo | sqs.message.group.id=${key} | --set message.group=${topic}
+    source sqs --queue orders,payments | --topic '${queue}' | --topic all
+    source redis --queue orders-* | --topic '${queue}' | --topic ${queue}
+    """)
+  void saysWhatItsFileAssumesUntilTheUserDecides(String words, String said, String decision) {
+    assertThat(InProcess.piped((Object[]) ("init " + words).split(" ", -1)).exits(0).err())
+        .contains(said);
+    assertThat(
+            InProcess.piped((Object[]) ("init " + words + " " + decision).split(" ", -1))
+                .exits(0)
+                .err())
+        .doesNotContain(said);
   }
 
   @Test

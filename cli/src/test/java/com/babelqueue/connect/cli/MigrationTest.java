@@ -598,6 +598,35 @@ class MigrationTest {
         .endsWith("\"" + old.substring(old.indexOf(newline + "  state:")));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    @confluentSqs sqs.url=http://q/1/in.fifo key.converter=ByteArrayConverter | --accept key | group | false
+    @confluentSqs sqs.url=http://q/1/in.fifo @smt.ExtractField$Key transforms.x.field=MessageGroupId | '' | group | false
+    @confluentSqs key.converter=ByteArrayConverter | --accept key | id | false
+    @nordstromSource sqs.queue.url=http://q/1/in.fifo | '' | header:sqs.message.id | true
+    @nordstromSource sqs.queue.url=http://q/1/in.fifo | --set kafka.key=group | group | false
+    @camelSqsSource camel.source.url=aws2-sqs:q.fifo | '' | '' | true
+    """)
+  void aFifoSourceGetsItsGroupAsKeyUnlessThatChangesTheOldKeys(
+      String theirs, String flags, String key, boolean advises) throws IOException {
+    Run run = convert(theirs, flags);
+
+    assertHas(run, "kafka.key=" + key);
+    assertThat(run.err().contains("--set kafka.key=group")).isEqualTo(advises);
+  }
+
+  @Test
+  void camelsDefaultTopicIsNamed() throws IOException {
+    Run run = convert("@camelSqsSource topics=", "");
+
+    assertHas(run, "kafka.topic=test");
+    assertThat(run.err()).contains("the topic is test");
+    assertThat(convert("@camelSqsSource", "").err()).doesNotContain("the topic is test");
+  }
+
   @Test
   void anEmptyNameInYamlIsNoName() throws IOException {
     Path file =

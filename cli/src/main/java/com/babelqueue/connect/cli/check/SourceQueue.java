@@ -55,7 +55,7 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
     return source.setting(Keys.KAFKA_TOPIC).replace("${queue}", name);
   }
 
-  private boolean matches(QueueAddress queue) {
+  boolean matches(QueueAddress queue) {
     if (!setting.equals(REGEX)) {
       return new WildcardPattern(queueName(address)).matches(queueName(queue));
     }

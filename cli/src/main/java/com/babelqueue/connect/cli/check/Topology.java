@@ -1,5 +1,7 @@
 package com.babelqueue.connect.cli.check;
 
+import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.connector.ConnectorState;
@@ -16,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigValue;
 
 /**
  * Finds loops among our connectors, and sources that compete for a queue. It sees only what the
@@ -26,6 +29,9 @@ final class Topology {
   private final List<ConnectorState> sinks = new ArrayList<>();
   private final List<SourceQueue> queues = new ArrayList<>();
   private final Set<Hop> hops = new LinkedHashSet<>();
+
+  /** The deployed sources, of any project, that may be connected to their broker. */
+  private final List<ConnectorState> consuming;
 
   /** The way from one Kafka topic through a queue to another. */
   private record Hop(String from, String sink, String queue, String source, String to) {
@@ -38,6 +44,8 @@ final class Topology {
    * @param planned each replaces the deployed connector of its name
    */
   Topology(Collection<ConnectorState> deployed, Collection<ConnectorState> planned) {
+    consuming =
+        deployed.stream().filter(one -> one.isSource() && !one.state().equals("STOPPED")).toList();
     Map<String, ConnectorState> connectors = new TreeMap<>();
     Stream.concat(deployed.stream(), planned.stream())
         .forEach(one -> connectors.put(one.name(), one));
@@ -101,6 +109,49 @@ final class Topology {
         .flatMap(this::competitors)
         .forEach(warnings::add);
     return warnings;
+  }
+
+  /**
+   * Warns of the consumers that the worker has counted on a source's queues, unless they may be
+   * this cluster's own tasks.
+   *
+   * @param validation the worker's result for this connector
+   */
+  List<Finding> otherConsumers(ConnectorState source, List<ConfigValue> validation) {
+    List<String> counts = new ArrayList<>();
+    CheckKey.CONSUMERS
+        .answersIn(validation)
+        .forEach(
+            (queue, count) -> {
+              if (consuming.stream().noneMatch(old -> mayRead(old, source, queue))) {
+                counts.add(
+                    queue + " has " + count + (count.equals("1") ? " consumer" : " consumers"));
+              }
+            });
+    if (counts.isEmpty()) {
+      return List.of();
+    }
+    BrokerFacts broker = source.view().broker();
+    return List.of(
+        Finding.warning(
+            broker.queuesKey(),
+            String.join(", ", new TreeSet<>(counts))
+                + " already. Each message goes to one consumer only, so the others no longer get those that the source takes",
+            broker.subscriptionOf(source.view()).isEmpty()
+                ? "Stop the other consumers, or give the source a queue of its own that gets a copy of each message."
+                : "Stop the other consumers, or set another %s."
+                    .formatted(broker.subscription().replaceFirst("=.*", ""))));
+  }
+
+  private static boolean mayRead(ConnectorState deployed, ConnectorState planned, String queue) {
+    SourceQueue wanted = new SourceQueue(planned, "", QueueAddress.of(planned, queue));
+    if (!deployed.name().equals(planned.name())) {
+      return deployed.isOurs() && SourceQueue.allOf(deployed).anyMatch(wanted::competesWith);
+    }
+    // The update replaces it. Its address may be written in another way, and its queues be unknown.
+    return !deployed.isOurs()
+        || deployed.view().isUnknown(deployed.view().broker().queuesKey())
+        || SourceQueue.allOf(deployed).anyMatch(old -> old.matches(wanted.address()));
   }
 
   private Stream<Finding> competitors(SourceQueue own) {

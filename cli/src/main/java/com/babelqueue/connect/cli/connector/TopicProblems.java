@@ -1,11 +1,14 @@
 package com.babelqueue.connect.cli.connector;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.kafka.TopicFacts;
 import com.babelqueue.connect.broker.kafka.TopicState;
 import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.GroupRules;
 import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.rules.SourceTopics;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
 import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
@@ -15,6 +18,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.config.ConfigValue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the {@link TopicRules} to what the command line's user sees. It also knows the other
@@ -31,6 +36,17 @@ public final class TopicProblems {
 
   /** The topics that the first record of a source will create. */
   private final Set<String> coming = new HashSet<>();
+
+  /** The topics that our sources on the same workers write. */
+  private final Set<String> fed = new HashSet<>();
+
+  /** Those of them that get FIFO groups or sessions. */
+  private final Set<String> fedWithGroups = new HashSet<>();
+
+  /** Asks Kafka for findings that are no problems. */
+  private interface Observation {
+    List<Finding> findings() throws BrokerException, InterruptedException;
+  }
 
   /**
    * @param topics has the {@link ConnectorState#namedTopics} of those that will be checked
@@ -49,6 +65,13 @@ public final class TopicProblems {
     for (ConnectorState other : neighbours) {
       if (other.isSource() && (other.createsTopics() || brokersCreate.orElse(false))) {
         coming.addAll(other.namedTopics().keySet());
+      }
+      if (other.isSource() && other.isOurs()) {
+        Set<String> written = new SourceTopics(other.view()).named(other.view().queues()).keySet();
+        fed.addAll(written);
+        if (other.view().broker().readsGroups(other.view())) {
+          fedWithGroups.addAll(written);
+        }
       }
     }
   }
@@ -75,14 +98,16 @@ public final class TopicProblems {
   }
 
   /**
-   * Also what the settings of the topics would refuse.
+   * Also what the settings of the topics would refuse, and what would become of their records.
    *
-   * @param deployed the connectors that the worker has now
+   * @param deployed the connectors that the worker has now; null if it does not tell
    */
-  public List<Finding> all(ConnectorState connector, List<ConnectorState> deployed)
+  public List<Finding> all(ConnectorState connector, @Nullable List<ConnectorState> deployed)
       throws BrokerException, InterruptedException {
     if (connector.isSource()) {
-      return ofSource(connector, topic -> facts(connector, topic));
+      List<Finding> found = new ArrayList<>(ofSource(connector, topic -> facts(connector, topic)));
+      found.addAll(observe(connector, () -> spreadGroups(connector)));
+      return found;
     }
     List<Finding> problems = missing(connector);
     if (connector.isOurs() && !connector.isReinjector()) {
@@ -90,7 +115,88 @@ public final class TopicProblems {
         problems.addAll(TopicRules.ofInput(connector.view(), topic, kafka.admin()));
       }
     }
+    problems.addAll(observe(connector, () -> forecast(connector, deployed)));
     return problems;
+  }
+
+  /**
+   * What would become of a sink's records, if the worker has found that its queue has sessions.
+   *
+   * @param validation the worker's result for this connector
+   */
+  public List<Finding> ofSessions(ConnectorState sink, List<ConfigValue> validation)
+      throws InterruptedException {
+    return CheckKey.SESSIONS.answerIn(validation).isEmpty()
+            || !GroupRules.needsSample(sink.view(), true)
+        ? List.of()
+        : observe(
+            sink,
+            () ->
+                new SinkForecast(kafka, sink, sink.topicsRead(existing))
+                    .ofMessageGroups(true, isFed(sink, fedWithGroups)));
+  }
+
+  /** What Kafka does not tell is left out, and keeps no problem from being reported. */
+  private static List<Finding> observe(ConnectorState connector, Observation observation)
+      throws InterruptedException {
+    if (!connector.isOurs() || connector.isReinjector() || connector.mayUseAnotherCluster()) {
+      return List.of();
+    }
+    try {
+      return observation.findings();
+    } catch (BrokerException e) {
+      return List.of();
+    }
+  }
+
+  private List<Finding> forecast(ConnectorState sink, @Nullable List<ConnectorState> deployed)
+      throws BrokerException, InterruptedException {
+    SinkForecast forecast = new SinkForecast(kafka, sink, sink.topicsRead(existing));
+    List<Finding> found = new ArrayList<>(forecast.ofCompaction());
+    if (GroupRules.needsSample(sink.view(), false)) {
+      found.addAll(forecast.ofMessageGroups(false, isFed(sink, fedWithGroups)));
+    }
+    if (deployed != null) {
+      Optional<ConnectorState> running =
+          deployed.stream()
+              .filter(old -> old.name().equals(sink.name()) && !old.state().equals("STOPPED"))
+              .findFirst();
+      found.addAll(observe(sink, () -> forecast.ofGroup(running, isFed(sink, fed))));
+    }
+    return found;
+  }
+
+  private boolean isFed(ConnectorState sink, Set<String> written) {
+    Set<String> read = new HashSet<>(sink.topicsRead(existing));
+    read.addAll(sink.list(Keys.TOPICS));
+    return !read.isEmpty() && written.containsAll(read);
+  }
+
+  private List<Finding> spreadGroups(ConnectorState source)
+      throws BrokerException, InterruptedException {
+    List<Finding> found = new ArrayList<>();
+    for (String topic : GroupRules.topicsWithoutKey(source.view())) {
+      int partitions = partitions(source, topic);
+      if (partitions > 1) {
+        found.add(GroupRules.ofSeveralPartitions(topic, partitions));
+      }
+    }
+    return found;
+  }
+
+  /** Those that a topic has, or will be created with; 0 if that is unknown. */
+  private int partitions(ConnectorState source, String topic)
+      throws BrokerException, InterruptedException {
+    if (existing.contains(topic)) {
+      return kafka.admin().describe(topic).partitions().size();
+    }
+    if (!topics.isMissing(topic) || staysMissing(source, topic)) {
+      return 0;
+    }
+    Optional<Integer> own = new SourceTopics(source.view()).createdPartitions(topic);
+    return own.isPresent()
+        ? own.get()
+        : Integer.parseInt(kafka.admin().brokerSettings().getOrDefault("num.partitions", "0"));
   }
 
   /** The topics that {@link #all} needs in its snapshot. */

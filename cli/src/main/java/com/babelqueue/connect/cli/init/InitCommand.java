@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.GroupRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.SourceWarnings;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
@@ -20,6 +21,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -267,6 +269,14 @@ public final class InitCommand implements Callable<Integer> {
         producer.fit(context, config, settings.keySet(), Map.of()),
         false,
         shown -> chosenFormat().write(connector, shown, cluster, ""));
+    noteDefaults(config, topicName);
+    // Unwrapped, so that a flag can be copied.
+    context
+        .terminal()
+        .note(
+            Assumptions.of(
+                new ConnectorSettings(config),
+                topic != null || settings.containsKey(Keys.KAFKA_TOPIC)));
     config.forEach(
         (key, value) -> {
           if (Secrets.isPlaceholder(value)
@@ -300,6 +310,40 @@ public final class InitCommand implements Callable<Integer> {
 
   private String exampleQueue() {
     return direction == Direction.source ? EXAMPLE : EXAMPLE_DESTINATION;
+  }
+
+  /** Names the queue, topic and broker that the user has not chosen. */
+  private void noteDefaults(Map<String, String> config, String topicName) throws IOException {
+    boolean source = direction == Direction.source;
+    BrokerFacts facts = BrokerFacts.named(broker.name());
+    List<String> taken = new ArrayList<>();
+    String queueKey = facts.queueKey(source);
+    if (queue == null && config.containsKey(queueKey) && !settings.containsKey(queueKey)) {
+      taken.add("--queue " + config.get(queueKey));
+    }
+    String topicKey = source ? Keys.KAFKA_TOPIC : Keys.TOPICS;
+    if (topic == null && !settings.containsKey(topicKey)) {
+      taken.add("--topic " + topicName);
+    }
+    Map<String, String> example = example();
+    for (String key : facts.addressKeys()) {
+      String value = example.get(key);
+      boolean chosen =
+          broker == Broker.sqs
+              ? region != null || String.valueOf(queue).contains(":")
+              : address != null;
+      // A placeholder has a note of its own.
+      if (value != null
+          && value.equals(config.get(key))
+          && !chosen
+          && !settings.containsKey(key)
+          && !Secrets.isPlaceholder(value)) {
+        taken.add((broker == Broker.sqs ? "--region " : "--address ") + value);
+      }
+    }
+    if (!taken.isEmpty()) {
+      context.terminal().note(List.of("The file uses these defaults: " + String.join(" ", taken)));
+    }
   }
 
   /** A source that is also given only one name has the same queue and topic. */
@@ -352,6 +396,10 @@ public final class InitCommand implements Callable<Integer> {
       config.put(Keys.BOUNDARY, "connector");
     }
     config.putAll(settings);
+    if (!settings.containsKey(Keys.KAFKA_KEY)
+        && GroupRules.lacksKey(new ConnectorSettings(config))) {
+      config.put(Keys.KAFKA_KEY, Keys.GROUP_AS_KEY);
+    }
     decideOnIdenticalMessages(config);
     config.values().removeIf(String::isEmpty);
     return config;

@@ -16,6 +16,7 @@ import com.babelqueue.connect.sink.reinject.redrive.Ledger;
 import com.babelqueue.connect.sink.reinject.redrive.TopicLedger;
 import com.babelqueue.connect.sink.reinject.redrive.TopicRange;
 import java.net.ConnectException;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -75,6 +76,10 @@ public final class KafkaSession implements AutoCloseable {
 
   public String address() {
     return address;
+  }
+
+  public Clock clock() {
+    return context.clock();
   }
 
   public KafkaAdmin admin() throws BrokerException {

@@ -6,6 +6,7 @@ import static org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.StallReport;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,9 +17,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -35,6 +38,11 @@ public final class OffsetSnapshot {
 
   /** Likewise for all groups together, since each partition takes a fetch. */
   private static final int MAX_PARTITIONS_READ = 100;
+
+  private static final int SAMPLED_PARTITIONS = 6;
+
+  /** Of each partition. All of them are in memory at once, and each may have a MiB. */
+  private static final int SAMPLED_RECORDS = 5;
 
   private final Map<TopicPartition, Long> starts = new HashMap<>();
   private final Map<TopicPartition, Long> ends = new HashMap<>();
@@ -201,6 +209,42 @@ public final class OffsetSnapshot {
     return partitions(topics).filter(partition -> lag(group, partition) > 1).toList();
   }
 
+  /** Whether a group has committed an offset in any partition of a topic. */
+  public boolean hasOffsets(String group, String topic) {
+    return offsets(group, Set.of(topic)).findAny().isPresent();
+  }
+
+  /** The first offset that a group has not read, in each partition that has records left for it. */
+  public Map<TopicPartition, Long> unread(String group, Set<String> topics) {
+    return partitions(topics)
+        .filter(partition -> lag(group, partition) > (offset(group, partition).isPresent() ? 1 : 0))
+        .collect(
+            Collectors.toMap(
+                partition -> partition, partition -> end(partition) - lag(group, partition)));
+  }
+
+  /** The last few records with a value, of a few partitions. Needs Read on the topics. */
+  public List<ConsumerRecord<byte[], byte[]>> sample(KafkaSession kafka, Set<String> topics)
+      throws BrokerException, InterruptedException {
+    List<ConsumerRecord<byte[], byte[]>> sample = new ArrayList<>();
+    for (TopicPartition partition :
+        partitions(topics)
+            .filter(one -> start(one) < end(one))
+            .sorted(Comparator.comparing(TopicPartition::partition))
+            .limit(SAMPLED_PARTITIONS)
+            .toList()) {
+      kafka.read(
+          partition,
+          Math.max(start(partition), end(partition) - SAMPLED_RECORDS),
+          end(partition),
+          records -> {
+            records.stream().filter(record -> record.value() != null).forEach(sample::add);
+            return true;
+          });
+    }
+    return sample;
+  }
+
   /** Whether members of a group have all these partitions. */
   public boolean isAssigned(String group, List<TopicPartition> partitions) {
     Set<TopicPartition> assigned = new HashSet<>();
@@ -232,10 +276,14 @@ public final class OffsetSnapshot {
       return 0;
     }
     long from = offset(group, partition).map(OffsetAndMetadata::offset).orElse(0L);
-    return Math.max(0, end(partition) - Math.max(from, starts.getOrDefault(partition, 0L)));
+    return Math.max(0, end(partition) - Math.max(from, start(partition)));
   }
 
-  private long end(TopicPartition partition) {
+  private long start(TopicPartition partition) {
+    return starts.getOrDefault(partition, 0L);
+  }
+
+  public long end(TopicPartition partition) {
     return ends.getOrDefault(partition, 0L);
   }
 

@@ -68,6 +68,12 @@ final class Camel implements Vendor {
   }
 
   private static void source(Conversion conversion, boolean mapsHeaders) {
+    if (conversion.old.peek("topics").isEmpty()
+        && !conversion.redirection.hasTopic()
+        && !conversion.old.isFlag(Keys.KAFKA_TOPIC)) {
+      conversion.note(
+          "The file has no topics, so the topic is test, as in Camel. For another, add --set topics=TOPIC");
+    }
     String topics = conversion.old.take("topics", "test");
     if (OldSettings.split(topics).size() > 1 && !conversion.redirection.hasTopic()) {
       conversion.ask(

@@ -1,9 +1,11 @@
 package com.babelqueue.connect.cli.migration;
 
 import com.babelqueue.connect.broker.rules.BrokerFacts;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.validation.ForeignSettings;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -43,6 +45,16 @@ final class Conversion {
   /** Our setting that names the queues. */
   String queueSetting() {
     return broker().queueKey(source);
+  }
+
+  /** Whether a source reads FIFO queues or sessions, by the settings so far and {@code --set}. */
+  boolean readsGroups() {
+    Map<String, String> settings = new HashMap<>(ours);
+    String key = broker().groups().replaceFirst("=.*", "");
+    if (!old.flagValue(key).isEmpty()) {
+      settings.put(key, old.flagValue(key));
+    }
+    return source && broker().readsGroups(new ConnectorSettings(settings));
   }
 
   /** One of our settings; empty if it is not set. */

@@ -170,7 +170,18 @@ public record Migration(
     old.applyFlagsTo(conversion.ours);
     redirection.applyTo(conversion);
     askForMaskedSecrets(conversion);
+    noteOrder(conversion);
     return conversion;
+  }
+
+  /** The old keys stay, since the topic's consumers may rely on them. */
+  private static void noteOrder(Conversion conversion) {
+    if (conversion.readsGroups()
+        && !conversion.old.isFlag(Keys.KAFKA_KEY)
+        && !conversion.get(Keys.KAFKA_KEY).matches("(property:)?group")) {
+      conversion.note(
+          "The key is not the message's group, so a group keeps its order only in a topic of one partition, as before. For more partitions, add --set kafka.key=group");
+    }
   }
 
   /** An export from a console or a managed service may have asterisks in their place. */

@@ -64,10 +64,12 @@ final class SourceRecords {
     }
     Converter converter = Converter.of(conversion, Converter.KEY);
     if (key.isStruct() && converter == Converter.BYTES && untouched) {
+      boolean groups = conversion.readsGroups();
       conversion.differs(
           Difference.key,
-          "It is the bare message id, since ByteArrayConverter cannot write the old Struct.");
-      return Shape.plain("id");
+          "It is the %s, since ByteArrayConverter cannot write the old Struct."
+              .formatted(groups ? "message's group" : "bare message id"));
+      return Shape.plain(groups ? Keys.GROUP_AS_KEY : "id");
     }
     if (!key.gap().isEmpty()) {
       conversion.differs(Difference.key, key.gap());

@@ -2,6 +2,7 @@ package com.babelqueue.connect.cli.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -113,6 +114,29 @@ class TopologyTest {
 
     assertThat(new Topology(List.of(first), List.of(second)).warnings(second))
         .hasSize(competes ? 1 : 0);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          new | RabbitMqSource | .uri=amqp://alias .queues=q | false
+          new | RabbitMqSource | .uri=amqp://h .queues=p,q* | false
+          new | RabbitMqSource | .uri=amqp://h .queues=${env:QUEUES} | false
+          new | io.confluent.RabbitMQSource | rabbitmq.queue=q | false
+          other | RabbitMqSource | .uri=amqp://h .queues=q | false
+          new | RabbitMqSource | .uri=amqp://h .queues=p | true
+          other | RabbitMqSource | .uri=amqp://elsewhere .queues=q | true
+          """)
+  void warnsOfConsumersUnlessTheyMayBeTheClustersOwn(
+      String name, String type, String settings, boolean warns) {
+    ConnectorState planned = connector("new", "RabbitMqSource", ".uri=amqp://h .queues=q");
+    Topology topology = new Topology(List.of(connector(name, type, settings)), List.of(planned));
+
+    assertThat(topology.otherConsumers(planned, List.of(CheckKey.CONSUMERS.answerOn("q", "2"))))
+        .hasSize(warns ? 1 : 0)
+        .allMatch(warning -> warning.cause().startsWith("q has 2 consumers"));
   }
 
   @Test

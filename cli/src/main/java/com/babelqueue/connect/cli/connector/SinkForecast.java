@@ -1,0 +1,243 @@
+package com.babelqueue.connect.cli.connector;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.kafka.TopicState;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.DeadLetterAge;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.GroupRules;
+import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.cli.console.Terminal;
+import com.babelqueue.connect.cli.console.Times;
+import com.babelqueue.connect.cli.kafka.KafkaSession;
+import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
+import com.babelqueue.connect.config.TopicTemplate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Says what one of our sinks will do with the records that its topics hold now, by what Kafka tells
+ * of those topics and of the sink's consumer group. For one thread.
+ */
+final class SinkForecast {
+  /** Older records are history to the queue's consumers; newer ones are a usual backlog. */
+  private static final Duration HISTORY = Duration.ofHours(1);
+
+  /** So many records can fill a queue, whatever their age. */
+  private static final long FLOOD = 1_000;
+
+  private static final int MOST_NAMED = 3;
+
+  /** Without it, an element of a Redis list has no headers. */
+  private static final String REDIS_FRAME = "redis.frame.enabled";
+
+  private final KafkaSession kafka;
+  private final ConnectorState sink;
+  private final Set<String> topics;
+  private final OffsetSnapshot offsets;
+
+  /**
+   * @param topics the existing topics that the sink reads
+   */
+  SinkForecast(KafkaSession kafka, ConnectorState sink, Set<String> topics)
+      throws BrokerException, InterruptedException {
+    this.kafka = kafka;
+    this.sink = sink;
+    this.topics = topics;
+    this.offsets = OffsetSnapshot.take(kafka, topics, Set.of(sink.group()));
+  }
+
+  /**
+   * What follows from the group's members and offsets. Nothing if this user may not see them.
+   *
+   * @param running the connector of this name, if the worker has one that is not stopped
+   * @param fed whether a source on the same workers writes all the topics
+   */
+  List<Finding> ofGroup(Optional<ConnectorState> running, boolean fed)
+      throws BrokerException, InterruptedException {
+    Optional<ConnectorState> member = running.filter(old -> old.group().equals(sink.group()));
+    Optional<Finding> shared = member.isPresent() ? Optional.empty() : otherMembers();
+    if (shared.isPresent() || offsets.lag(sink.group(), topics) == null) {
+      return shared.stream().toList();
+    }
+    Set<String> begun = new TreeSet<>(topics);
+    begun.removeIf(topic -> !offsets.hasOffsets(sink.group(), topic));
+    offsets.discountAborted(kafka, sink.group(), begun);
+
+    Set<String> fromStart = new TreeSet<>();
+    if (!sink.view().has(Keys.OFFSET_RESET) || sink.view().is(Keys.OFFSET_RESET, "earliest")) {
+      fromStart.addAll(topics);
+      fromStart.removeAll(begun);
+      // A sink that has just started has not committed yet.
+      member.ifPresent(old -> fromStart.removeAll(old.topicsRead(topics)));
+    }
+    Map<TopicPartition, Long> unread = new HashMap<>(offsets.unread(sink.group(), fromStart));
+    List<Finding> found = new ArrayList<>();
+    history(unread, fed).ifPresent(found::add);
+    unread.putAll(offsets.unread(sink.group(), begun));
+    expiringDeadLetters(unread).ifPresent(found::add);
+    return found;
+  }
+
+  private Optional<Finding> otherMembers() {
+    boolean named = sink.view().has(ReturnAddress.GROUP);
+    return offsets.members(sink.group()).stream()
+        .filter(
+            member ->
+                member.assignment().topicPartitions().stream()
+                    .anyMatch(partition -> topics.contains(partition.topic())))
+        .findFirst()
+        .map(
+            member ->
+                Finding.warning(
+                    named ? ReturnAddress.GROUP : "name",
+                    "Consumer group %s is in use by %s at %s%s, so each would get only some of the records"
+                        .formatted(
+                            sink.group(),
+                            member.clientId(),
+                            member.host().replaceFirst("^/", ""),
+                            named
+                                ? ""
+                                : ", as when another Connect cluster has a sink of this name"),
+                    named
+                        ? "Stop that consumer first, or choose another group."
+                        : "Stop that consumer first, or give this sink another name."));
+  }
+
+  private Optional<Finding> history(Map<TopicPartition, Long> unread, boolean fed)
+      throws BrokerException, InterruptedException {
+    if (unread.isEmpty() || sink.view().has(Keys.OFFSET_RESET)) {
+      return Optional.empty();
+    }
+    long count =
+        unread.entrySet().stream().mapToLong(at -> offsets.end(at.getKey()) - at.getValue()).sum();
+    OptionalLong oldest = kafka.admin().firstTimestamp(unread.keySet());
+    if (oldest.isEmpty()
+        || (kafka.clock().millis() - oldest.getAsLong() < HISTORY.toMillis()
+            && (fed || count < FLOOD))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Finding.warning(
+            Keys.OFFSET_RESET,
+            "The sink starts at the beginning of %s, so it first sends about %s, of which the oldest is %s old"
+                .formatted(
+                    names(unread.keySet().stream().map(TopicPartition::topic).toList()),
+                    Terminal.count(count, "record"),
+                    Times.age(oldest.getAsLong(), kafka.clock())),
+            "To send only new records, set %s=latest. To send all without this warning, set it to earliest."
+                .formatted(Keys.OFFSET_RESET)));
+  }
+
+  private Optional<Finding> expiringDeadLetters(Map<TopicPartition, Long> unread)
+      throws BrokerException, InterruptedException {
+    String topic = sink.setting(Keys.ERRORS_TOPIC);
+    if (unread.isEmpty() || !DeadLetterAge.applies(sink.view()) || !TopicTemplate.isLegal(topic)) {
+      return Optional.empty();
+    }
+    Optional<Duration> retention = kafka.admin().retentionByCreateTime(topic);
+    long now = kafka.clock().millis();
+    long cutoff = retention.map(time -> now - DeadLetterAge.critical(time).toMillis()).orElse(0L);
+    if (cutoff <= 0) {
+      return Optional.empty();
+    }
+    long old = 0;
+    for (var recent :
+        kafka
+            .admin()
+            .offsets(
+                unread.keySet(), OffsetSpec.forTimestamp(cutoff), IsolationLevel.READ_COMMITTED)
+            .get()
+            .entrySet()) {
+      long end = recent.getValue() < 0 ? offsets.end(recent.getKey()) : recent.getValue();
+      old += Math.max(0, end - unread.getOrDefault(recent.getKey(), end));
+    }
+    return old == 0
+        ? Optional.empty()
+        : Optional.of(
+            Finding.warning(
+                Keys.ERRORS_TOPIC,
+                ("Dead letters can be lost: Connect gives each the time of its record, and topic %s keeps records for %s."
+                        + " For about %s that the sink has yet to send, that time is over or nearly over")
+                    .formatted(
+                        topic,
+                        Times.age(now - retention.orElseThrow().toMillis(), kafka.clock()),
+                        Terminal.count(old, "record")),
+                DeadLetterAge.remedy(sink.view())));
+  }
+
+  /** What a compacted topic says with its keys and tombstones, and the queue would not get. */
+  List<Finding> ofCompaction() throws BrokerException, InterruptedException {
+    ConnectorSettings settings = sink.view();
+    boolean skips = !settings.has(Keys.NULL_VALUES);
+    boolean sendsKeys =
+        settings.broker().prefix().equals("pulsar")
+            || settings.asMap().values().stream().anyMatch(value -> value.contains("${key"));
+    // Whoever has chosen not to send deletes keeps no copy of the topic.
+    if (!skips && (sendsKeys || !settings.is(Keys.NULL_VALUES, "send"))) {
+      return List.of();
+    }
+    List<String> compacted =
+        kafka.admin().facts(topics).entrySet().stream()
+            .filter(topic -> topic.getValue().state() == TopicState.COMPACTED)
+            .map(Map.Entry::getKey)
+            .toList();
+    if (compacted.isEmpty()) {
+      return List.of();
+    }
+    List<String> lost = new ArrayList<>();
+    List<String> remedies = new ArrayList<>();
+    if (skips) {
+      lost.add("skips tombstones");
+      remedies.add(Keys.NULL_VALUES + "=send");
+    }
+    if (!sendsKeys) {
+      lost.add("does not send keys");
+      remedies.add("headers.set=mq_key=${key}");
+    }
+    if (settings.broker().prefix().equals("redis")
+        && !settings.broker().readsStreams(settings)
+        && !settings.is(REDIS_FRAME, "true")) {
+      remedies.add(REDIS_FRAME + "=true");
+    }
+    return List.of(
+        Finding.note(
+            skips ? Keys.NULL_VALUES : "headers.set",
+            "Kafka compacts %s, but the sink %s"
+                .formatted(names(compacted), String.join(" and ", lost)),
+            "If the consumers need them, set " + String.join(" and ", remedies) + "."));
+  }
+
+  /** Whether the latest records would get a group or session; see {@link GroupRules#ofSink}. */
+  List<Finding> ofMessageGroups(boolean sessions, boolean fed) throws InterruptedException {
+    GroupRules.Sample sample;
+    try {
+      sample = GroupRules.Sample.of(offsets.sample(kafka, topics));
+    } catch (BrokerException e) {
+      // Read on a sink's topics is optional for check.
+      sample = GroupRules.Sample.of(List.of());
+    }
+    return fed && sample.size() == 0
+        ? List.of()
+        : GroupRules.ofSink(sink.view(), sessions, sample).stream().toList();
+  }
+
+  private static String names(List<String> topics) {
+    List<String> sorted = topics.stream().distinct().sorted().toList();
+    int more = sorted.size() - MOST_NAMED;
+    return (sorted.size() == 1 ? "topic " : "topics ")
+        + String.join(", ", sorted.subList(0, Math.min(sorted.size(), MOST_NAMED)))
+        + (more > 0 ? " and " + more + " more" : "");
+  }
+}

@@ -1,0 +1,54 @@
+package com.babelqueue.connect.cli.init;
+
+import com.babelqueue.connect.broker.rules.BrokerFacts;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.GroupRules;
+import com.babelqueue.connect.broker.rules.Keys;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What the file of {@code init} takes for granted, each in one line. Stateless. */
+final class Assumptions {
+  private Assumptions() {}
+
+  /**
+   * @param topicChosen whether the user has named the topic
+   */
+  static List<String> of(ConnectorSettings settings, boolean topicChosen) {
+    return settings.isSource() ? ofSource(settings, topicChosen) : ofSink(settings);
+  }
+
+  private static List<String> ofSource(ConnectorSettings source, boolean topicChosen) {
+    List<String> lines = new ArrayList<>();
+    BrokerFacts broker = source.broker();
+    String queues = String.join(", ", source.queues());
+    // A stream keeps its messages, and each source has its own position by default.
+    if (!broker.readsStreams(source)) {
+      String subscription = broker.subscriptionOf(source);
+      lines.add(
+          subscription.isEmpty()
+              ? "The source removes what it reads from %s, so other consumers no longer get those messages."
+                  .formatted(queues)
+              : "The source removes what it reads from the subscription %s. If another source or application uses that name, add --set %s=NAME."
+                  .formatted(subscription, broker.subscription().replaceFirst("=.*", "")));
+    }
+    if (!topicChosen && (source.queues().size() > 1 || queues.contains("*"))) {
+      lines.add(
+          "All queues go to the topic %s. For a topic for each queue, add --topic '${queue}'."
+              .formatted(source.text(Keys.KAFKA_TOPIC)));
+    }
+    return lines;
+  }
+
+  private static List<String> ofSink(ConnectorSettings sink) {
+    List<String> lines = new ArrayList<>();
+    if (!sink.has(Keys.OFFSET_RESET)) {
+      lines.add(
+          "A new sink starts at the beginning of its topic. To send only new records, add --set %s=latest."
+              .formatted(Keys.OFFSET_RESET));
+    }
+    GroupRules.ofSingleGroup(sink).map(Finding::line).ifPresent(lines::add);
+    return lines;
+  }
+}
