@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.babelqueue.connect.contract.ConnectorExample;
 import com.babelqueue.connect.contract.SystemTest;
+import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.harness.ChildProcess;
 import com.babelqueue.connect.harness.ConnectWorkerProcess;
 import com.babelqueue.connect.harness.InstalledServers;
@@ -126,7 +127,14 @@ class ExamplesIT {
       queue += "-1";
       settings.putAll(managementAddress(broker));
     }
-    if (name.startsWith("rabbitmq-stream")) {
+    String topic = queue;
+    boolean sessions = settings.containsKey("servicebus.sessions.enabled");
+    if (settings.getOrDefault("sqs.queues", "").endsWith(".fifo")) {
+      queue += ".fifo";
+    }
+    if (sessions) {
+      ((ServiceBusTestBroker) broker).createQueue(queue, EntityOptions.standard().withSessions());
+    } else if (name.startsWith("rabbitmq-stream")) {
       ((RabbitMqTestBroker) broker).createQueue(queue, Map.of("x-queue-type", "stream"));
     } else {
       broker.createQueue(queue);
@@ -143,9 +151,13 @@ class ExamplesIT {
           .extracting(NativeMessage::text)
           .containsExactly(body);
     } else {
-      broker.send(queue, List.of(body));
+      if (sessions) {
+        OrderedQueues.send(broker, queue, "session", List.of(body));
+      } else {
+        broker.send(queue, List.of(body));
+      }
       on.rest().verbatim().put(name, settings);
-      try (TopicReader reader = kafka.reader(queue)) {
+      try (TopicReader reader = kafka.reader(topic)) {
         assertThat(reader.read(1, LIMIT).get(0).value()).asString(UTF_8).isEqualTo(body);
       }
     }

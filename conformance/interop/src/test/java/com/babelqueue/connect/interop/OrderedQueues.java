@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.OrdinaryClient;
 import com.babelqueue.connect.harness.OrdinaryMessage;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
@@ -14,6 +15,7 @@ import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import com.rabbitmq.client.GetResponse;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -56,6 +58,22 @@ final class OrderedQueues implements AutoCloseable {
     assertThat(events).as(broker.name()).hasSize(count);
     Await.until(broker.name() + " has no more messages", LIMIT, () -> broker.ready(queue) == 0);
     return events;
+  }
+
+  /** Sends bodies in this order to a FIFO group or session. RabbitMQ has no groups. */
+  static void send(TestBroker broker, String queue, String group, List<String> bodies)
+      throws Exception {
+    if (broker instanceof SqsTestBroker fifo) {
+      fifo.send(queue, bodies, any -> group);
+      return;
+    }
+    OrdinaryClient client = broker.ordinary().orElseThrow();
+    client.send(
+        queue,
+        bodies.stream()
+            .map(
+                body -> new OrdinaryMessage(body.getBytes(UTF_8), Map.of("group", group), Map.of()))
+            .toList());
   }
 
   private static String queue(TestBroker broker, String name) {

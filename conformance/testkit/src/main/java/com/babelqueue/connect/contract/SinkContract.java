@@ -77,7 +77,7 @@ public abstract class SinkContract extends SinkTest {
     new SinkDelivery(this).aRecordArrivesAsItIs();
   }
 
-  /** A group for each record, and busy groups. */
+  /** A group for each record, and busy groups, with the group as the key on six partitions. */
   @ParameterizedTest
   @ValueSource(ints = {2_000, 50})
   void manyGroupsArriveEachInItsOrder(int groups) throws Exception {

@@ -7,6 +7,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.SinkContract.Untakable;
+import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.OrdinaryMessage;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 
 /** The scenarios of {@link SinkContract} for what reaches the queue: bodies, headers, delays. */
 final class SinkDelivery {
@@ -43,19 +45,39 @@ final class SinkDelivery {
     String name = "groups-" + groups;
     List<String> bodies = IntStream.range(0, 2_000).mapToObj(Integer::toString).toList();
     UnaryOperator<String> group = body -> "group-" + Integer.parseInt(body) % groups;
-    contract.create(name);
+    contract.broker().createQueue(name);
+    contract.stage().kafka().createTopic(name, 6, Map.of());
     contract
         .stage()
         .feed(
             bodies.stream()
-                .map(body -> Stage.record(name, null, body, Map.of("mq_group", group.apply(body))))
+                .map(
+                    body ->
+                        Stage.record(
+                            name,
+                            group.apply(body).getBytes(UTF_8),
+                            body,
+                            Map.of("mq_group", group.apply(body))))
                 .toList());
     Map<String, String> settings = contract.settings(name, contract.broker().address());
     settings.put("message.format", "raw");
     settings.remove("max.in.flight.messages");
 
     contract.rest().put(name, settings);
-    contract.stage().awaitCommitted(name, name, bodies.size());
+    Await.until(
+        "all six partitions are committed",
+        Stage.LIMIT,
+        () ->
+            IntStream.range(0, 6)
+                    .mapToLong(
+                        i ->
+                            contract
+                                .stage()
+                                .kafka()
+                                .committed("connect-" + name, new TopicPartition(name, i)))
+                    .filter(offset -> offset > 0)
+                    .sum()
+                == bodies.size());
 
     List<String> arrived =
         contract.take(name, bodies.size()).stream().map(NativeMessage::text).toList();

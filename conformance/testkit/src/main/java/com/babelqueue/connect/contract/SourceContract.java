@@ -256,6 +256,11 @@ public abstract class SourceContract extends SourceTest {
   }
 
   @Test
+  void eachGroupKeepsItsOrderOnSixPartitions() throws Exception {
+    new SourceQueueRules(this).eachGroupKeepsItsOrderOnSixPartitions();
+  }
+
+  @Test
   void aQueueThatCannotKeepThePromiseIsRefused() throws Exception {
     new SourceQueueRules(this).aQueueThatCannotKeepThePromiseIsRefused();
   }

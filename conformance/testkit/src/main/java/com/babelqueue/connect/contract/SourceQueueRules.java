@@ -1,5 +1,7 @@
 package com.babelqueue.connect.contract;
 
+import static com.babelqueue.connect.harness.RecordText.text;
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
@@ -9,10 +11,12 @@ import com.babelqueue.connect.harness.TaskCounters;
 import com.babelqueue.connect.harness.TestBroker;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
  * The scenarios of {@link SourceContract} for the rules of a queue: delivery counts, locks and
@@ -115,6 +119,44 @@ final class SourceQueueRules {
         .extracting(Envelopes::number)
         .isEqualTo(expected);
     contract.rest().delete("grouped");
+  }
+
+  /** Where the broker has no groups, the whole queue is one. */
+  void eachGroupKeepsItsOrderOnSixPartitions() throws Exception {
+    kafka.createTopic("spread", 6, Map.of());
+    Map<String, String> settings = contract.settings("spread", broker.address());
+    settings.remove("max.in.flight.messages");
+    // Records without a key would then change their partition every few messages.
+    settings.put("producer.override.batch.size", "1024");
+    Map<String, List<String>> sent = new HashMap<>();
+    Optional<GroupedQueue> queue = contract.createGroupedQueue(broker, "spread");
+    if (queue.isPresent()) {
+      settings.putAll(queue.get().settings());
+      settings.put("kafka.key", "group");
+      for (String group : List.of("4711", "cart-7", "0b54b1f2-7c1d-4e0a-9f3b-5d2c8e6a4b10")) {
+        sent.put(group, Envelopes.range(sent.size() * 40, sent.size() * 40 + 40));
+        queue.get().sender().send(group, sent.get(group));
+      }
+    } else {
+      contract.createOrderedQueue(broker, "spread");
+      settings.put("kafka.key", "queue");
+      sent.put("spread", Envelopes.range(0, 120));
+      broker.send("spread", sent.get("spread"));
+    }
+
+    contract.rest().put("spread", settings);
+
+    Map<String, List<ConsumerRecord<byte[], byte[]>>> byKey =
+        contract.read("spread", 120).stream().collect(groupingBy(record -> text(record.key())));
+    assertThat(byKey).containsOnlyKeys(sent.keySet());
+    byKey.forEach(
+        (key, records) -> {
+          assertThat(records).extracting(record -> text(record.value())).isEqualTo(sent.get(key));
+          assertThat(records)
+              .extracting(ConsumerRecord::partition)
+              .containsOnly(records.get(0).partition());
+        });
+    contract.rest().delete("spread");
   }
 
   void aQueueThatCannotKeepThePromiseIsRefused() throws Exception {

@@ -68,7 +68,15 @@ public final class KafkaServer implements AutoCloseable {
    * @param overrides broker settings that win over the harness's own; empty for none
    */
   public static KafkaServer start(Map<String, String> overrides) {
-    return start(broker -> broker.putAll(overrides), null);
+    return start(
+        broker -> {
+          if (overrides.containsKey("log.retention.hours")) {
+            // The harness's own setting would take precedence.
+            broker.remove("log.retention.ms");
+          }
+          broker.putAll(overrides);
+        },
+        null);
   }
 
   /**
