@@ -18,6 +18,9 @@ spec:
     offset.storage.replication.factor: -1
     status.storage.replication.factor: -1
     plugin.discovery: service_load
+    # Socket buffers that grow, for a distant Kafka.
+    producer.send.buffer.bytes: -1
+    consumer.receive.buffer.bytes: -1
     config.providers: secrets
     config.providers.secrets.class: org.apache.kafka.common.config.provider.DirectoryConfigProvider
     config.providers.secrets.param.allowed.paths: /mnt/connect-secrets

@@ -30,11 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What init, check and status say of a source's producer, with the built jar and a real Kafka. */
+/** What init, check and status say of Connect's clients, with the built jar and a real Kafka. */
 @SystemTest
 class ProducerSettingsIT {
   private static final String BATCH = "producer.override.batch.size";
   private static final String COMPRESSION = "producer.override.compression.type";
+  private static final String SEND_BUFFER = "producer.override.send.buffer.bytes";
   private static final ObjectMapper JSON = new ObjectMapper();
 
   @TempDir static Path folder;
@@ -74,12 +75,14 @@ class ProducerSettingsIT {
   @ParameterizedTest
   @CsvSource({
     "new, 943700, lz4, not yet created",
-    "small, 117900, lz4, max.record.bytes=131072",
+    "small, 117900, lz4, max.record.bytes=130941",
     "plain, 943700, none, have no key",
-    "wide kafka.key=id, 419400, '', 40 partitions",
-    "new dead.letter.topic=small, 117900, lz4, 131072 bytes",
+    "wide kafka.key=id, 65536, '', 40 partitions",
+    "new dead.letter.topic=small, 117900, lz4, 128 KiB",
+    "new errors.tolerance=all, 65536, '', resent alone",
+    "new max.record.bytes=, 943700, '', send.buffer.bytes=-1",
     "new kafka.key=id topic.creation.default.partitions=300 topic.creation.groups=g topic.creation.g.include=n.*, 65536, '', 300 partitions",
-    "new topic.creation.groups=g topic.creation.g.include=new topic.creation.g.max.message.bytes=200000, 180000, lz4, 200000 bytes",
+    "new topic.creation.groups=g topic.creation.g.include=new topic.creation.g.max.message.bytes=200000, 180000, lz4, 195.3 KiB",
     "small producer.override.batch.size=200000, 200000, '', above max.message.bytes=131072",
     "${header.to}, 65536, '', may choose other topics"
   })
@@ -94,8 +97,8 @@ class ProducerSettingsIT {
 
   @ParameterizedTest
   @CsvSource({
-    "'', 117900, lz4, 131072 bytes",
-    "producer.compression.type=zstd, 117900, '', 131072 bytes",
+    "'', 117900, lz4, 128 KiB",
+    "producer.compression.type=zstd, 117900, '', 128 KiB",
     "connector.client.config.override.policy=None, '', '', forbids faster"
   })
   void aConversionHeedsTheOldWorker(String property, String batch, String codec, String note)
@@ -125,6 +128,36 @@ class ProducerSettingsIT {
     assertThat(init.err()).contains(note);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "small, 8388608, reads 1 partition",
+    "wide --set tasks.max=20, 4194304, reads 2 partitions",
+    "wide, '', too much heap",
+    "missing, '', create it"
+  })
+  void initFitsTheConsumerToThePartitions(String topicAndSettings, String fetch, String note)
+      throws Exception {
+    Run init =
+        cli.run(
+                "init sink sqs --queue q --bootstrap-server %s --topic %s"
+                    .formatted(kafka.bootstrapServers(), topicAndSettings))
+            .exits(0);
+
+    JsonNode config = init.json().path("config");
+    assertThat(config.path("consumer.override.receive.buffer.bytes").asText()).isEqualTo("-1");
+    assertThat(config.path("consumer.override.max.partition.fetch.bytes").asText())
+        .isEqualTo(fetch);
+    assertThat(init.err()).contains(note);
+  }
+
+  @Test
+  void initWritesASinkAlthoughKafkaIsDown() throws Exception {
+    Run init = cli.run("init sink sqs --bootstrap-server 127.0.0.1:" + FreePorts.next()).exits(0);
+
+    assertThat(init.out()).contains("receive.buffer.bytes").doesNotContain("fetch");
+    assertThat(init.err()).contains("the topics were not checked");
+  }
+
   @Test
   void initWritesNoFileIfKafkaIsDown() throws Exception {
     assertThat(
@@ -150,7 +183,8 @@ class ProducerSettingsIT {
       source.putAll(redis.source("orders", redis.address()));
       JSON.writeValue(folder.resolve("orders.json").toFile(), source);
       assertThat(source).as("the variable alone changes nothing").containsEntry(BATCH, "65536");
-      assertThat(cli.run("check orders.json" + at).exits(0).err()).contains(lines);
+      assertThat(cli.run("check orders.json" + at).exits(0).err())
+          .contains(BATCH + "=943700, " + COMPRESSION + "=lz4, " + SEND_BUFFER + "=-1");
 
       far.delayAnswers(Duration.ofMillis(100));
       redis.send("orders", Collections.nCopies(6_000, "x".repeat(22_000)));
@@ -159,7 +193,8 @@ class ProducerSettingsIT {
           "status names the producer",
           LIMIT,
           () -> cli.run("status" + at).out().contains("orders is limited by Connect's producer"));
-      assertThat(cli.run("status" + at).exits(0).out()).contains("flowing", lines);
+      assertThat(cli.run("status" + at).exits(0).out())
+          .contains("flowing", lines, SEND_BUFFER, "\"max.record.bytes\": \"1047540\"");
 
       source.putAll(
           settings(
@@ -168,7 +203,7 @@ class ProducerSettingsIT {
                   .json()
                   .at("/connectors/0/producer_advice/settings")));
       JSON.writeValue(folder.resolve("orders.json").toFile(), source);
-      assertThat(cli.run("check orders.json" + at).exits(0).toString()).doesNotContain(BATCH);
+      assertThat(cli.run("check orders.json" + at).exits(0).toString()).doesNotContain("tip:");
       worker.rest().put("orders", source);
       Await.until("the queue is empty", LIMIT, () -> redis.unsettled("orders") == 0);
       assertThat(cli.run("status" + at).exits(0).out()).doesNotContain("limited");

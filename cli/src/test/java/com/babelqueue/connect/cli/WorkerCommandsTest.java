@@ -263,6 +263,21 @@ class WorkerCommandsTest {
         .doesNotContain("KAFKA-15591", "zstd");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "RedisSource, producer.override.batch.size=65536, producer.override.send.buffer.bytes",
+    "RedisSink, topics=orders, consumer.override.receive.buffer.bytes"
+  })
+  void advisesAGrowingSocketBufferUnlessTheFileHasItsOwn(String type, String more, String buffer)
+      throws IOException {
+    String file = "connector.class=%s\nmessage.format=raw\n%s\n".formatted(type, more);
+
+    assertThat(check("a.properties", file.getBytes(UTF_8)).exits(0).err())
+        .contains("is faster with " + buffer + "=-1. ");
+    assertThat(check("a.properties", (file + buffer + "=4096").getBytes(UTF_8)).exits(0).err())
+        .doesNotContain("tip:");
+  }
+
   @Test
   void printsTheAclsOfAFileWithoutAskingAnybody() throws IOException {
     String file =

@@ -1,6 +1,9 @@
 package com.babelqueue.connect.cli.connector;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.ConsumerSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.ProducerSettings;
 import com.babelqueue.connect.broker.rules.RequestsInFlight;
@@ -11,52 +14,75 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link ProducerSettings} of a source, as {@code check} and {@code status} print them.
+ * The {@link ProducerSettings} of a source or the {@link ConsumerSettings} of a sink, as {@code
+ * check} and {@code status} print them.
  *
- * @param settings empty unless they are much faster than the source's own
+ * @param settings only those that would make the connector faster
  */
 public record ProducerTip(Map<String, String> settings, String remark) {
-  private static final String OWN_CLUSTER = ProducerSettings.PREFIX + "bootstrap.servers";
+  private static final String NO_KAFKA =
+      "the topics were not checked; give the worker's Kafka as --bootstrap-server";
+
+  private interface Lookup<T> {
+    T read(ConnectorSettings settings, KafkaAdmin kafka)
+        throws BrokerException, InterruptedException;
+  }
 
   public static ProducerSettings withoutKafka(ConnectorState source) {
-    return ProducerSettings.unknown(
-        source.view(),
-        "the topics were not checked; give the worker's Kafka as --bootstrap-server");
+    return ProducerSettings.unknown(source.view(), NO_KAFKA);
   }
 
   public static ProducerSettings ruleFor(ConnectorState source, KafkaSession kafka)
       throws InterruptedException {
+    return lookUp(source, kafka, ProducerSettings::read, ProducerSettings::unknown);
+  }
+
+  public static ConsumerSettings ruleForSink(ConnectorState sink, KafkaSession kafka)
+      throws InterruptedException {
+    return lookUp(sink, kafka, ConsumerSettings::read, ConsumerSettings::unknown);
+  }
+
+  private static <T> T lookUp(
+      ConnectorState connector,
+      KafkaSession kafka,
+      Lookup<T> lookup,
+      BiFunction<ConnectorSettings, String, T> unknown)
+      throws InterruptedException {
+    String ownCluster =
+        (connector.isSource() ? ProducerSettings.PREFIX : ConsumerSettings.PREFIX)
+            + "bootstrap.servers";
     String doubt;
-    if (source.mayUseAnotherCluster() && !source.setting(OWN_CLUSTER).equals(kafka.address())) {
-      doubt = OWN_CLUSTER + " may be another cluster; give the same address as --bootstrap-server";
+    if (connector.mayUseAnotherCluster()
+        && !connector.setting(ownCluster).equals(kafka.address())) {
+      doubt = ownCluster + " may be another cluster; give the same address as --bootstrap-server";
     } else {
       try {
-        return ProducerSettings.read(source.view(), kafka.admin());
+        return lookup.read(connector.view(), kafka.admin());
       } catch (BrokerException e) {
         doubt = "the topics were not checked. " + kafka.explain(e).replaceFirst("\\.$", "");
       }
     }
-    return ProducerSettings.unknown(source.view(), doubt);
+    return unknown.apply(connector.view(), doubt);
   }
 
   public static ProducerTip of(ProducerSettings rule) {
-    if (rule.areMuchFaster()) {
-      return new ProducerTip(rule.overrides(), rule.assumptions());
-    }
-    return new ProducerTip(
-        Map.of(),
-        rule.doubt()
-            .map(doubt -> "Whether a larger batch is safe is unknown, since " + doubt + ".")
-            .orElse("Its topics allow no much larger batch. Add partitions or tasks."));
+    String ofWorker =
+        rule.socketBuffer().isEmpty()
+            ? ""
+            : " A worker with producer.send.buffer.bytes=-1 needs no override of it.";
+    return rule.areMuchFaster()
+        ? new ProducerTip(rule.overrides(), rule.assumptions() + ofWorker)
+        : new ProducerTip(rule.socketBuffer(), rule.whyNoLargerBatch() + ofWorker);
   }
 
   /**
-   * The advice of {@code check}; empty unless other settings would make the connector much faster.
+   * The advice of {@code check}; empty unless other settings would make the connector faster.
    *
    * @param kafka null if the topics cannot be looked up
    * @param findings takes what is wrong with the connector's own settings
@@ -64,18 +90,27 @@ public record ProducerTip(Map<String, String> settings, String remark) {
   public static Optional<ProducerTip> ofFile(
       ConnectorState connector, @Nullable KafkaSession kafka, Consumer<Finding> findings)
       throws InterruptedException {
-    if (!connector.isOurs() || !connector.isSource()) {
+    // A re-injector mostly waits until its records are due.
+    if (!connector.isOurs() || connector.isReinjector()) {
       return Optional.empty();
+    }
+    if (!connector.isSource()) {
+      ConsumerSettings rule =
+          kafka == null
+              ? ConsumerSettings.unknown(connector.view(), NO_KAFKA)
+              : ruleForSink(connector, kafka);
+      return Optional.of(new ProducerTip(rule.overrides(), rule.assumptions()))
+          .filter(tip -> !tip.settings().isEmpty());
     }
     ProducerSettings rule = kafka == null ? withoutKafka(connector) : ruleFor(connector, kafka);
     rule.aboveLimit().ifPresent(findings);
     Optional<String> requests = RequestsInFlight.moreRequests(connector.view());
-    if (!rule.areMuchFaster()) {
+    ProducerTip tip = of(rule);
+    if (tip.settings().isEmpty()) {
       return requests.map(remark -> new ProducerTip(Map.of(), remark));
     }
     return Optional.of(
-        new ProducerTip(
-            rule.overrides(), (rule.assumptions() + " " + requests.orElse("")).strip()));
+        new ProducerTip(tip.settings(), (tip.remark() + " " + requests.orElse("")).strip()));
   }
 
   /** All that {@code check} tells people of it. */

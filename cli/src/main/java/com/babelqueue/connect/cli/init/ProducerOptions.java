@@ -2,10 +2,14 @@ package com.babelqueue.connect.cli.init;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.ConsumerSettings;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.ProducerSettings;
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.connector.ProducerTip;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
+import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.console.Times;
 import com.babelqueue.connect.cli.kafka.KafkaOptions;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
@@ -20,9 +24,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options with which {@code init} fits a source's producer to its topics. */
+/** The options with which {@code init} fits Connect's producer or consumer to the topics. */
 final class ProducerOptions {
 
+  private static final String OVERRIDE = "override.";
   private static final String POLICY = "connector.client.config.override.policy";
   private static final String ALLOWLIST = "connector.client.config.override.allowlist";
 
@@ -30,7 +35,8 @@ final class ProducerOptions {
   @Option(
       names = "--bootstrap-server",
       paramLabel = "HOST:PORT",
-      description = "Kafka, to give a source the fastest producer settings that its topics allow.")
+      description =
+          "Kafka, to give the connector the fastest client settings that its topics allow.")
   @Nullable String servers;
 
   @Option(
@@ -48,7 +54,8 @@ final class ProducerOptions {
   Duration timeout = Duration.ofSeconds(5);
 
   /**
-   * Returns the configuration with the {@link ProducerSettings}, or as it is without an address.
+   * Returns the configuration with the {@link ProducerSettings} or {@link ConsumerSettings}, or as
+   * it is without an address.
    *
    * @param chosen the keys that the user has set or removed, which stay so
    * @param worker the worker's properties, as far as they are known
@@ -59,63 +66,103 @@ final class ProducerOptions {
     if (servers == null) {
       return config;
     }
-    if (!new ConnectorSettings(config).isSource()) {
-      context.terminal().note("--bootstrap-server has no effect on a sink.");
-      return config;
-    }
+    boolean source = new ConnectorSettings(config).isSource();
+    String client = source ? "producer." : "consumer.";
     Map<String, String> effective = new HashMap<>(config);
     worker.forEach(
         (key, value) -> {
-          if (key.startsWith("producer.")) {
-            effective.putIfAbsent(key.replaceFirst("^producer\\.", ProducerSettings.PREFIX), value);
+          if (key.startsWith(client)) {
+            effective.putIfAbsent(client + OVERRIDE + key.substring(client.length()), value);
           }
         });
+    Map<String, String> fitted = new LinkedHashMap<>(config);
+    Terminal terminal = context.terminal();
+    try (KafkaSession kafka = KafkaOptions.of(servers, file).open(context, timeout)) {
+      if (source) {
+        ProducerSettings rule = ruleForSource(kafka, effective, chosen, worker);
+        Map<String, String> overrides = writable(terminal, rule.overrides(), chosen, worker);
+        note(terminal, "source", overrides, rule.assumptions());
+        if (!overrides.containsKey(ProducerSettings.BATCH_SIZE)) {
+          rule.aboveLimit().ifPresent(fault -> terminal.note("warning: " + fault.line()));
+        }
+        fitted.putAll(overrides);
+      } else {
+        // Scripts rely on getting a sink's file although Kafka is down.
+        ConsumerSettings rule = ProducerTip.ruleForSink(ConnectorState.ofFile(effective), kafka);
+        Map<String, String> overrides = writable(terminal, rule.overrides(), chosen, worker);
+        note(terminal, "sink", overrides, rule.assumptions());
+        fitted.putAll(overrides);
+      }
+    }
+    return fitted;
+  }
+
+  private static ProducerSettings ruleForSource(
+      KafkaSession kafka,
+      Map<String, String> effective,
+      Set<String> chosen,
+      Map<String, String> worker)
+      throws InterruptedException {
     // Compression could push a batch of the user's size over a topic's limit.
     if (chosen.contains(ProducerSettings.BATCH_SIZE)
         || chosen.contains(ProducerSettings.COMPRESSION)
         || !allows(worker, ProducerSettings.COMPRESSION)) {
       effective.putIfAbsent(ProducerSettings.COMPRESSION, "none");
     }
-    ProducerSettings rule;
-    try (KafkaSession kafka = KafkaOptions.of(servers, file).open(context, timeout)) {
-      try {
-        rule = ProducerSettings.read(new ConnectorSettings(effective), kafka.admin());
-      } catch (BrokerException e) {
-        throw new CommandFailure(kafka.explain(e));
-      }
+    if (chosen.contains(Keys.MAX_RECORD_BYTES)) {
+      effective.putIfAbsent(Keys.MAX_RECORD_BYTES, Integer.toString(Keys.DEFAULT_MAX_RECORD_BYTES));
     }
-    Map<String, String> overrides = rule.overrides();
+    try {
+      return ProducerSettings.read(new ConnectorSettings(effective), kafka.admin());
+    } catch (BrokerException e) {
+      throw new CommandFailure(kafka.explain(e));
+    }
+  }
+
+  /** Leaves out what the user has chosen, and with a note what the worker forbids. */
+  private static Map<String, String> writable(
+      Terminal terminal,
+      Map<String, String> advised,
+      Set<String> chosen,
+      Map<String, String> worker) {
+    Map<String, String> overrides = new LinkedHashMap<>(advised);
     overrides.keySet().removeAll(chosen);
-    if (overrides.keySet().removeIf(key -> !allows(worker, key))) {
-      context
-          .terminal()
-          .note(
-              "The worker's "
-                  + POLICY
-                  + " forbids faster producer settings. Allow batch.size, linger.ms and compression.type.");
+    List<String> forbidden =
+        overrides.keySet().stream().filter(key -> !allows(worker, key)).toList();
+    if (!forbidden.isEmpty()) {
+      terminal.note(
+          "The worker's %s forbids faster settings. Allow %s."
+              .formatted(
+                  POLICY,
+                  forbidden.stream()
+                      .map(ProducerOptions::ofClient)
+                      .collect(Collectors.joining(", "))));
     }
-    if (!chosen.contains(Keys.MAX_RECORD_BYTES) && !config.containsKey(Keys.MAX_RECORD_BYTES)) {
-      rule.maxRecordBytes()
-          .ifPresent(bytes -> overrides.put(Keys.MAX_RECORD_BYTES, Integer.toString(bytes)));
-    }
-    Map<String, String> fitted = new LinkedHashMap<>(config);
-    fitted.putAll(overrides);
+    forbidden.forEach(overrides::remove);
+    return overrides;
+  }
+
+  private static void note(
+      Terminal terminal, String direction, Map<String, String> overrides, String assumptions) {
     if (!overrides.isEmpty()) {
       String written =
           overrides.entrySet().stream().map(String::valueOf).collect(Collectors.joining(", "));
-      context.terminal().note("The source gets " + written + ". " + rule.assumptions());
+      terminal.note("The " + direction + " gets " + written + ". " + assumptions);
     }
-    if (!overrides.containsKey(ProducerSettings.BATCH_SIZE)) {
-      rule.aboveLimit().ifPresent(fault -> context.terminal().note("warning: " + fault.line()));
-    }
-    return fitted;
   }
 
-  private static boolean allows(Map<String, String> worker, String override) {
+  /** The name that Kafka's client has for an override. */
+  private static String ofClient(String override) {
+    return override.substring(override.indexOf(OVERRIDE) + OVERRIDE.length());
+  }
+
+  private static boolean allows(Map<String, String> worker, String key) {
+    if (!key.contains(OVERRIDE)) {
+      return true;
+    }
     String policy = worker.getOrDefault(POLICY, "All");
     return policy.contains("Allowlist")
-        ? List.of(worker.getOrDefault(ALLOWLIST, "").split("[,\\s]+", -1))
-            .contains(override.substring(ProducerSettings.PREFIX.length()))
+        ? List.of(worker.getOrDefault(ALLOWLIST, "").split("[,\\s]+", -1)).contains(ofClient(key))
         : !policy.matches(".*(None|Principal).*");
   }
 }

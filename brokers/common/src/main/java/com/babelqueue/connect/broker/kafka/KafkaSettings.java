@@ -47,6 +47,12 @@ public final class KafkaSettings {
   /** See {@link CheckKey#TOPICS}. */
   public static final String CHECK_TOPICS = CheckKey.TOPICS.key();
 
+  /**
+   * The size that lets the operating system grow a socket buffer. TCP carries about one buffer in
+   * each round trip, so the fixed sizes that Kafka's clients have by default limit a long link.
+   */
+  public static final String GROWING_BUFFER = "-1";
+
   /** Connect's own; without it a source leaves the making of topics to the brokers. */
   private static final String TOPIC_CREATION = "topic.creation.default.replication.factor";
 
@@ -211,12 +217,14 @@ public final class KafkaSettings {
         .endsWith("SSL");
   }
 
-  /** What an admin client is made of. */
+  /** What an admin client is made of, and what producers and consumers start from. */
   Map<String, Object> adminProperties(String clientId) {
     Map<String, Object> properties = passed();
     properties.put(
         CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, config.getString(BOOTSTRAP_SERVERS));
     properties.put(CommonClientConfigs.CLIENT_ID_CONFIG, clientId);
+    properties.putIfAbsent(CommonClientConfigs.SEND_BUFFER_CONFIG, GROWING_BUFFER);
+    properties.putIfAbsent(CommonClientConfigs.RECEIVE_BUFFER_CONFIG, GROWING_BUFFER);
     return properties;
   }
 

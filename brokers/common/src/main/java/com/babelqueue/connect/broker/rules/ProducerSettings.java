@@ -2,23 +2,24 @@ package com.babelqueue.connect.broker.rules;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
+import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * The largest safe settings of Connect's producer for a source. That producer sends one batch for
- * each partition and round trip, so the batch decides the rate with a distant Kafka. The command
- * line, validation and the log share this rule. Immutable.
+ * each partition and round trip, and TCP one socket buffer, so these two decide the rate with a
+ * distant Kafka. The command line, validation and the log share this rule. Immutable.
  *
  * <p>A batch must fit every topic, or a producer before Kafka 4.2 resends it for ever (KAFKA-8350).
  * And each partition that is being written takes two whole batches from the producer's buffer,
- * however little they hold: one in flight, and one that fills.
+ * however little they hold: one in flight, and one that fills. The producer keeps that heap while
+ * it is idle.
  */
 @NullMarked
 public final class ProducerSettings {
@@ -26,6 +27,7 @@ public final class ProducerSettings {
   public static final String BATCH_SIZE = PREFIX + "batch.size";
   public static final String COMPRESSION = PREFIX + "compression.type";
   private static final String LINGER = PREFIX + "linger.ms";
+  private static final String SEND_BUFFER = PREFIX + "send.buffer.bytes";
 
   /** It fits a topic that is limited to 128 KB, and 512 of them fit the producer's buffer. */
   public static final int EXAMPLE_BATCH = 65_536;
@@ -36,12 +38,24 @@ public final class ProducerSettings {
   private static final int DEFAULT_BUFFER = 32 << 20;
   private static final int DEFAULT_REQUEST = 1 << 20;
 
+  /** What the batches of all partitions take together, unless the examples' batch takes more. */
+  private static final int ALL_BATCHES = 4 << 20;
+
+  /** The least that {@code max.record.bytes} accepts. */
+  private static final int SMALLEST_RECORD_LIMIT = 1024;
+
+  /** Covers the framing that a codec adds to a small record. */
+  private static final int CODEC_FRAMING = 128;
+
   /** The fastest in the benchmarks, and it needs no native library, unlike zstd and Snappy. */
   private static final String CODEC = "lz4";
 
   private static final String NONE = "none";
 
   private static final int MUCH_FASTER = 3;
+
+  private static final String RESENT_ALONE =
+      "with errors.tolerance=all each record of a batch that Kafka refuses is resent alone, so a large batch holds up its queue for long";
 
   private final ConnectorSettings settings;
   private final List<TopicLimits> topics;
@@ -127,38 +141,95 @@ public final class ProducerSettings {
     return "";
   }
 
-  /** The settings to write. A compression or linger that the source has chosen stays. */
+  /**
+   * The settings to write. A compression, linger, socket buffer or record limit that the source has
+   * chosen stays.
+   */
   public Map<String, String> overrides() {
     Map<String, String> overrides = new LinkedHashMap<>();
     overrides.put(BATCH_SIZE, Long.toString(batch()));
     if (!settings.has(LINGER)) {
       overrides.put(LINGER, "0");
     }
-    if (doubt.isEmpty() && !settings.has(COMPRESSION)) {
-      if (!topics.stream().allMatch(one -> one.keeps(CODEC))) {
-        // The worker's own setting may be to compress.
-        overrides.put(COMPRESSION, NONE);
-      } else if (partitions == 1) {
-        // Several partitions get small batches with a nearby Kafka, which compression slows.
-        overrides.put(COMPRESSION, CODEC);
-      }
+    if (addsCodec()) {
+      overrides.put(COMPRESSION, CODEC);
+    } else if (choosesCodec() && !topicsKeepCodec()) {
+      // The worker's own setting may be to compress.
+      overrides.put(COMPRESSION, NONE);
+    }
+    overrides.putAll(socketBuffer());
+    boolean compressed =
+        addsCodec()
+            || !ownCodec().equals(NONE)
+            || topics.stream().anyMatch(TopicLimits::compresses);
+    long largest = recordLimit(compressed);
+    if (!settings.has(Keys.MAX_RECORD_BYTES) && largest < ownRecordLimit()) {
+      overrides.put(Keys.MAX_RECORD_BYTES, Long.toString(largest));
     }
     return overrides;
   }
 
-  /** A lower {@code max.record.bytes}, if a message within its default would fail the task. */
-  public OptionalInt maxRecordBytes() {
-    return doubt.isEmpty() && largestRecord < DEFAULT_REQUEST
-        ? OptionalInt.of(largestRecord)
-        : OptionalInt.empty();
+  /** The one of the {@link #overrides} that suits all topics; empty if the source has its own. */
+  public Map<String, String> socketBuffer() {
+    return settings.has(SEND_BUFFER) ? Map.of() : Map.of(SEND_BUFFER, KafkaSettings.GROWING_BUFFER);
+  }
+
+  private boolean choosesCodec() {
+    return doubt.isEmpty() && !settings.has(COMPRESSION);
+  }
+
+  private boolean topicsKeepCodec() {
+    return topics.stream().allMatch(one -> one.keeps(CODEC));
+  }
+
+  private boolean addsCodec() {
+    return choosesCodec()
+        && topicsKeepCodec()
+        // Several partitions get small batches with a nearby Kafka, which compression slows.
+        && partitions == 1
+        // Compression puts more records into a batch, as a larger batch does.
+        && !settings.toleratesErrors()
+        && (!settings.has(Keys.MAX_RECORD_BYTES) || ownRecordLimit() <= recordLimit(true));
+  }
+
+  /** The largest record that does not fail the task. Compression makes random bytes larger. */
+  private long recordLimit(boolean compressed) {
+    // A topic that takes the source's largest record must still take it when it is compressed.
+    long limit =
+        topics.stream()
+            .mapToLong(TopicLimits::maxBytes)
+            .filter(bytes -> bytes >= ownRecordLimit())
+            .reduce(doubt.isEmpty() ? largestRecord : DEFAULT_REQUEST, Math::min);
+    long room = compressed ? Math.max(CODEC_FRAMING, limit / 1_000) : 0;
+    return Math.max(SMALLEST_RECORD_LIMIT, limit - room);
+  }
+
+  /** A config provider may hide any size. */
+  private long ownRecordLimit() {
+    return settings
+        .number(Keys.MAX_RECORD_BYTES, Keys.DEFAULT_MAX_RECORD_BYTES)
+        .orElse(Long.MAX_VALUE);
   }
 
   private long batch() {
-    long ofPartition = buffer() / Math.max(1, partitions);
-    // The examples' batch stays while each partition gets one, since less would slow a busy key.
-    long least = ofPartition >= EXAMPLE_BATCH ? EXAMPLE_BATCH : DEFAULT_BATCH;
-    long wanted = doubt.isEmpty() ? Math.max(least, ofPartition / 200 * 100) : EXAMPLE_BATCH;
+    long written = Math.max(1, partitions);
+    long wanted;
+    if (!doubt.isEmpty()) {
+      wanted = EXAMPLE_BATCH;
+    } else if (buffer() / written < EXAMPLE_BATCH) {
+      // The examples' batch would exhaust the buffer, which is slower than no override at all.
+      wanted = Math.max(DEFAULT_BATCH, half(buffer() / written));
+    } else if (settings.toleratesErrors()) {
+      wanted = EXAMPLE_BATCH;
+    } else {
+      wanted = Math.max(EXAMPLE_BATCH, half(Math.min(buffer(), ALL_BATCHES) / written));
+    }
     return Math.min(belowLimit(limit()), wanted);
+  }
+
+  /** Rounded down to hundreds. */
+  private static long half(long bytes) {
+    return bytes / 200 * 100;
   }
 
   private long limit() {
@@ -174,29 +245,33 @@ public final class ProducerSettings {
     return limit * 9 / 1_000 * 100;
   }
 
-  /** Why the {@link #overrides} do not go beyond the examples', if so. Follows "since". */
-  public Optional<String> doubt() {
-    return doubt.isEmpty() ? Optional.empty() : Optional.of(doubt);
+  /** Why the {@link #overrides} have no much larger batch than the source's own, in sentences. */
+  public String whyNoLargerBatch() {
+    if (settings.toleratesErrors()) {
+      return "A larger batch is not advised, since  " + RESENT_ALONE + ". Add partitions or tasks.";
+    }
+    return doubt.isEmpty()
+        ? "Its topics allow no much larger batch. Add partitions or tasks."
+        : "Whether a larger batch is safe is unknown, since " + doubt + ".";
   }
 
   /** What the {@link #overrides} assume, in sentences. */
   public String assumptions() {
-    if (!doubt.isEmpty()) {
-      return "These are at most the examples' values, since " + doubt + ".";
+    if (settings.toleratesErrors() || !doubt.isEmpty()) {
+      return "The batch is at most the examples', since "
+          + (settings.toleratesErrors() ? RESENT_ALONE : doubt)
+          + ".";
     }
     return "These assume that every topic of the source takes batches of "
-        + limit()
-        + " bytes"
+        + Amounts.bytes(limit())
         + (topics.stream().allMatch(TopicLimits::exists) ? "" : " (also those not yet created)")
         + (spread
-            ? ", that records spread over " + partitions + " partitions"
+            ? ", that records go to " + Amounts.partitions(partitions)
             : ", that records have no key")
-        + (CODEC.equals(overrides().get(COMPRESSION))
-            ? ", that all consumers can read " + CODEC
-            : "")
+        + (addsCodec() ? ", that all consumers can read " + CODEC : "")
         + ", and that the producer's buffer.memory is "
-        + buffer()
-        + " bytes. Run check again when any of that changes.";
+        + Amounts.bytes(buffer())
+        + ". Run check again when any of that changes.";
   }
 
   /**
@@ -206,7 +281,7 @@ public final class ProducerSettings {
     // A config provider may hide the size.
     long own = number(BATCH_SIZE, settings.has(BATCH_SIZE) ? batch() : DEFAULT_BATCH);
     // Compression at least halves usual text.
-    long carried = batch() * (CODEC.equals(overrides().get(COMPRESSION)) ? 2 : 1);
+    long carried = batch() * (addsCodec() ? 2 : 1);
     return carried >= own * MUCH_FASTER
         || (doubt.isEmpty() && own > batch() && own * partitions > buffer());
   }

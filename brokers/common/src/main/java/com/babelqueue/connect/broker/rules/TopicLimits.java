@@ -59,7 +59,8 @@ public record TopicLimits(
     return limits;
   }
 
-  private static int partitions(KafkaAdmin.Response<TopicDescription> description)
+  /** Unknown if the topic is missing, or hidden from this user. */
+  static int partitions(KafkaAdmin.Response<TopicDescription> description)
       throws BrokerException, InterruptedException {
     try {
       return description.get().partitions().size();
@@ -84,5 +85,10 @@ public record TopicLimits(
    */
   boolean keeps(String compression) {
     return (codec.equals("producer") || codec.equals(compression)) && segmentBytes >= maxBytes;
+  }
+
+  /** Whether Kafka itself compresses what it gets, before it applies the limit. */
+  boolean compresses() {
+    return !codec.matches("|producer|uncompressed");
   }
 }

@@ -29,6 +29,16 @@ class KafkaSettingsTest {
   }
 
   @Test
+  void socketBuffersGrowUnlessTheUserSetsThem() {
+    assertThat(settings(Map.of()).adminProperties("a"))
+        .containsEntry("send.buffer.bytes", "-1")
+        .containsEntry("receive.buffer.bytes", "-1");
+    assertThat(settings(Map.of("kafka.client.send.buffer.bytes", "4096")).producerProperties("a"))
+        .containsEntry("send.buffer.bytes", "4096")
+        .containsEntry("receive.buffer.bytes", "-1");
+  }
+
+  @Test
   void everyWriteIsAcknowledgedByAllReplicasAndBounded() {
     assertThat(settings(Map.of()).producerProperties("a"))
         .containsEntry("acks", "all")

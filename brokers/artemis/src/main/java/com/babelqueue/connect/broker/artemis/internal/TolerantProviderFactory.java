@@ -1,12 +1,16 @@
 package com.babelqueue.connect.broker.artemis.internal;
 
+import java.lang.reflect.Field;
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.apache.qpid.jms.provider.ProviderFutureFactory;
 import org.apache.qpid.jms.provider.amqp.AmqpProvider;
 import org.apache.qpid.jms.provider.amqp.AmqpProviderFactory;
+import org.apache.qpid.jms.transports.Transport;
 import org.apache.qpid.jms.transports.TransportFactory;
+import org.apache.qpid.jms.transports.TransportOptions;
 import org.apache.qpid.jms.util.PropertyUtil;
 
 /**
@@ -34,16 +38,30 @@ public final class TolerantProviderFactory extends AmqpProviderFactory {
     Map<String, String> waiting = PropertyUtil.filterProperties(options, "provider.");
     ProviderFutureFactory chosen =
         futures == null ? ProviderFutureFactory.create(waiting) : futures;
-    AmqpProvider provider =
-        new TolerantProvider(
-            address,
-            TransportFactory.create(
-                getTransportScheme(), PropertyUtil.replaceQuery(address, options)),
-            chosen);
+    Transport transport =
+        TransportFactory.create(getTransportScheme(), PropertyUtil.replaceQuery(address, options));
+    for (String buffer : List.of("sendBufferSize", "receiveBufferSize")) {
+      if (!options.containsKey("transport." + buffer)) {
+        letGrow(transport.getTransportOptions(), buffer);
+      }
+    }
+    AmqpProvider provider = new TolerantProvider(address, transport, chosen);
     if (!PropertyUtil.setProperties(provider, ours).isEmpty()
         || (futures == null && !waiting.isEmpty())) {
       throw new IllegalArgumentException("an option of the address is unknown to the client");
     }
     return provider;
+  }
+
+  /**
+   * The client fixes both socket buffers at 64 KiB, and TCP carries about one buffer in each round
+   * trip. Its transport leaves a buffer of size -1 to the operating system, but its setters refuse
+   * that value. A large fixed size would not help, since Linux caps it.
+   */
+  private static void letGrow(TransportOptions options, String buffer)
+      throws ReflectiveOperationException {
+    Field size = TransportOptions.class.getDeclaredField(buffer);
+    size.setAccessible(true);
+    size.setInt(options, -1);
   }
 }

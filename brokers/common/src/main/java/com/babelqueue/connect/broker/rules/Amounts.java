@@ -1,0 +1,24 @@
+package com.babelqueue.connect.broker.rules;
+
+import java.math.BigDecimal;
+import org.jspecify.annotations.NullMarked;
+
+/** Words the amounts in advice for people. Stateless. */
+@NullMarked
+final class Amounts {
+  private static final int KIB = 1 << 10;
+  private static final int MIB = 1 << 20;
+
+  private Amounts() {}
+
+  /** Rounded down to a tenth of the unit, as in {@code 1 MiB} or {@code 195.3 KiB}. */
+  static String bytes(long bytes) {
+    long tenths = bytes * 10 / (bytes < MIB ? KIB : MIB);
+    return BigDecimal.valueOf(tenths, 1).stripTrailingZeros().toPlainString()
+        + (bytes < MIB ? " KiB" : " MiB");
+  }
+
+  static String partitions(long count) {
+    return count + (count == 1 ? " partition" : " partitions");
+  }
+}

@@ -1,0 +1,124 @@
+package com.babelqueue.connect.broker.rules;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin;
+import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The settings of Connect's consumer that keep a sink fast with a distant Kafka. That consumer
+ * receives one socket buffer, and at most one fetch, in each round trip. Immutable.
+ *
+ * <p>It keeps up to two fetches of every partition, so a task's partitions share the larger fetch.
+ */
+@NullMarked
+public final class ConsumerSettings {
+  public static final String PREFIX = "consumer.override.";
+  private static final String RECEIVE_BUFFER = PREFIX + "receive.buffer.bytes";
+  private static final String FETCH = PREFIX + "max.partition.fetch.bytes";
+
+  /** Kafka's default for each partition. */
+  private static final int DEFAULT_FETCH = 1 << 20;
+
+  /** Half of the heap that the tuning guide plans for a task's fetched records. */
+  private static final int FETCH_OF_TASK = 8 << 20;
+
+  private final ConnectorSettings settings;
+
+  /** How many partitions the busiest task reads. */
+  private final long partitions;
+
+  /** Why the fetch stays as it is; empty if it need not. */
+  private final String obstacle;
+
+  private ConsumerSettings(ConnectorSettings settings, long partitions, String obstacle) {
+    this.settings = settings;
+    this.partitions = partitions;
+    this.obstacle = obstacle;
+  }
+
+  /** Looks up the topics of a sink. */
+  public static ConsumerSettings read(ConnectorSettings settings, KafkaAdmin kafka)
+      throws BrokerException, InterruptedException {
+    List<Integer> partitions = new ArrayList<>();
+    List<String> topics = namesAllTopics(settings) ? settings.list(Keys.TOPICS) : List.of();
+    for (var topic : kafka.describe(topics).entrySet()) {
+      int count = TopicLimits.partitions(topic.getValue());
+      if (count == TopicLimits.UNKNOWN) {
+        return unknown(
+            settings,
+            "Kafka does not describe topic "
+                + topic.getKey()
+                + "; create it, or grant Describe on it");
+      }
+      partitions.add(count);
+    }
+    return of(settings, partitions);
+  }
+
+  /**
+   * For topics that have been looked up.
+   *
+   * @param topics the number of partitions of each
+   */
+  static ConsumerSettings of(ConnectorSettings settings, List<Integer> topics) {
+    if (!namesAllTopics(settings)) {
+      return unknown(settings, "a pattern or a config provider chooses the topics");
+    }
+    long tasks = Math.max(1, settings.number(Keys.TASKS_MAX, 1).orElse(1));
+    // Kafka's default assignor gives the remainder of every topic to the same tasks.
+    long partitions = topics.stream().mapToLong(count -> (count + tasks - 1) / tasks).sum();
+    return new ConsumerSettings(
+        settings,
+        partitions,
+        FETCH_OF_TASK / partitions > DEFAULT_FETCH
+            ? ""
+            : "a task reads "
+                + Amounts.partitions(partitions)
+                + ", and a larger fetch for each would take too much heap");
+  }
+
+  /**
+   * For topics that cannot be looked up.
+   *
+   * @param reason follows "since"
+   */
+  public static ConsumerSettings unknown(ConnectorSettings settings, String reason) {
+    return new ConsumerSettings(settings, 0, reason);
+  }
+
+  private static boolean namesAllTopics(ConnectorSettings settings) {
+    return !settings.list(Keys.TOPICS).isEmpty() && !settings.isUnknown(Keys.TOPICS);
+  }
+
+  /** The settings to write. Those that the sink has chosen stay. */
+  public Map<String, String> overrides() {
+    Map<String, String> overrides = new LinkedHashMap<>();
+    overrides.put(RECEIVE_BUFFER, KafkaSettings.GROWING_BUFFER);
+    if (obstacle.isEmpty()) {
+      overrides.put(FETCH, Long.toString(FETCH_OF_TASK / partitions));
+    }
+    overrides.keySet().removeIf(settings::has);
+    return overrides;
+  }
+
+  /** What the {@link #overrides} assume, in sentences. */
+  public String assumptions() {
+    List<String> sentences = new ArrayList<>();
+    if (!settings.has(FETCH)) {
+      sentences.add(
+          obstacle.isEmpty()
+              ? "The fetch assumes that a task reads %s, and takes up to %s of its heap. Lower it when you add partitions or topics, or reduce tasks.max."
+                  .formatted(Amounts.partitions(partitions), Amounts.bytes(2L * FETCH_OF_TASK))
+              : "The fetch keeps its size, since " + obstacle + ".");
+    }
+    if (!settings.has(RECEIVE_BUFFER)) {
+      sentences.add("A worker with consumer.receive.buffer.bytes=-1 needs no override of it.");
+    }
+    return String.join(" ", sentences);
+  }
+}
