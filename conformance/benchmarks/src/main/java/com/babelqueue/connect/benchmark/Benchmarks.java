@@ -1,6 +1,7 @@
 package com.babelqueue.connect.benchmark;
 
 import com.babelqueue.connect.benchmark.bridge.BridgeBenchmark;
+import com.babelqueue.connect.benchmark.bridge.PacketDelay;
 import com.babelqueue.connect.benchmark.transforms.TransformBenchmarks;
 import java.io.BufferedReader;
 import java.io.File;
@@ -91,7 +92,7 @@ public final class Benchmarks {
   public static void measure(String broker, Path folder, List<String> options)
       throws IOException, InterruptedException {
     Path root = Path.of(System.getProperty(ROOT, ""));
-    List<String> command = new ArrayList<>();
+    List<String> command = new ArrayList<>(PacketDelay.launcher(root, broker, options));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx8g", "-Xms1g", "-Xmn512m", "-D" + ROOT + "=" + root));
     command.addAll(SOON_WARM);

@@ -72,24 +72,27 @@ public enum Question {
       "A source and a distant Kafka",
       """
       Messages a second into one partition of a default topic, by the round trip to Kafka: with the example's settings, and with
-      [those that `init` writes](../../../docs/tuning.md#a-distant-kafka). A proxy adds the delay, and the nearby runs pass it too.
-      The workers are younger than for the first table, so their rates vary more, and a distant run can beat a nearby one. A new task needs
-      [some seconds](../README.md#parts) to reach these rates at 20 ms.
+      [those that `init` writes](../../../docs/tuning.md#a-distant-kafka), in some rows with one of them changed.
+      [The packets are delayed](../README.md#distance), as on a real link. The socket buffers of Kafka's broker have their default size, or are `-1`.
+      The worker has run for only a minute or two. With `-1`, a new task needs [some seconds](../README.md#parts) to reach these rates.
       """,
-      column("Body, distance", "condition"),
-      column("Example", "referenceValue"),
-      column("`init`", "value"),
-      column("Against the example", "ratio"),
-      column("Against `init` nearby", Question.NEARBY_RATIO),
-      column("Spread, %", Question.SPREAD)),
+      Question.exampleAndInit()),
   KAFKA_DISTANCE(
-      "A sink with Kafka 20 ms away",
+      "A sink and a distant Kafka",
       """
-      Against Kafka on the same machine, with one partition and the same proxy on both sides. A sink needs
-      [a larger fetch](../../../docs/tuning.md#a-larger-fetch-for-sinks). Where the broker is the limit, the ratio is 1 within the spread.
+      The same for a sink that reads one partition, to which `init` gives a growing socket buffer and
+      [a fetch of 8 MiB](../../../docs/tuning.md#a-larger-fetch-for-sinks).
       """,
-      column("Settings", "condition"),
-      column("Rate", "ratio"),
+      Question.exampleAndInit()),
+  BROKER_DISTANCE(
+      "A distant broker",
+      """
+      Messages a second with Kafka nearby, and the packets to the broker delayed. The worker has run for only a minute or two.
+      """,
+      column("Body, distance, settings", "condition"),
+      column("Nearby", "referenceValue"),
+      column("Distant", "value"),
+      column("Against nearby", "ratio"),
       column("Spread, %", Question.SPREAD)),
   BACKLOG(
       "Ten times the backlog",
@@ -130,7 +133,7 @@ public enum Question {
   public static final String CPU = "CPU, µs a message";
   public static final String CPU_RATIO = "CPU ratio";
   public static final String HEAP = "live heap, MiB";
-  public static final String NEARBY_RATIO = "nearby ratio";
+
   public static final String HEAP_RATIO = "live heap ratio";
   public static final String MEGABYTES = "MB/s";
   public static final String MOVED = "messages/s of each";
@@ -170,6 +173,16 @@ public enum Question {
   private static Column[] rateAndCpu() {
     return new Column[] {
       column("Rate", "ratio"), column("CPU a message", CPU_RATIO), column("Spread, %", SPREAD)
+    };
+  }
+
+  private static Column[] exampleAndInit() {
+    return new Column[] {
+      column("Body, distance, Kafka's buffers", "condition"),
+      column("Example", "referenceValue"),
+      column("`init`", "value"),
+      column("Against the example", "ratio"),
+      column("Spread, %", SPREAD)
     };
   }
 

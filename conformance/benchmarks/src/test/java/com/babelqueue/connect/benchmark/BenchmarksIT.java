@@ -2,10 +2,12 @@ package com.babelqueue.connect.benchmark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.babelqueue.connect.contract.SystemTest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +46,7 @@ class BenchmarksIT {
         List.of(
             "parts=source,sink,latency,once-latency",
             "rates=500",
-            "distances=2",
+            "distances=0",
             "rounds=1",
             "warmup=0",
             "messages=500",
@@ -53,7 +55,7 @@ class BenchmarksIT {
     JsonNode all = new ObjectMapper().readTree(folder.resolve("benchmarks.json").toFile());
     assertThat(all.path("sinks").path("redis-256m").path("command").asText())
         .endsWith(
-            "-Dbenchmarks='redis parts=source,sink,latency,once-latency rates=500 distances=2 rounds=1 warmup=0 messages=500 heap=256m'");
+            "-Dbenchmarks='redis parts=source,sink,latency,once-latency rates=500 distances=0 rounds=1 warmup=0 messages=500 heap=256m'");
     assertThat(all.path("latency").findParents("subject"))
         .allSatisfy(
             row -> {
@@ -76,6 +78,37 @@ class BenchmarksIT {
             });
   }
 
+  /** A window limits the rate from above, however fast or busy the machine is. */
+  @Test
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  void aLongLinkCarriesOneSocketBufferInEachRoundTrip() throws Exception {
+    assumeTrue(
+        Files.isWritable(Path.of("/dev/net/tun")) && "root".equals(System.getProperty("user.name")),
+        "needs root on Linux");
+    Benchmarks.measure(
+        "redis",
+        folder,
+        List.of(
+            "parts=kafka,distance",
+            "directions=sink",
+            "kafka=20",
+            "distances=0,20",
+            "bytes=20000",
+            "rounds=1",
+            "warmup=0",
+            "messages=500"));
+
+    JsonNode all = new ObjectMapper().readTree(folder.resolve("benchmarks.json").toFile());
+    // Linux doubles the consumer's 64 KiB, which 50 round trips a second fill with 330 messages.
+    // The first fetch is not timed. Through a proxy the rate would be over a thousand.
+    assertThat(all.path("kafka-distance").findParents("subject"))
+        .allSatisfy(row -> assertThat(row.path("referenceValue").asDouble()).isBetween(1.0, 400.0))
+        .extracting(row -> row.path("condition").asText())
+        .containsExactly("20 KB, 20 ms, default", "20 KB, 20 ms, -1");
+    assertThat(all.path("broker-distance").findValuesAsText("condition"))
+        .containsExactly("20 KB, 20 ms, the example");
+  }
+
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void measuresTheExamplesOnAStockWorker() throws Exception {
@@ -86,7 +119,7 @@ class BenchmarksIT {
             "parts=plan,kafka,tls,backlog,first-minute",
             "minute=1",
             "directions=source",
-            "kafka=0,20",
+            "kafka=0",
             "bytes=330",
             "rounds=2",
             "warmup=0",
@@ -99,7 +132,7 @@ class BenchmarksIT {
     assertThat(results)
         .extracting(result -> result.path("reference").asText())
         .containsExactlyInAnyOrder(
-            "itself", "the example", "the example", "no TLS", "200 messages", "steady state");
+            "itself", "the example", "no TLS", "200 messages", "steady state");
     assertThat(results)
         .allSatisfy(
             result -> {
@@ -109,7 +142,7 @@ class BenchmarksIT {
             });
     assertThat(results)
         .filteredOn(result -> !result.path("reference").asText().equals("itself"))
-        .hasSize(5)
+        .hasSize(4)
         .allSatisfy(
             result -> assertThat(result.path("more").has("spread of the other, %")).isTrue());
   }

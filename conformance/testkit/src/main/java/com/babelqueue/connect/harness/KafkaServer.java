@@ -2,6 +2,7 @@ package com.babelqueue.connect.harness;
 
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -106,6 +107,23 @@ public final class KafkaServer implements AutoCloseable {
   }
 
   /**
+   * Starts a node with a listener for TLS, and one for each of these addresses.
+   *
+   * @param addresses where each tells its clients to connect; it listens on that port of 127.0.0.1
+   */
+  public static KafkaServer startAdvertising(
+      List<InetSocketAddress> addresses, TlsMaterial tls, int tlsPort) {
+    return start(
+        broker -> {
+          addresses.forEach(
+              far -> addListener(broker, "FAR" + far.getPort(), "PLAINTEXT", far.getPort(), far));
+          addListener(broker, "ENCRYPTED", "SSL", tlsPort, tlsPort);
+          addKey(broker, tls);
+        },
+        null);
+  }
+
+  /**
    * Starts a node with a second listener for SASL_SSL and SCRAM-SHA-512, where users other than
    * {@code admin} may do only what ACLs allow. It creates no topic automatically.
    *
@@ -137,11 +155,16 @@ public final class KafkaServer implements AutoCloseable {
 
   static void addListener(
       Properties broker, String name, String protocol, int port, int advertisedPort) {
+    addListener(broker, name, protocol, port, new InetSocketAddress("127.0.0.1", advertisedPort));
+  }
+
+  private static void addListener(
+      Properties broker, String name, String protocol, int port, InetSocketAddress advertised) {
     Map.of(
             "listeners",
             "://127.0.0.1:" + port,
             "advertised.listeners",
-            "://127.0.0.1:" + advertisedPort,
+            "://" + advertised.getHostString() + ":" + advertised.getPort(),
             "listener.security.protocol.map",
             ":" + protocol)
         .forEach((key, entry) -> broker.put(key, broker.get(key) + "," + name + entry));
@@ -329,6 +352,12 @@ public final class KafkaServer implements AutoCloseable {
   public void restart() {
     stop();
     startServer();
+  }
+
+  /** Restarts the node with these broker settings changed. */
+  public void restartWith(Map<String, String> overrides) {
+    properties.putAll(overrides);
+    restart();
   }
 
   /** Restarts the node, which then tells its clients to connect to another port. */

@@ -18,6 +18,7 @@ final class BenchmarkOptions {
     DEFAULTS.put("parts", "source,sink,queues,tasks,once");
     DEFAULTS.put("distances", "0,2,20");
     DEFAULTS.put("kafka", "0,5,20");
+    DEFAULTS.put("buffers", DistantKafka.DEFAULT_BUFFERS + ",-1");
     DEFAULTS.put("queues", "100,1000");
     DEFAULTS.put("busy", "500");
     DEFAULTS.put("rounds", "3");
@@ -39,6 +40,7 @@ final class BenchmarkOptions {
     DEFAULTS.put("other", "");
     DEFAULTS.put("directions", "source,sink");
     DEFAULTS.put("producers", "");
+    DEFAULTS.put("variants", "");
     DEFAULTS.put("converter", "");
     DEFAULTS.put("registry", "");
   }
@@ -84,17 +86,20 @@ final class BenchmarkOptions {
         new BenchmarkOptions(
             switch (broker) {
               // Its SDK takes longest to compile, and each run begins with many TLS handshakes.
-              case "sqs" -> List.of("parts=sizes,producer,plan,sizing", "warmup=50", "seconds=5");
-              case "servicebus" -> List.of("parts=sizes,producer,plan,sizing", "warmup=35");
-              case "rabbitmq" -> List.of("parts=sizes,producer,plan,sizing", "warmup=20");
-              // What depends on Kafka alone is measured on the broker that costs least.
-              case "redis" -> List.of("parts=sizes,kafka,plan,once-rates", "warmup=12");
+              case "sqs" -> List.of("parts=sizes,plan,sizing", "warmup=50", "seconds=5");
+              case "servicebus" -> List.of("parts=sizes,plan,sizing", "warmup=35");
+              // What depends on Kafka alone is measured on one broker.
+              case "rabbitmq" -> List.of("parts=sizes,kafka,plan,sizing", "warmup=20");
+              case "redis" -> List.of("parts=sizes,plan,once-rates", "warmup=12");
+              case "artemis" -> List.of("parts=sizes,distance,plan", "warmup=20");
               default -> List.of("parts=sizes,plan", "warmup=20");
             });
     String parts = page.text("parts");
     page.given.putIfAbsent("seconds", "2");
     page.given.put("rounds", "2");
     page.given.put("minute", "40");
+    page.given.put("kafka", "0,20");
+    page.given.put("distances", "0,20");
     page.given.putAll(given);
     page.given.put("parts", parts);
     return page;
@@ -133,14 +138,37 @@ final class BenchmarkOptions {
     return numbers("bytes");
   }
 
-  /** The same for {@link ProducerBenchmark}, which has other defaults. */
-  List<Integer> producerBytes() {
+  /** The same for the parts that compare distances, which have other defaults. */
+  List<Integer> distantBytes() {
     return given.containsKey("bytes") ? bytes() : List.of(330, 20_000);
   }
 
   /** Round trips to Kafka, in milliseconds; the shortest first. */
   List<Integer> kafkaDistances() {
     return numbers("kafka").stream().sorted().toList();
+  }
+
+  /** The sizes of the socket buffers of Kafka's broker to compare. */
+  List<String> buffers() {
+    return List.of(text("buffers").split(",", -1));
+  }
+
+  /** The round trips to Kafka for which the parts need a long link. */
+  List<Integer> kafkaDelays() {
+    return delaysOf(kafkaDistances(), "kafka", "producer");
+  }
+
+  /** The same for Kafka and the broker together. */
+  List<Integer> delays() {
+    List<Integer> ofBroker =
+        delaysOf(distances(), "source", "sink", "queues", "other", "other-sizes", "distance");
+    return Stream.concat(kafkaDelays().stream(), ofBroker.stream()).distinct().sorted().toList();
+  }
+
+  private List<Integer> delaysOf(List<Integer> distances, String... parts) {
+    return Stream.of(parts).anyMatch(parts()::contains)
+        ? distances.stream().filter(millis -> millis > 0).toList()
+        : List.of();
   }
 
   /** How many connectors share a worker; the fewest first. */
@@ -214,12 +242,21 @@ final class BenchmarkOptions {
   }
 
   /**
-   * Producer settings that {@link FanOutBenchmark} and {@link ProducerBenchmark} try beside the
+   * Producer settings that {@link FanOutBenchmark} and {@link DistantKafkaBenchmark} try beside the
    * example's: commas between the attempts, and {@code +} between the {@code key:value} of one.
    */
   List<Map<String, String>> producers() {
-    return Arrays.stream(text("producers").split(",", -1))
-        .map(attempt -> pairs("producers", attempt.split("\\+", -1)))
+    return attempts("producers");
+  }
+
+  /** Connector settings that {@link DistantBrokerBenchmark} also tries, in the same form. */
+  List<Map<String, String>> variants() {
+    return attempts("variants");
+  }
+
+  private List<Map<String, String>> attempts(String option) {
+    return Arrays.stream(text(option).split(",", -1))
+        .map(attempt -> pairs(option, attempt.split("\\+", -1)))
         .filter(settings -> !settings.isEmpty())
         .toList();
   }

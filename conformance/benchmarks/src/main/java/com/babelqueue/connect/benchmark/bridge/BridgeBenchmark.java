@@ -50,7 +50,8 @@ public final class BridgeBenchmark {
   private final PlanBenchmark plan;
   private final ConditionsBenchmark conditions;
   private final LatencyBenchmark latency;
-  private final ProducerBenchmark producer;
+  private final DistantKafkaBenchmark distantKafka;
+  private final DistantBrokerBenchmark distantBroker;
 
   private BridgeBenchmark(
       String broker, Stage stage, BenchmarkOptions options, ResultsFolder folder) {
@@ -65,7 +66,8 @@ public final class BridgeBenchmark {
     this.example = new ExampleBenchmark(name, stage, envelopes, options, this::add);
     this.plan = new PlanBenchmark(name, stage, worker, options, this::add);
     this.conditions = new ConditionsBenchmark(name, stage, worker, options, this::add);
-    this.producer = new ProducerBenchmark(broker, stage, worker, options);
+    this.distantKafka = new DistantKafkaBenchmark(broker, stage, worker, options, this::add);
+    this.distantBroker = new DistantBrokerBenchmark(name, stage, options, this::add);
     this.latency = new LatencyBenchmark(name, stage, options, this::add);
   }
 
@@ -116,6 +118,7 @@ public final class BridgeBenchmark {
 
   private void attempt(String what, Failures.Step step) throws InterruptedException {
     stage.distance(0);
+    stage.distantKafka().useBuffers(DistantKafka.DEFAULT_BUFFERS);
     if (!failures.attempt(what, step)) {
       failures.attempt("removing its connectors", stage.worker()::removeAll);
     }
@@ -129,7 +132,7 @@ public final class BridgeBenchmark {
       case "queues" -> {
         envelopes.warm("source");
         int millis = Collections.max(options.distances());
-        stage.distance(millis);
+        stage.countedDistance(millis);
         Pace pace = pace();
         Move alone = pace.find(stage.connectorSource(0), "queues-alone", 0);
         for (int count : options.queues()) {
@@ -163,13 +166,8 @@ public final class BridgeBenchmark {
       case "plan" -> plan.plan(direction);
       case "sizes" -> plan.sizes(direction);
       case "steady-state" -> conditions.steadyState(direction);
-      case "kafka" -> {
-        if (direction.equals("source")) {
-          producer.run(row -> add(Question.PRODUCER, row));
-        } else {
-          conditions.distantKafka();
-        }
-      }
+      case "kafka" -> distantKafka.run(direction);
+      case "distance" -> distantBroker.run(direction);
       case "tls" -> {
         if (Encryption.reaches(broker)) {
           conditions.tls(direction);

@@ -1,6 +1,5 @@
 package com.babelqueue.connect.benchmark.bridge;
 
-import com.babelqueue.connect.benchmark.Bound;
 import com.babelqueue.connect.benchmark.Question;
 import com.babelqueue.connect.benchmark.Result;
 import com.babelqueue.connect.harness.TempDirectory;
@@ -12,21 +11,16 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Compares an example with itself under other conditions: a new worker, Kafka far away, TLS, many
- * partitions, Avro, a deep backlog. One thread.
+ * Compares an example with itself under other conditions: a new worker, TLS, many partitions, Avro,
+ * a deep backlog. One thread.
  */
 @NullMarked
 final class ConditionsBenchmark {
-  private static final double WANTED_AT_A_DISTANCE = 0.7;
+
   private static final int DEEPER = 10;
   private static final int PARTITIONS = 200;
-
-  /** As the tuning guide has it for one partition. */
-  private static final Map<String, String> LARGER_FETCH =
-      Map.of("consumer.override.max.partition.fetch.bytes", "8388608");
 
   private final String name;
   private final Stage stage;
@@ -73,35 +67,14 @@ final class ConditionsBenchmark {
             .withCpu(subject(direction), "first " + options.minute() + " s", "steady state", null));
   }
 
-  /** Kafka is behind the proxy on every side, so that they differ in its delay alone. */
-  void distantKafka() throws Exception {
-    int far = DistantKafka.MILLIS;
-    compare(
-        Question.KAFKA_DISTANCE,
-        "sink",
-        List.of(
-            new Condition("the example", sinkAt(far, Map.of()), null),
-            new Condition(
-                "a fetch of 8 MiB",
-                sinkAt(far, LARGER_FETCH),
-                Bound.atLeast(WANTED_AT_A_DISTANCE))),
-        "Kafka near",
-        sinkAt(0, Map.of()));
-  }
-
-  private Side sinkAt(int millis, Map<String, String> tuning) {
-    Map<String, String> settings = new HashMap<>(stage.distantKafka().overrides());
-    settings.putAll(tuning);
-    return stage.distantKafka().at(millis, worker.with("sink", Load.ORDERS, settings));
-  }
-
   /** Both sides pass a proxy, so that they differ in the encryption alone. */
   void tls(String direction) throws Exception {
     Side encrypted = worker.with(direction, Load.ORDERS, stage.encrypted());
     compare(
         Question.TLS,
         direction,
-        List.of(new Condition("TLS", encrypted, null)),
+        "TLS",
+        encrypted,
         "no TLS",
         worker.with(direction, Load.ORDERS, stage.proxied()));
   }
@@ -113,7 +86,8 @@ final class ConditionsBenchmark {
     compare(
         Question.PARTITIONS,
         direction,
-        List.of(new Condition(PARTITIONS + " partitions", spread, null)),
+        PARTITIONS + " partitions",
+        spread,
         "one partition",
         worker.usual(direction));
   }
@@ -137,12 +111,7 @@ final class ConditionsBenchmark {
           direction.equals("source")
               ? worker.with(direction, Load.ORDERS, source)
               : stage.sinkAfterSource(source, sink, Load.ORDERS);
-      compare(
-          Question.AVRO,
-          direction,
-          List.of(new Condition("Avro", avro, null)),
-          "bytes",
-          worker.usual(direction));
+      compare(Question.AVRO, direction, "Avro", avro, "bytes", worker.usual(direction));
     }
   }
 
@@ -179,44 +148,25 @@ final class ConditionsBenchmark {
    * Each side moves as many messages as take it the usual time, since their rates differ widely.
    */
   private void compare(
-      Question question, String direction, List<Condition> conditions, String against, Side usual)
+      Question question, String direction, String condition, Side side, String against, Side usual)
       throws Exception {
     int messages = worker.warm(direction);
     String run = question.name() + "-" + direction;
-    List<Pace> paces = new ArrayList<>();
-    List<List<Move>> moves = new ArrayList<>();
-    for (Condition condition : conditions) {
-      Pace pace = new Pace(options.seconds(), options.messages());
-      pace.expect(messages / 8.0 / options.seconds());
-      pace.find(condition.side(), run + "-warm" + paces.size(), options.warmUp() / 2.0);
-      paces.add(pace);
-      moves.add(new ArrayList<>());
-    }
-    List<Move> reference = new ArrayList<>();
-    Pace usualPace = worker.pace(direction);
-    int sides = conditions.size() + 1;
-    for (int i = 0; i < options.rounds() * sides; i++) {
-      int side = Alternation.sideAt(i, sides);
-      if (side == conditions.size()) {
-        reference.add(usualPace.step(usual, run + "-usual" + i));
+    Pace pace = new Pace(options.seconds(), options.messages());
+    pace.expect(messages / 8.0 / options.seconds());
+    pace.find(side, run + "-warm", options.warmUp() / 2.0);
+    Alternation runs = new Alternation(new ArrayList<>(), new ArrayList<>());
+    for (int i = 0; i < options.rounds() * 2; i++) {
+      if (Alternation.sideAt(i, 2) == 0) {
+        runs.subject().add(pace.step(side, run + "-" + i));
       } else {
-        moves
-            .get(side)
-            .add(paces.get(side).step(conditions.get(side).side(), run + side + "-" + i));
+        runs.reference().add(worker.pace(direction).step(usual, run + "-usual" + i));
       }
     }
-    for (int i = 0; i < conditions.size(); i++) {
-      Condition condition = conditions.get(i);
-      results.accept(
-          question,
-          new Alternation(moves.get(i), reference)
-              .withCpu(subject(direction), condition.name(), against, condition.bound()));
-    }
+    results.accept(question, runs.withCpu(subject(direction), condition, against, null));
   }
 
   private String subject(String direction) {
     return name + " " + direction;
   }
-
-  private record Condition(String name, Side side, @Nullable Bound bound) {}
 }

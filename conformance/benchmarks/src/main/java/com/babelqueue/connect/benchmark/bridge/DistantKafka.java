@@ -2,39 +2,55 @@ package com.babelqueue.connect.benchmark.bridge;
 
 import com.babelqueue.connect.harness.FreePorts;
 import com.babelqueue.connect.harness.KafkaServer;
-import com.babelqueue.connect.harness.TcpProxy;
-import java.time.Duration;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * Kafka with a second listener behind a proxy, which it advertises, so that clients stay behind it.
- *
- * @param far the proxy
+ * Kafka with a listener for each distance, which advertises its long link, so that clients stay on
+ * it. One thread.
  */
-record DistantKafka(KafkaServer server, TcpProxy far) implements AutoCloseable {
-  static final int MILLIS = 20;
+@NullMarked
+final class DistantKafka implements AutoCloseable {
+  /** Stands for the socket buffers that brokers have unless they are configured. */
+  static final String DEFAULT_BUFFERS = "default";
 
-  static DistantKafka start(Encryption encryption) {
-    int port = FreePorts.next();
-    TcpProxy far = TcpProxy.to("127.0.0.1", port);
+  private static final String DEFAULT_BYTES = "102400";
 
-    return new DistantKafka(
-        KafkaServer.startWithListeners(
-            port, far.port(), encryption.material(), encryption.kafkaPort()),
-        far);
+  private final Map<Integer, InetSocketAddress> listeners = new HashMap<>();
+  private final KafkaServer server;
+  private String buffers = DEFAULT_BUFFERS;
+
+  /** Starts it. */
+  DistantKafka(Encryption encryption, List<Integer> distances) {
+    distances.forEach(
+        millis -> listeners.put(millis, PacketDelay.address(FreePorts.next(), millis)));
+    server =
+        KafkaServer.startAdvertising(
+            List.copyOf(listeners.values()), encryption.material(), encryption.kafkaPort());
   }
 
-  /** Runs a side that has the {@link #overrides} with this round trip to Kafka. */
-  Side at(int millis, Side side) {
-    return (run, messages) -> {
-      far.delayAnswers(Duration.ofMillis(millis));
-      return side.move(run, messages);
-    };
+  KafkaServer server() {
+    return server;
   }
 
-  /** What puts a connector's producer and consumer behind the proxy. */
-  Map<String, String> overrides() {
-    String address = "127.0.0.1:" + far.port();
+  /** Restarts the broker if its socket buffers have another size. */
+  void useBuffers(String size) {
+    if (!size.equals(buffers)) {
+      buffers = size;
+      String bytes = size.equals(DEFAULT_BUFFERS) ? DEFAULT_BYTES : size;
+      server.restartWith(
+          Map.of("socket.send.buffer.bytes", bytes, "socket.receive.buffer.bytes", bytes));
+    }
+  }
+
+  /** What gives a connector's producer and consumer this round trip to Kafka. */
+  Map<String, String> overrides(int millis) {
+    InetSocketAddress far = listeners.get(millis);
+    String address =
+        far == null ? server.bootstrapServers() : far.getHostString() + ":" + far.getPort();
     return Map.of(
         "producer.override.bootstrap.servers",
         address,
@@ -44,7 +60,6 @@ record DistantKafka(KafkaServer server, TcpProxy far) implements AutoCloseable {
 
   @Override
   public void close() {
-    far.close();
     server.close();
   }
 }

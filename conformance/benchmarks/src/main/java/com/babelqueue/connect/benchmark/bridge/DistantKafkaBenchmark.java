@@ -1,7 +1,5 @@
 package com.babelqueue.connect.benchmark.bridge;
 
-import static java.util.stream.Collectors.joining;
-
 import com.babelqueue.connect.benchmark.Question;
 import com.babelqueue.connect.benchmark.Result;
 import java.io.IOException;
@@ -13,101 +11,116 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Compares the example's producer settings with those of {@code init}, at several distances from
- * Kafka. One thread.
+ * Compares the example with the settings of {@code init}, at several distances from Kafka and with
+ * several socket buffers on its broker. One thread.
  */
 @NullMarked
-final class ProducerBenchmark {
-  private static final String OVERRIDE = "producer.override.";
+record DistantKafkaBenchmark(
+    String broker,
+    Stage stage,
+    WarmWorker worker,
+    BenchmarkOptions options,
+    BiConsumer<Question, Result> results) {
   private static final String EXAMPLE = "the example";
   private static final String INIT = "`init`";
-  private static final int EXAMPLE_BATCH = 65_536;
+  private static final String FETCH = "consumer.override.max.partition.fetch.bytes";
+  private static final String DEFAULT_FETCH = "1048576";
 
   /** Kafka's producer underfills its first 150 batches, while it learns how well they compress. */
   private static final int LEARNING_BYTES = 300_000_000;
 
-  /** Half a batch in each round trip is not slowed by that. */
-  private static final int UNHINDERED_BYTES = 450_000;
+  /** About the bytes that a round trip carries, which size the first run of a set-up. */
+  private static final int OF_EXAMPLE = 64_000;
 
-  private final String broker;
-  private final Stage stage;
-  private final WarmWorker worker;
-  private final BenchmarkOptions options;
+  private static final int OF_FIXED_BUFFER = 200_000;
+  private static final int OF_GROWING_BUFFER = 1_000_000;
 
-  private record Setup(String label, int millis, Map<String, String> producer, List<Move> moves) {}
-
-  ProducerBenchmark(String broker, Stage stage, WarmWorker worker, BenchmarkOptions options) {
-    this.broker = broker;
-    this.stage = stage;
-    this.worker = worker;
-    this.options = options;
-  }
-
-  void run(Consumer<Result> results) throws Exception {
-    Map<String, String> init = ofInit();
-    Map<String, Map<String, String>> producers = new LinkedHashMap<>();
-    producers.put(EXAMPLE, Map.of());
-    producers.put(INIT, init);
-    for (Map<String, String> changes : options.producers()) {
-      Map<String, String> other = new HashMap<>(init);
-      changes.forEach((key, value) -> other.put(OVERRIDE + key, value));
-      producers.put(changes.entrySet().stream().map(String::valueOf).collect(joining(" ")), other);
-    }
-    for (int bytes : options.producerBytes()) {
+  void run(String direction) throws Exception {
+    Map<String, Map<String, String>> settings = settings(direction);
+    for (int bytes : options.distantBytes()) {
       Load load = Load.orders(bytes);
-      List<Setup> setups = new ArrayList<>();
-      producers.forEach(
-          (label, producer) -> {
-            for (int millis : options.kafkaDistances()) {
-              setups.add(new Setup(label, millis, producer, new ArrayList<>()));
-            }
-          });
-      measure(setups, load);
-      report(setups, load, results);
+      String run = "kafka-" + direction + bytes;
+      Side nearby = worker.with(direction, load, settings.getOrDefault(INIT, Map.of()));
+      double rate = pace(load).find(nearby, run + "-warm", options.warmUp()).rate();
+      for (String buffers : options.buffers()) {
+        stage.distantKafka().useBuffers(buffers);
+        List<DistantSetup> setups = new ArrayList<>();
+        for (int millis : options.kafkaDistances()) {
+          // The broker's buffers make no difference nearby.
+          if (millis > 0 || buffers.equals(options.buffers().get(0))) {
+            settings.forEach(
+                (label, own) -> {
+                  int untimed = untimedBytes(direction, label, own, millis, buffers) / bytes;
+                  Pace pace = pace(load);
+                  pace.expect(Math.min(rate, carried(label, buffers) * 1e3 / millis / bytes));
+                  setups.add(
+                      new DistantSetup(
+                          label, millis, side(direction, load, millis, own, untimed), pace));
+                });
+          }
+        }
+        DistantSetup.takeTurns(setups, options.rounds(), run + "-" + buffers);
+        for (int i = 0; i < setups.size(); i += settings.size()) {
+          report(direction, load, buffers, setups.subList(i, i + settings.size()));
+        }
+      }
     }
   }
 
-  /** Every set-up passes the proxy, so that they differ in its delay alone. */
-  private Map<String, String> behindProxy(Map<String, String> producer) {
-    Map<String, String> settings = new HashMap<>(stage.distantKafka().overrides());
-    settings.putAll(producer);
+  /** By label, the example's first. */
+  private Map<String, Map<String, String>> settings(String direction)
+      throws IOException, InterruptedException {
+    Map<String, String> init = ofInit(direction);
+    Map<String, Map<String, String>> settings = new LinkedHashMap<>();
+    settings.put(EXAMPLE, Map.of());
+    settings.put(INIT, init);
+    if (direction.equals("source")) {
+      for (Map<String, String> changes : options.producers()) {
+        Map<String, String> other = new HashMap<>(init);
+        changes.forEach((key, value) -> other.put("producer.override." + key, value));
+        settings.put(DistantSetup.labelOf(changes), other);
+      }
+    }
     return settings;
   }
 
-  private void measure(List<Setup> setups, Load load) throws Exception {
-    String run = "producer-" + load.bytes();
-    Pace pace = new Pace(options.seconds(), options.messages(), load.bytes());
-    Setup warmed = nearest(setups, INIT);
-    double rate = pace.find(side(warmed, load, 0), run + "-warm", options.warmUp()).rate();
-    for (int i = 0; i < options.rounds() * setups.size(); i++) {
-      // Every other round runs backwards, so that a worker that still gains favours no set-up.
-      int place = i % setups.size();
-      Setup setup = setups.get(i / setups.size() % 2 == 0 ? place : setups.size() - 1 - place);
-      int messages = pace.messages();
-      int untimed = 0;
-      if (setup.label().equals(EXAMPLE) && setup.millis() > 0) {
-        int batches = options.seconds() * 1_000 / setup.millis();
-        messages = Math.min(messages, batches * Math.max(1, EXAMPLE_BATCH / load.bytes()));
-      } else if (options.messages() == 0
-          && rate * load.bytes() * setup.millis() / 1_000 > UNHINDERED_BYTES) {
-        untimed = LEARNING_BYTES / load.bytes();
-      }
-      System.out.print(setup.label() + " at " + setup.millis() + " ms, ");
-      setup.moves().add(Alternation.run(side(setup, load, untimed), run + "-" + i, messages));
-    }
+  private Pace pace(Load load) {
+    return new Pace(options.seconds(), options.messages(), load.bytes());
   }
 
-  /** Moves so many more messages before the clock starts. */
-  private Side side(Setup setup, Load load, int untimed) {
+  private static int carried(String label, String buffers) {
+    if (label.equals(EXAMPLE)) {
+      return OF_EXAMPLE;
+    }
+    return buffers.equals(DistantKafka.DEFAULT_BUFFERS) ? OF_FIXED_BUFFER : OF_GROWING_BUFFER;
+  }
+
+  /** What passes before the clock starts. */
+  private int untimedBytes(
+      String direction, String label, Map<String, String> own, int millis, String buffers) {
+    if (options.messages() > 0) {
+      return 0;
+    }
+    if (direction.equals("sink")) {
+      // The first fetch has crossed the link before its first message arrives.
+      return Integer.parseInt(own.getOrDefault(FETCH, DEFAULT_FETCH)) / 10 * 9;
+    }
+    // The size of a batch is the limit only where a round trip can carry a large one.
+    return millis > 0 && carried(label, buffers) == OF_GROWING_BUFFER ? LEARNING_BYTES : 0;
+  }
+
+  private Side side(String direction, Load load, int millis, Map<String, String> own, int untimed) {
+    Map<String, String> settings = new HashMap<>(stage.distantKafka().overrides(millis));
+    settings.putAll(own);
     Side side =
         worker.with(
-            "source",
+            direction,
             load,
-            behindProxy(setup.producer()),
+            settings,
             all ->
                 Crossing.of(
                     all.count(),
@@ -115,39 +128,26 @@ final class ProducerBenchmark {
                       long arrived = all.arrived();
                       return arrived < untimed ? 0 : arrived;
                     }));
-    return stage
-        .distantKafka()
-        .at(setup.millis(), (run, messages) -> side.move(run, untimed + messages));
+    return (run, messages) -> side.move(run, untimed + messages);
   }
 
-  private void report(List<Setup> setups, Load load, Consumer<Result> results) {
-    int distances = options.kafkaDistances().size();
-    for (int i = distances; i < setups.size(); i++) {
-      Setup setup = setups.get(i);
-      Alternation runs = new Alternation(setup.moves(), setups.get(i % distances).moves());
-      Map<String, Double> more = new HashMap<>(runs.cpu());
-      more.put(
-          Question.NEARBY_RATIO,
-          Alternation.median(setup.moves(), Move::rate)
-              / Alternation.median(nearest(setups, setup.label()).moves(), Move::rate));
+  /** The set-ups of one distance, the example's first. */
+  private void report(String direction, Load load, String buffers, List<DistantSetup> setups) {
+    for (DistantSetup setup : setups.subList(1, setups.size())) {
       String condition =
-          load.size() + ", " + (setup.millis() == 0 ? "nearby" : setup.millis() + " ms");
+          String.join(", ", load.size(), setup.distance(), buffers)
+              + (setup.label().equals(INIT) ? "" : ", with " + setup.label());
       results.accept(
-          runs.result(
-              options.run(broker) + " source",
-              setup.label().equals(INIT) ? condition : condition + ", " + setup.label(),
-              EXAMPLE,
-              null,
-              more));
+          direction.equals("source") ? Question.PRODUCER : Question.KAFKA_DISTANCE,
+          new Alternation(setup.moves(), setups.get(0).moves())
+              .withCpu(options.run(broker) + " " + direction, condition, EXAMPLE, null));
     }
   }
 
-  private static Setup nearest(List<Setup> setups, String label) {
-    return setups.stream().filter(one -> one.label().equals(label)).findFirst().orElseThrow();
-  }
-
   /** Runs the built command line, for a topic with the brokers' defaults. */
-  private Map<String, String> ofInit() throws IOException, InterruptedException {
+  private Map<String, String> ofInit(String direction) throws IOException, InterruptedException {
+    String topic = "init-" + System.nanoTime();
+    stage.distantKafka().server().createTopic(topic, 1, Map.of());
     Process init =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -157,8 +157,10 @@ final class ProducerBenchmark {
                         "cli/target/babelqueue-connect.jar")
                     .toString(),
                 "init",
-                "source",
+                direction,
                 broker,
+                "--topic=" + topic,
+                "--queue=any",
                 "--format=properties",
                 "--timeout=1m",
                 "--bootstrap-server=" + stage.distantKafka().server().bootstrapServers())
@@ -172,7 +174,7 @@ final class ProducerBenchmark {
       file.load(init.getInputStream());
       Map<String, String> overrides = new HashMap<>();
       file.forEach((key, value) -> overrides.put(key.toString(), value.toString()));
-      overrides.keySet().removeIf(key -> !key.startsWith(OVERRIDE));
+      overrides.keySet().removeIf(key -> !key.contains(".override."));
       return overrides;
     } finally {
       init.destroyForcibly();

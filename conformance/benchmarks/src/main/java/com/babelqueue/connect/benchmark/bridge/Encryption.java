@@ -6,7 +6,6 @@ import com.babelqueue.connect.harness.TempDirectory;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.harness.TlsListener;
 import com.babelqueue.connect.harness.TlsMaterial;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,10 +29,6 @@ final class Encryption implements AutoCloseable {
   /** Pulsar redirects clients past a proxy. */
   static boolean reaches(String broker) {
     return !broker.equals("pulsar");
-  }
-
-  void distance(Duration roundTrip) {
-    proxy.delayAnswers(roundTrip);
   }
 
   TlsMaterial material() {

@@ -148,7 +148,11 @@ final class ExampleBenchmark {
   }
 
   private Side asInProduction(String direction, BenchedWorker on, Load load) {
-    return stage.connector(direction, on, stage.asInProduction(), load, UnaryOperator.identity());
+    // The settings depend on the distance of each run.
+    return (run, messages) ->
+        stage
+            .connector(direction, on, stage.asInProduction(), load, UnaryOperator.identity())
+            .move(run, messages);
   }
 
   private void firstMinuteCpu(String direction, Side subject, Side reference, Pace pace)

@@ -6,7 +6,6 @@ import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.harness.WorkerSettings;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -72,7 +71,7 @@ final class Stage implements AutoCloseable {
   private void start() {
     proxy = TcpProxy.to(broker.address());
     encryption = new Encryption(broker);
-    distant = DistantKafka.start(encryption);
+    distant = new DistantKafka(encryption, options.kafkaDelays());
     kafka = distant.server();
     topics = new BenchedTopics(kafka);
     List<String> jvm = new ArrayList<>(options.workerOptions());
@@ -99,12 +98,18 @@ final class Stage implements AutoCloseable {
 
   /** Puts the broker so far away that a round trip takes this long; beside it for zero. */
   void distance(int roundTripMillis) {
-    proxy.delayAnswers(Duration.ofMillis(roundTripMillis));
-    encryption.distance(Duration.ofMillis(roundTripMillis));
-    address = roundTripMillis == 0 ? broker.address() : proxy.address();
+    address =
+        roundTripMillis == 0
+            ? broker.address()
+            : PacketDelay.address(broker.address().getPort(), roundTripMillis);
   }
 
-  /** The requests so far to a broker that speaks HTTP and is not near. */
+  /** The same with a proxy beside the broker, which counts its {@link #requests}. */
+  void countedDistance(int roundTripMillis) {
+    address = PacketDelay.address(proxy.port(), roundTripMillis);
+  }
+
+  /** The requests so far to a broker that speaks HTTP, at a {@link #countedDistance}. */
   long requests() {
     return proxy.posts();
   }
@@ -216,9 +221,14 @@ final class Stage implements AutoCloseable {
     return encryption.settings();
   }
 
-  /** TLS to a broker whose real service has no other way in; nothing for the others. */
+  /**
+   * TLS to a broker whose real service has no other way in; nothing for the others, and nothing at
+   * a distance, since the certificate names only the nearby address.
+   */
   Map<String, String> asInProduction() {
-    return Set.of("sqs", "servicebus").contains(broker.name()) ? encryption.toBroker() : Map.of();
+    return Set.of("sqs", "servicebus").contains(broker.name()) && address.equals(broker.address())
+        ? encryption.toBroker()
+        : Map.of();
   }
 
   /** The settings that reach the broker through a proxy, as those for TLS do. */

@@ -33,10 +33,19 @@ class BenchmarkOptionsTest {
   void thePageChoosesEachBrokersPartsAndKeepsWhatWasGiven() {
     BenchmarkOptions page = new BenchmarkOptions(List.of("parts=page", "seconds=9"));
 
-    assertThat(page.of("sqs").parts()).containsExactly("sizes", "producer", "plan", "sizing");
+    assertThat(page.of("sqs").parts()).containsExactly("sizes", "plan", "sizing");
     assertThat(page.of("pulsar").parts()).containsExactly("sizes", "plan");
     assertThat(page.of("sqs").seconds()).isEqualTo(9);
     assertThat(new BenchmarkOptions(List.of("parts=page")).of("sqs").seconds()).isEqualTo(5);
+  }
+
+  @Test
+  void needsLongLinksOnlyForThePartsWithADistance() {
+    assertThat(new BenchmarkOptions(List.of("parts=plan,avro")).delays()).isEmpty();
+    assertThat(new BenchmarkOptions(List.of("parts=source", "distances=0")).delays()).isEmpty();
+    assertThat(new BenchmarkOptions(List.of("parts=kafka")).delays()).containsExactly(5, 20);
+    assertThat(new BenchmarkOptions(List.of("parts=kafka,distance")).delays())
+        .containsExactly(2, 5, 20);
   }
 
   @Test
