@@ -155,7 +155,12 @@ public final class KafkaServer implements AutoCloseable {
 
   static void addListener(
       Properties broker, String name, String protocol, int port, int advertisedPort) {
-    addListener(broker, name, protocol, port, new InetSocketAddress("127.0.0.1", advertisedPort));
+    addListener(
+        broker,
+        name,
+        protocol,
+        port,
+        InetSocketAddress.createUnresolved("127.0.0.1", advertisedPort));
   }
 
   private static void addListener(

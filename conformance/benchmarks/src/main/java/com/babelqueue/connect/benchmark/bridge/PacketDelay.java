@@ -23,6 +23,7 @@ public final class PacketDelay {
 
   /** Where a port of 127.0.0.1 is so many milliseconds away, there and back. */
   static InetSocketAddress address(int port, int millis) {
-    return new InetSocketAddress(millis == 0 ? "127.0.0.1" : "127.1.0." + millis, port);
+    return InetSocketAddress.createUnresolved(
+        millis == 0 ? "127.0.0.1" : "127.1.0." + millis, port);
   }
 }
