@@ -133,7 +133,7 @@ class ProducerSettingsIT {
     "small, 8388608, reads 1 partition",
     "wide --set tasks.max=20, 4194304, reads 2 partitions",
     "wide, '', too much heap",
-    "missing, '', create it"
+    "missing, '', there is no such topic"
   })
   void initFitsTheConsumerToThePartitions(String topicAndSettings, String fetch, String note)
       throws Exception {

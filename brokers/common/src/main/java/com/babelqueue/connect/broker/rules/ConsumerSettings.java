@@ -50,10 +50,7 @@ public final class ConsumerSettings {
       int count = TopicLimits.partitions(topic.getValue());
       if (count == TopicLimits.UNKNOWN) {
         return unknown(
-            settings,
-            "Kafka does not describe topic "
-                + topic.getKey()
-                + "; create it, or grant Describe on it");
+            settings, "Kafka does not describe topic " + topic.getKey() + "; grant Describe on it");
       }
       partitions.add(count);
     }
