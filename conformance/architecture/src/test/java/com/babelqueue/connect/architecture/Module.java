@@ -24,6 +24,7 @@ record Module(String path, Path directory) {
           "kafka",
           "idempotency",
           "tls",
+          "rules",
           "validation",
           "metrics",
           "retry",

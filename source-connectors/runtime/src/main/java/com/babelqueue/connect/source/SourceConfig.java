@@ -99,7 +99,7 @@ public abstract class SourceConfig extends BridgeConfig {
 
   public static final Setting<String> KEY =
       Setting.text(KeySource.SETTING_KEY, KeySource.NONE, new KeySource.Validator())
-          .medium(
+          .high(
               "Record key",
               "What becomes the record key: none, id (the message id; an envelope's meta.id), "
                   + "trace_id (an envelope's, otherwise the correlation id), group (message group, "

@@ -8,11 +8,12 @@ import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqProjection;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqProperties;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqSettings;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.settings.PluginWarnings;
 import com.babelqueue.connect.config.AllowedNames;
 import com.babelqueue.connect.config.EnumSetting;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.Setting;
-import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.mapping.HeaderTypes;
 import com.babelqueue.connect.sink.settings.MessageDelay;
@@ -26,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The settings of the RabbitMQ sink. Immutable; any thread may read it. */
 public final class RabbitMqSinkConfig extends SinkConfig {
-  private static final EscapingLogger LOG = EscapingLogger.of(RabbitMqSinkConfig.class);
 
   private static final Validator PLACE =
       ConfigDef.CompositeValidator.of(
@@ -241,11 +241,13 @@ public final class RabbitMqSinkConfig extends SinkConfig {
           "is longer than RabbitMQ can delay a message; set at most 49 days");
     }
     if (delayMode.usesQueues() && broker.isOn(ManagedService.CLOUDAMQP)) {
-      LOG.warn(
-          "Delayed messages can be lost: CloudAMQP's shared plans delete a queue that had no consumer"
-              + " for 28 days, and those of {}={} have none. Keep delays shorter, or use a dedicated plan",
-          DELAY,
-          text(delayMode));
+      PluginWarnings.report(
+          this,
+          Finding.warning(
+              DELAY.key(),
+              "Delayed messages can be lost: CloudAMQP's shared plans delete a queue that had no consumer for 28 days, and those of %s=%s have none"
+                  .formatted(DELAY, text(delayMode)),
+              "Keep delays shorter, or use a dedicated plan"));
     }
     if (delayMode == DelayMode.EXCHANGE && DELAY_EXCHANGE.of(this) == null) {
       problems.add(
