@@ -1,9 +1,11 @@
 package com.babelqueue.connect.broker.artemis;
 
+import com.babelqueue.connect.broker.Preview;
 import com.babelqueue.connect.broker.amqp.AmqpValues;
 import com.babelqueue.connect.broker.artemis.internal.JmsTypes;
 import com.babelqueue.connect.broker.artemis.internal.MessageSections;
 import com.babelqueue.connect.broker.artemis.internal.OutboundFacade;
+import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
@@ -13,6 +15,7 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Session;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import org.apache.qpid.proton.amqp.messaging.Properties;
@@ -44,11 +47,12 @@ public final class ArtemisProjection {
   /**
    * Makes a message without sending it.
    *
-   * @param session makes the message; used on the calling thread
+   * @param session makes the message; used on the calling thread. Null for one that is never sent
    * @param body the body's bytes
    * @param fields what goes with them
    */
-  public Message message(Session session, byte[] body, Fields fields) throws JMSException {
+  public Message message(@Nullable Session session, byte[] body, Fields fields)
+      throws JMSException {
     MessageProperties properties = fields.head().properties();
     OutboundBody sections = OutboundBody.of(body, properties);
     Message message =
@@ -83,10 +87,38 @@ public final class ArtemisProjection {
       message.setStringProperty(GROUP_PROPERTY, writable(group));
     }
     String replyTo = properties.text(MessageProperty.REPLY_TO);
-    if (replyTo != null) {
+    // The client asks its connection how to write an address.
+    if (replyTo != null && session != null) {
       MessageSections.of(message).setReplyTo(ArtemisProperties.destination(replyTo));
     }
     return message;
+  }
+
+  /**
+   * The properties and headers that a consumer would read of such a message. Needs no connection.
+   */
+  public MessageHead preview(byte[] body, Fields fields) {
+    MessageProperties own = fields.head().properties();
+    try {
+      Message message = message(null, body, fields);
+      // What the client sets when it sends.
+      message.setJMSMessageID("ID:" + Preview.ID);
+      message.setJMSTimestamp(Preview.TIME.toEpochMilli());
+      BodyKind kind =
+          OutboundFacade.complete(message) == JmsTypes.TEXT_MESSAGE
+              ? BodyKind.TEXT
+              : BodyKind.BYTES;
+      return new MessageHead(
+          ArtemisProperties.read(message, Clock.systemUTC())
+              .set(MessageProperty.REPLY_TO, own.get(MessageProperty.REPLY_TO))
+              .set(
+                  MessageProperty.BODY_KIND,
+                  own.bodyKind() == null || own.bodyKind() == BodyKind.TEXT ? kind : own.bodyKind())
+              .build(),
+          ArtemisHeaders.typed(message));
+    } catch (JMSException e) {
+      throw new IllegalStateException("The client cannot make the message", e);
+    }
   }
 
   /**

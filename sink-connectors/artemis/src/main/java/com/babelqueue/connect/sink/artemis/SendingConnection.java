@@ -155,7 +155,7 @@ final class SendingConnection {
         send.retry(DestinationProducer.NO_CREDIT);
       } else if (refusals.containsKey(message.destination())) {
         send.refused("refused", refusals.get(message.destination()));
-      } else if (isTakable(send)) {
+      } else if (isTakable(config, isClassic(), send)) {
         DestinationProducer producer = producer(send, refusals);
         if (producer != null && !transmit(producer, send)) {
           withoutCredit.add(message.destination());
@@ -164,7 +164,8 @@ final class SendingConnection {
     }
   }
 
-  private boolean isTakable(Send send) {
+  /** Rejects a message that the broker never takes. */
+  static boolean isTakable(ArtemisSinkConfig config, boolean classic, Send send) {
     OutboundMessage message = send.message();
     if (message.destination().isBlank()) {
       send.rejected("destination", "the queue name is blank");
@@ -174,7 +175,7 @@ final class SendingConnection {
       send.rejected("destination", "the queue name has an unpaired surrogate");
       return false;
     }
-    if (message.destination().contains(",") && !config.destination().isFixed() && isClassic()) {
+    if (message.destination().contains(",") && !config.destination().isFixed() && classic) {
       send.rejected(
           "destination",
           "the queue name has a comma, which ActiveMQ Classic takes for a list of queues");
@@ -265,20 +266,10 @@ final class SendingConnection {
       throws BrokerException, InterruptedException {
     OutboundMessage message = send.message();
 
-    boolean typed = config.messageFormat() != MessageFormat.BABELQUEUE;
-    String group = message.renderGroup(config.group());
     try {
       Message projected =
           projection.message(
-              producer.session(),
-              message.body(),
-              new Fields(
-                  message.envelope(),
-                  message.attempts(),
-                  head(message, typed),
-                  typed,
-                  message.delay(),
-                  group));
+              producer.session(), message.body(), fields(config, isClassic(), message));
       if (partitions != null) {
         projected.setStringProperty(DUPLICATE_ID, id(partitions, send.origin()));
       }
@@ -289,12 +280,24 @@ final class SendingConnection {
     }
   }
 
-  private MessageHead head(OutboundMessage message, boolean typed) {
+  static Fields fields(ArtemisSinkConfig config, boolean classic, OutboundMessage message) {
+    boolean typed = config.messageFormat() != MessageFormat.BABELQUEUE;
+    return new Fields(
+        message.envelope(),
+        message.attempts(),
+        head(config, classic, message, typed),
+        typed,
+        message.delay(),
+        message.renderGroup(config.group()));
+  }
+
+  private static MessageHead head(
+      ArtemisSinkConfig config, boolean classic, OutboundMessage message, boolean typed) {
     MessageHead head = new MessageHead(message.properties(), message.headers());
     if (!typed) {
       return head;
     }
-    if (isClassic()) {
+    if (classic) {
       return ArtemisProperties.forClassic(head);
     }
     if (ArtemisSinkConfig.CORE_IDS.of(config)) {

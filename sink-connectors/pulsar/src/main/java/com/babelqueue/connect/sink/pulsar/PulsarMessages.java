@@ -9,6 +9,7 @@ import com.babelqueue.connect.broker.pulsar.SchemaHeader;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.Send;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.Producer;
@@ -17,6 +18,9 @@ import org.apache.pulsar.client.api.TypedMessageBuilder;
 
 /** Hands messages to Pulsar's client with their projection (PRJ-5). Stateless. */
 final class PulsarMessages {
+  static final String MALFORMED =
+      "a property holds half a surrogate pair, which UTF-8 cannot encode";
+
   private PulsarMessages() {}
 
   /**
@@ -32,15 +36,7 @@ final class PulsarMessages {
     EncodedSchema schema = choice.schema();
     TypedMessageBuilder<byte[]> message =
         schema == null ? producer.newMessage() : producer.newMessage(schema);
-    // Where the header does not describe the body as it is, it stays for whoever decodes that.
-    List<NativeHeader> headers =
-        schema == null && NativeHeader.valueOf(from.headers(), SchemaHeader.HEADER.name()) != null
-            ? from.headers()
-            : SchemaHeader.HEADER.removeFrom(from.headers());
-    message.properties(
-        from.isRaw()
-            ? PulsarProjection.properties(headers)
-            : PulsarProjection.properties(from.envelope(), from.attempts(), headers, from.delay()));
+    message.properties(properties(from, schema != null));
     // A consumer would decode the record's key as the key of a pair that had none.
     PulsarProperties.write(
         message, from.body(), from.properties(), choice.isKeyInMessageKey() ? null : from.key());
@@ -53,6 +49,20 @@ final class PulsarMessages {
     } catch (SchemaSerializationException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /**
+   * @param hasSchema whether it is sent under the schema that its header describes
+   */
+  static Map<String, String> properties(OutboundMessage from, boolean hasSchema) {
+    // Where the header does not describe the body as it is, it stays for whoever decodes that.
+    List<NativeHeader> headers =
+        !hasSchema && NativeHeader.valueOf(from.headers(), SchemaHeader.HEADER.name()) != null
+            ? from.headers()
+            : SchemaHeader.HEADER.removeFrom(from.headers());
+    return from.isRaw()
+        ? PulsarProjection.properties(headers)
+        : PulsarProjection.properties(from.envelope(), from.attempts(), headers, from.delay());
   }
 
   /** Whether UTF-8 holds its properties; the client would write a question mark otherwise. */

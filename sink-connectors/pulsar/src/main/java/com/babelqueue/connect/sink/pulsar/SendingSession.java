@@ -177,7 +177,7 @@ final class SendingSession {
   }
 
   /** Null when the record names what is no topic, which is reported here. */
-  private static @Nullable String topic(Send send) {
+  static @Nullable String topic(Send send) {
     try {
       return PulsarTopic.parse(PulsarSinkConfig.TOPIC.key(), send.message().destination())
           .fullName();

@@ -207,10 +207,7 @@ final class TopicProducer {
   /** Sends without waiting; what comes behind a failure is to be tried again behind it. */
   private void sendOne(Send send) throws BrokerException, InterruptedException {
     if (!PulsarMessages.isWellFormed(send.message())) {
-      reject(
-          send,
-          "illegal_characters",
-          "a property holds half a surrogate pair, which UTF-8 cannot encode");
+      reject(send, "illegal_characters", PulsarMessages.MALFORMED);
       return;
     }
     TopicSchemas.Choice choice = schemas.choose(send.message());

@@ -136,7 +136,7 @@ final class PublishSession {
     AMQP.BasicProperties properties;
     try {
       route = routing.of(message);
-      properties = properties(message, route);
+      properties = properties(config, message, route);
       sizes.check(message.body(), properties, connection.getFrameMax());
     } catch (UnfitMessageException e) {
       if (e.reason().equals(Topology.NO_EXCHANGE)) {
@@ -163,7 +163,8 @@ final class PublishSession {
     return channel.isOpen() && connection.getHeartbeat() > 0;
   }
 
-  private AMQP.BasicProperties properties(OutboundMessage message, Route route)
+  static AMQP.BasicProperties properties(
+      RabbitMqSinkConfig config, OutboundMessage message, Route route)
       throws UnfitMessageException {
     AMQP.BasicProperties projected =
         message.isRaw()

@@ -27,13 +27,16 @@ final class Routing {
   static final long MAX_DELAY_MS = 0xFFFF_FFFFL;
 
   private final RabbitMqSinkConfig config;
-  private final Topology topology;
+
+  /** Null in a preview, which declares nothing. */
+  private final @Nullable Topology topology;
+
   private final boolean drops;
 
   /** Null when a record may choose any. */
   private final @Nullable AllowedNames routingKeys;
 
-  Routing(RabbitMqSinkConfig config, Topology topology) {
+  Routing(RabbitMqSinkConfig config, @Nullable Topology topology) {
     this.config = config;
     this.topology = topology;
     this.drops = RabbitMqSinkConfig.UNROUTABLE.of(config) == RabbitMqSinkConfig.Unroutable.DROP;
@@ -59,10 +62,14 @@ final class Routing {
       return delayed(delay, routingKey);
     }
     if (config.toExchange()) {
-      topology.needExchange(destination);
+      if (topology != null) {
+        topology.needExchange(destination);
+      }
       return new Route(destination, routingKey, true, null, drops);
     }
-    topology.needQueue(destination);
+    if (topology != null) {
+      topology.needQueue(destination);
+    }
     return new Route(DEFAULT_EXCHANGE, destination, true, null);
   }
 
@@ -95,7 +102,7 @@ final class Routing {
           DELAY, "a delay of " + ms + " ms is longer than the broker's " + MAX_DELAY_MS + " ms");
     }
     if (config.delayMode() == DelayMode.EXCHANGE) {
-      if (!config.toExchange()) {
+      if (!config.toExchange() && topology != null) {
         topology.needBinding(routingKey);
       }
       // The plugin returns every mandatory message that it delays, as if it had no route.
@@ -108,8 +115,8 @@ final class Routing {
     // A queue cannot change its type, so the names differ. A source's wildcard skips both.
     String infix = config.delayMode() == DelayMode.QUORUM ? ".quorum.delay." : ".delay.";
     String waiting = name("the delay queue's name", routingKey + infix + ms);
-    return new Route(
-        DEFAULT_EXCHANGE, topology.needDelayQueue(waiting, routingKey, ms), true, null);
+    String queue = topology == null ? waiting : topology.needDelayQueue(waiting, routingKey, ms);
+    return new Route(DEFAULT_EXCHANGE, queue, true, null);
   }
 
   private static String name(String what, String name) throws UnfitMessageException {

@@ -197,31 +197,8 @@ final class ListSender implements Sender {
     Map<String, ListPush> last = new HashMap<>();
     for (Send send : sends) {
       OutboundMessage message = send.message();
-      byte[] element = laravel ? LaravelPush.job(message) : elements.of(message);
-      if (element == null) {
-        send.rejected(
-            "no_envelope",
-            "the body is neither a Laravel job nor an envelope, and a Laravel worker would lose it; send a JSON object with the member job");
-      } else if (isDelayed(message.delay()) && !laravel) {
-        send.rejected(
-            "delay", "a Redis list or stream cannot delay a message; remove the header bq-delay");
-      } else if (config.writesStreams()
-          && StreamPush.hasTooManyFields(message, config.bodyField())) {
-        send.rejected(
-            "too_many_headers",
-            "the message has more than "
-                + StreamPush.MOST_HEADERS
-                + " headers or fields; exclude some with headers.exclude");
-      } else if (element.length > maxElementBytes) {
-        send.rejected(
-            "too_large",
-            element.length
-                + " bytes are more than "
-                + RedisSinkConfig.MAX_ELEMENT_BYTES
-                + " allows ("
-                + maxElementBytes
-                + ")");
-      } else {
+      byte[] element = element(send);
+      if (element != null) {
         ListPush push = last.get(message.destination());
         if (push == null || limit.isFull(push, send, element)) {
           ListPush begun = push(message.destination());
@@ -237,6 +214,38 @@ final class ListSender implements Sender {
       }
     }
     return first;
+  }
+
+  /** What to push for a message; null if it is rejected, which is reported here. */
+  byte @Nullable [] element(Send send) {
+    OutboundMessage message = send.message();
+    byte[] element = laravel ? LaravelPush.job(message) : elements.of(message);
+    if (element == null) {
+      send.rejected(
+          "no_envelope",
+          "the body is neither a Laravel job nor an envelope, and a Laravel worker would lose it; send a JSON object with the member job");
+    } else if (isDelayed(message.delay()) && !laravel) {
+      send.rejected(
+          "delay", "a Redis list or stream cannot delay a message; remove the header bq-delay");
+    } else if (config.writesStreams() && StreamPush.hasTooManyFields(message, config.bodyField())) {
+      send.rejected(
+          "too_many_headers",
+          "the message has more than "
+              + StreamPush.MOST_HEADERS
+              + " headers or fields; exclude some with headers.exclude");
+    } else if (element.length > maxElementBytes) {
+      send.rejected(
+          "too_large",
+          element.length
+              + " bytes are more than "
+              + RedisSinkConfig.MAX_ELEMENT_BYTES
+              + " allows ("
+              + maxElementBytes
+              + ")");
+    } else {
+      return element;
+    }
+    return null;
   }
 
   private ListPush push(String list) {

@@ -42,7 +42,7 @@ final class StreamPush extends OncePush {
         : fields(message, bodyField).size() > 2 * (1 + MOST_HEADERS);
   }
 
-  private static List<byte[]> fields(OutboundMessage message, String bodyField) {
+  static List<byte[]> fields(OutboundMessage message, String bodyField) {
     return message.isRaw()
         ? StreamEntry.fieldsOfAny(bodyField, message.body(), message.headers())
         : StreamEntry.fields(bodyField, message.body(), message.headers());

@@ -27,6 +27,7 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.ErrantRecordReporter;
+import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,9 +79,7 @@ public final class ErrantRecords {
       SinkMetrics metrics,
       Clock clock,
       LongSupplier ticker) {
-    // Only Connect still has the bytes of a record that a converter has decoded.
-    if (!writes.arePossible()
-        || ConverterCheck.firstDecoding(ConnectorSettings.of(config)).isPresent()) {
+    if (!writes.arePossible() || decodes(config)) {
       return new ErrantRecords(
           task,
           new ConnectErrorReporter(
@@ -102,6 +101,20 @@ public final class ErrantRecords {
                 new RetryTopics(task, config, deadLetters, writes, metrics), config);
     return new ErrantRecords(
         task, ConsumedRecords.to(deadLetters, config), retries, metrics, ticker);
+  }
+
+  /** Only Connect still has the bytes of a record that a converter has decoded. */
+  private static boolean decodes(SinkConfig config) {
+    return ConverterCheck.firstDecoding(ConnectorSettings.of(config)).isPresent();
+  }
+
+  /** Where the sink itself would write a record's dead letter; null if that is left to Connect. */
+  public static @Nullable String ownDeadLetterTopic(
+      SinkConfig config, SinkRecord record, RecordOrigin origin) {
+    return !config.kafka().isPresent() || decodes(config)
+        ? null
+        : WorkTopic.of(RepublishedRecord.carry(record), origin, SinkConfig.WORK_TOPICS.of(config))
+            .deadLetterTopic(config.deadLetterTopic(), origin);
   }
 
   /** Gives a record that can never be sent to the handler. */

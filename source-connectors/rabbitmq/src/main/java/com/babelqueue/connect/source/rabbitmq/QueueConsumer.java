@@ -141,24 +141,9 @@ final class QueueConsumer extends DefaultConsumer {
                 Object offset = properties.getHeaders().get(STREAM_OFFSET);
                 reading.position((Long) Objects.requireNonNull(offset));
               }
-              AMQP.BasicProperties described = readBody(reading, properties, body);
-              Object id = RabbitMqProperties.messageId(properties);
-              reading
-                  .deliveryLimit(limit.count())
-                  .keptAtLimit(limit.deadLetters())
-                  .messageId(id == null ? null : NativeText.of(id))
-                  .redelivered(envelope.isRedeliver())
-                  .overhead(FIXED_OVERHEAD)
-                  .groupBytes(BinaryStrings.of(properties, BinaryStrings.ROUTING_KEY))
-                  .group(envelope.getRoutingKey().isEmpty() ? null : envelope.getRoutingKey());
-              List<NativeHeader> headers = RabbitMqHeaders.read(properties.getHeaders());
-              reading
-                  .headers(headers)
-                  .metadata(RabbitMqMetadata.of(envelope, described, consumerTag))
-                  .versionField(NativeHeader.valueOf(headers, RabbitMqBinding.VERSION_HEADER))
-                  .attemptsField(NativeHeader.valueOf(headers, RabbitMqBinding.ATTEMPTS_HEADER))
-                  .deliveryCount(deliveryCount(envelope, headers))
-                  .overhead(FIXED_OVERHEAD + NativeHeader.sizeOf(headers));
+              reading.deliveryLimit(limit.count()).keptAtLimit(limit.deadLetters());
+              List<NativeHeader> headers = read(reading, envelope, properties, body, consumerTag);
+              reading.deliveryCount(deliveryCount(envelope, headers));
             });
     if (firstPosition == null) {
       firstPosition = delivery.position();
@@ -169,6 +154,31 @@ final class QueueConsumer extends DefaultConsumer {
   /** Where in its stream the first message stood, kept or refused; null before it and on queues. */
   @Nullable Long firstPosition() {
     return firstPosition;
+  }
+
+  /** Reads all that does not depend on the queue, and returns the headers. */
+  static List<NativeHeader> read(
+      DeliveryBuilder reading,
+      Envelope envelope,
+      AMQP.BasicProperties properties,
+      byte[] body,
+      String consumerTag) {
+    AMQP.BasicProperties described = readBody(reading, properties, body);
+    Object id = RabbitMqProperties.messageId(properties);
+    reading
+        .messageId(id == null ? null : NativeText.of(id))
+        .redelivered(envelope.isRedeliver())
+        .overhead(FIXED_OVERHEAD)
+        .groupBytes(BinaryStrings.of(properties, BinaryStrings.ROUTING_KEY))
+        .group(envelope.getRoutingKey().isEmpty() ? null : envelope.getRoutingKey());
+    List<NativeHeader> headers = RabbitMqHeaders.read(properties.getHeaders());
+    reading
+        .headers(headers)
+        .metadata(RabbitMqMetadata.of(envelope, described, consumerTag))
+        .versionField(NativeHeader.valueOf(headers, RabbitMqBinding.VERSION_HEADER))
+        .attemptsField(NativeHeader.valueOf(headers, RabbitMqBinding.ATTEMPTS_HEADER))
+        .overhead(FIXED_OVERHEAD + NativeHeader.sizeOf(headers));
+    return headers;
   }
 
   /** Returns the properties that describe the body as the delivery has it. */

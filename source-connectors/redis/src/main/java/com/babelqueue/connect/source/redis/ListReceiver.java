@@ -139,10 +139,10 @@ final class ListReceiver extends RedisReceiver {
   private Delivery delivery(String queue, byte[] element) {
     boolean again = leftBehind.remove(element);
     return Delivery.read(
-        queue, element, ONLY_EPOCH, reading -> read(element, reading.redelivered(again)));
+        queue, element, ONLY_EPOCH, reading -> read(config, element, reading.redelivered(again)));
   }
 
-  private void read(byte[] element, DeliveryBuilder reading) {
+  static void read(RedisSourceConfig config, byte[] element, DeliveryBuilder reading) {
     if (SkippedValue.is(element)) {
       reading.tooLarge(SkippedValue.size(element));
       return;

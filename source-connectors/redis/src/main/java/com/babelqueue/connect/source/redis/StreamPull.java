@@ -10,6 +10,7 @@ import com.babelqueue.connect.broker.redis.StreamEntry;
 import com.babelqueue.connect.broker.redis.internal.BoundedConnection;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.DeliveryBuilder;
 import com.babelqueue.connect.source.redis.ReceivedEntries.Stage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -308,25 +309,28 @@ final class StreamPull {
         commands.keys().queue(),
         entry,
         RedisReceiver.ONLY_EPOCH,
-        reading -> {
-          if (entry.isSkipped()) {
-            reading.messageId(entry.id()).identity(entry.id()).tooLarge(entry.storedSize());
-            return;
-          }
-          byte[] body = entry.body(config.bodyField());
-          reading
-              .body(body)
-              .messageId(entry.id())
-              .identity(entry.id())
-              .deliveryCount(count)
-              .redelivered(count > 1)
-              .overhead(entry.size() - (body == null ? 0 : body.length))
-              .metadata(List.of(new NativeHeader("redis.stream.id", entry.id())))
-              .headers(entry.headers(config.bodyField()));
-          if (body == null && config.messageFormat() != MessageFormat.BABELQUEUE) {
-            EntryFields fields = EntryFields.of(entry);
-            reading.body(fields.json().getBytes(UTF_8)).headers(List.of(fields.layout()));
-          }
-        });
+        reading -> read(config, entry, count, reading));
+  }
+
+  static void read(
+      RedisSourceConfig config, StreamEntry entry, int count, DeliveryBuilder reading) {
+    if (entry.isSkipped()) {
+      reading.messageId(entry.id()).identity(entry.id()).tooLarge(entry.storedSize());
+      return;
+    }
+    byte[] body = entry.body(config.bodyField());
+    reading
+        .body(body)
+        .messageId(entry.id())
+        .identity(entry.id())
+        .deliveryCount(count)
+        .redelivered(count > 1)
+        .overhead(entry.size() - (body == null ? 0 : body.length))
+        .metadata(List.of(new NativeHeader("redis.stream.id", entry.id())))
+        .headers(entry.headers(config.bodyField()));
+    if (body == null && config.messageFormat() != MessageFormat.BABELQUEUE) {
+      EntryFields fields = EntryFields.of(entry);
+      reading.body(fields.json().getBytes(UTF_8)).headers(List.of(fields.layout()));
+    }
   }
 }

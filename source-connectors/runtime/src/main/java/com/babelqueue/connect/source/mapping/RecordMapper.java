@@ -48,6 +48,7 @@ public final class RecordMapper implements RecordOrigin {
 
   private final BrokerBinding binding;
   private final Clock clock;
+  private final Clock stamps;
   private final MessageFormat format;
   private final EnvelopeScanner scanner;
   private final RecordValues values;
@@ -72,6 +73,20 @@ public final class RecordMapper implements RecordOrigin {
    */
   public RecordMapper(
       SourceConfig config, BrokerBinding binding, @Nullable TopicStates states, Clock clock) {
+    this(config, binding, states, clock, clock);
+  }
+
+  /**
+   * @param clock judges the times that messages have
+   * @param stamps gives the times that records get; a preview fixes them
+   */
+  public RecordMapper(
+      SourceConfig config,
+      BrokerBinding binding,
+      @Nullable TopicStates states,
+      Clock clock,
+      Clock stamps) {
+    this.stamps = stamps;
     this.binding = binding;
     this.clock = clock;
     this.headers = new RecordHeaders(config, binding);
@@ -92,7 +107,7 @@ public final class RecordMapper implements RecordOrigin {
     this.chain = ConnectorSettings.of(config).transforms();
 
     this.values = new RecordValues(config);
-    this.deadLetters = new DeadLetters(config, headers, topics, values, clock);
+    this.deadLetters = new DeadLetters(config, headers, topics, values, stamps);
   }
 
   /** Decides about a delivery, whatever is in it: no exception of one message comes out. */
@@ -444,6 +459,6 @@ public final class RecordMapper implements RecordOrigin {
       return own;
     }
     // Any transform may read it, as InsertField and TimestampRouter do.
-    return hasTransforms ? clock.millis() : null;
+    return hasTransforms ? stamps.millis() : null;
   }
 }

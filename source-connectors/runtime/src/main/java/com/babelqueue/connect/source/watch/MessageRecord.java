@@ -82,7 +82,7 @@ public final class MessageRecord extends SourceRecord {
   }
 
   /** The part of its dead letter that follows it; null if there is none. */
-  @Nullable MessageRecord nextPart() {
+  public @Nullable MessageRecord nextPart() {
     SplitLetter split = progress.split;
     return split != null && split.hasNext() ? ofSameLetter(split.next(progress.topic)) : null;
   }

@@ -39,6 +39,13 @@ final class MessageReader {
     this.unwrapsSns = unwrapsSns;
   }
 
+  static MessageReader of(SqsSourceConfig config) {
+    return new MessageReader(
+        SqsSourceConfig.UNWRAP_SNS.of(config),
+        SqsSourceConfig.HEADERS_METADATA.of(config),
+        config.largestMessage());
+  }
+
   /**
    * Takes what SQS delivered apart.
    *

@@ -106,11 +106,7 @@ final class ReceiveCalls implements AutoCloseable {
     this.unreadable = unreadable;
     this.named = named;
     this.ticker = ticker;
-    this.messages =
-        new MessageReader(
-            SqsSourceConfig.UNWRAP_SNS.of(config),
-            SqsSourceConfig.HEADERS_METADATA.of(config),
-            config.largestMessage());
+    this.messages = MessageReader.of(config);
   }
 
   /** See {@link ResponseBudget#extend}. */

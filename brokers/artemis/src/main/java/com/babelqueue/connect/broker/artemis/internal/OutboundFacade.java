@@ -12,6 +12,7 @@ import org.apache.qpid.jms.provider.amqp.message.AmqpWritableBuffer;
 import org.apache.qpid.proton.amqp.messaging.Properties;
 import org.apache.qpid.proton.codec.EncoderImpl;
 import org.apache.qpid.proton.codec.WritableBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message with any AMQP body and properties. JMS has the client set the id and the timestamp when
@@ -37,11 +38,22 @@ public final class OutboundFacade extends AmqpJmsMessageFacade {
    * @param fields changes the properties section after the client has filled it
    */
   public static Message message(
-      Session session, byte jmsType, Consumer<EncoderImpl> body, Consumer<Properties> fields)
+      @Nullable Session session,
+      byte jmsType,
+      Consumer<EncoderImpl> body,
+      Consumer<Properties> fields)
       throws JMSException {
     OutboundFacade facade = new OutboundFacade(jmsType, body, fields);
-    facade.initialize(MessageSections.of(session.createMessage()).connection());
+    facade.initialize(
+        session == null ? null : MessageSections.of(session.createMessage()).connection());
     return new JmsMessage(facade);
+  }
+
+  /** Completes the properties section of a message that is never sent, and returns its JMS type. */
+  public static byte complete(Message message) {
+    OutboundFacade facade = (OutboundFacade) ((JmsMessage) message).getFacade();
+    facade.fields.accept(new MessageSections(facade).properties());
+    return facade.jmsType;
   }
 
   @Override

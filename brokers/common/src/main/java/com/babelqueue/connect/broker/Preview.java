@@ -1,0 +1,42 @@
+package com.babelqueue.connect.broker;
+
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the command line's {@code preview} and a plugin agree on. They have separate class loaders
+ * and may be of different releases, so they exchange only maps, and types of the JDK and of
+ * Connect. An outcome is a map with the fields of docs/preview.md. Its values are text, numbers,
+ * booleans, bytes, maps and lists; headers are lists of {@link Map.Entry}. A later release may add
+ * fields. Stateless.
+ */
+public final class Preview {
+  /** Stands for the current time, so that a result can be compared with an earlier one. */
+  public static final Instant TIME = Instant.parse("2000-01-01T00:00:00Z");
+
+  /** Stands for an id that a broker or a connector would generate. */
+  public static final String ID = "00000000-0000-0000-0000-000000000000";
+
+  public static final String OUTCOME = "outcome";
+  public static final String DETAIL = "detail";
+
+  private Preview() {}
+
+  /** Begins an outcome, to which the caller may add fields. */
+  public static Map<String, Object> outcome(
+      String kind, @Nullable String reason, @Nullable String detail) {
+    Map<String, Object> outcome = new LinkedHashMap<>(Map.of(OUTCOME, kind));
+    put(outcome, "reason", reason);
+    put(outcome, DETAIL, detail);
+    return outcome;
+  }
+
+  /** Adds a field unless its value is null. */
+  public static void put(Map<String, Object> fields, String name, @Nullable Object value) {
+    if (value != null) {
+      fields.put(name, value);
+    }
+  }
+}

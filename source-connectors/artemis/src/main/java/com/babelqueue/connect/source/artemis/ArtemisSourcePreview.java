@@ -1,0 +1,74 @@
+package com.babelqueue.connect.source.artemis;
+
+import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.artemis.ArtemisBinding;
+import com.babelqueue.connect.broker.artemis.ArtemisMetadata;
+import com.babelqueue.connect.broker.message.BodyKind;
+import com.babelqueue.connect.broker.message.MessageProperties;
+import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.envelope.AttemptsRule;
+import com.babelqueue.connect.envelope.HeaderText;
+import com.babelqueue.connect.source.DeliveryBuilder;
+import com.babelqueue.connect.source.SampleMessage;
+import com.babelqueue.connect.source.SourceConfig;
+import com.babelqueue.connect.source.SourcePreview;
+import jakarta.jms.Message;
+import java.util.Objects;
+
+/** Gives a sample the fields and metadata of a message that a JMS client has sent. Stateless. */
+public final class ArtemisSourcePreview extends SourcePreview {
+  @Override
+  protected void read(SourceConfig config, SampleMessage sample, DeliveryBuilder reading) {
+
+    MessageProperties given = sample.properties();
+    BodyKind kind =
+        sample.body() == null
+            ? BodyKind.NULL
+            : HeaderText.of(sample.body()) == null ? BodyKind.BYTES : BodyKind.TEXT;
+    SampleMessage sent =
+        sample.with(
+            given.toBuilder()
+                .set(
+                    MessageProperty.PERSISTENT,
+                    Objects.requireNonNullElse(given.persistent(), true))
+                .set(
+                    MessageProperty.BODY_KIND, Objects.requireNonNullElse(given.bodyKind(), kind)));
+    String id = given.text(MessageProperty.ID);
+    String jmsId = id == null || id.startsWith("ID:") ? id : "ID:AMQP_NO_PREFIX:" + id;
+    sent.into(reading)
+        .messageId(jmsId)
+        .versionField(NativeHeader.valueOf(sample.headers(), ArtemisBinding.VERSION_PROPERTY))
+        .attemptsField(1)
+        .metadata(
+            SampleMessage.metadata(
+                ArtemisMetadata.MESSAGE_ID,
+                jmsId,
+                "artemis.correlation.id",
+                given.get(MessageProperty.CORRELATION_ID),
+                "artemis.type",
+                given.get(MessageProperty.TYPE),
+                ArtemisMetadata.TIMESTAMP,
+                given.timestamp(),
+                "artemis.priority",
+                Objects.requireNonNullElse(given.priority(), Message.DEFAULT_PRIORITY),
+                "artemis.durable",
+                sent.properties().persistent(),
+                ArtemisMetadata.REDELIVERED,
+                false,
+                AttemptsRule.ARTEMIS_JMS.countHeader(),
+                1,
+                ArtemisMetadata.GROUP_ID,
+                given.get(MessageProperty.GROUP),
+                "artemis.reply.to",
+                given.get(MessageProperty.REPLY_TO),
+                "artemis.content.type",
+                given.get(MessageProperty.CONTENT_TYPE),
+                "artemis.content.encoding",
+                given.get(MessageProperty.CONTENT_ENCODING)));
+  }
+
+  @Override
+  protected String unknown() {
+    return "The broker applies artemis.selector, so every sample is taken to match it. A JMS client also adds an id and a timestamp, which a sample has only as properties.";
+  }
+}

@@ -1,0 +1,60 @@
+package com.babelqueue.connect.source.pulsar;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.Preview;
+import com.babelqueue.connect.broker.message.MessageProperties;
+import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.pulsar.PulsarBinding;
+import com.babelqueue.connect.broker.pulsar.PulsarTopic;
+import com.babelqueue.connect.envelope.AttemptsRule;
+import com.babelqueue.connect.source.DeliveryBuilder;
+import com.babelqueue.connect.source.SampleMessage;
+import com.babelqueue.connect.source.SourceConfig;
+import com.babelqueue.connect.source.SourcePreview;
+import java.time.Instant;
+
+/** Gives a sample the fields and metadata of a message of Pulsar. Stateless. */
+public final class PulsarSourcePreview extends SourcePreview {
+  private static final String MESSAGE_ID = "0:0:-1";
+
+  @Override
+  protected void read(SourceConfig config, SampleMessage sample, DeliveryBuilder reading) {
+
+    MessageProperties own = sample.properties();
+    Instant eventTime = own.timestamp();
+    String orderingKey = own.text(MessageProperty.PARTITION_KEY);
+    SampleMessage texts = sample.withTextHeaders();
+    texts
+        .into(reading)
+        .messageId(MESSAGE_ID)
+        .versionField(NativeHeader.valueOf(texts.headers(), PulsarBinding.SCHEMA_VERSION))
+        .attemptsField(0)
+        .metadata(
+            SampleMessage.metadata(
+                "pulsar.message.id",
+                MESSAGE_ID,
+                "pulsar.topic",
+                PulsarTopic.of(sample.queue()).fullName(),
+                "pulsar.publish.time",
+                Preview.TIME.toEpochMilli(),
+                "pulsar.event.time",
+                eventTime == null ? null : eventTime.toEpochMilli(),
+                "pulsar.producer.name",
+                Preview.ID,
+                "pulsar.sequence.id",
+                0L,
+                "pulsar.key",
+                own.text(MessageProperty.GROUP),
+                "pulsar.ordering.key",
+                orderingKey == null ? null : orderingKey.getBytes(UTF_8),
+                AttemptsRule.PULSAR.countHeader(),
+                0));
+  }
+
+  @Override
+  protected String unknown() {
+    return "Pulsar and the producer choose the message id, the publish time, the producer's name and the sequence id. The topic is taken to have no schema.";
+  }
+}

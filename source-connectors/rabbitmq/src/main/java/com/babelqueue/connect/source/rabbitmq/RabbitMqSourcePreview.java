@@ -1,0 +1,33 @@
+package com.babelqueue.connect.source.rabbitmq;
+
+import com.babelqueue.connect.broker.Preview;
+import com.babelqueue.connect.broker.rabbitmq.RabbitMqHeaders;
+import com.babelqueue.connect.broker.rabbitmq.RabbitMqProperties;
+import com.babelqueue.connect.source.DeliveryBuilder;
+import com.babelqueue.connect.source.SampleMessage;
+import com.babelqueue.connect.source.SourceConfig;
+import com.babelqueue.connect.source.SourcePreview;
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.Envelope;
+import java.util.Objects;
+
+/** Has {@link QueueConsumer} read a sample as a delivery of RabbitMQ. Stateless. */
+public final class RabbitMqSourcePreview extends SourcePreview {
+  @Override
+  protected void read(SourceConfig config, SampleMessage sample, DeliveryBuilder reading) {
+
+    AMQP.BasicProperties headers =
+        new AMQP.BasicProperties.Builder().headers(RabbitMqHeaders.write(sample.headers())).build();
+    QueueConsumer.read(
+        reading,
+        new Envelope(1, false, "", Objects.requireNonNullElse(sample.key(), sample.queue())),
+        RabbitMqProperties.write(headers, sample.properties()),
+        sample.bytes(),
+        Preview.ID);
+  }
+
+  @Override
+  protected String unknown() {
+    return "The exchange is taken to be the default one, and the routing key to be the sample's key or else its queue. RabbitMQ chooses the consumer tag, and may add headers such as x-death.";
+  }
+}

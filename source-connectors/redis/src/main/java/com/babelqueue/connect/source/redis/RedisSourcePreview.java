@@ -1,0 +1,40 @@
+package com.babelqueue.connect.source.redis;
+
+import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.Preview;
+import com.babelqueue.connect.broker.redis.RedisElement;
+import com.babelqueue.connect.broker.redis.StreamEntry;
+import com.babelqueue.connect.source.DeliveryBuilder;
+import com.babelqueue.connect.source.SampleMessage;
+import com.babelqueue.connect.source.SourceConfig;
+import com.babelqueue.connect.source.SourcePreview;
+import java.util.List;
+
+/** Has the receivers read a sample as an element of a list or an entry of a stream. Stateless. */
+public final class RedisSourcePreview extends SourcePreview {
+  @Override
+  protected void read(SourceConfig config, SampleMessage sample, DeliveryBuilder reading) {
+
+    RedisSourceConfig redis = (RedisSourceConfig) config;
+    List<NativeHeader> headers = sample.withTextHeaders().headers();
+    if (redis.readsStreams()) {
+      List<byte[]> fields = StreamEntry.fields(redis.bodyField(), sample.bytes(), headers);
+      // Without a body, the headers are all the fields of the entry.
+      StreamEntry entry =
+          new StreamEntry(
+              Preview.TIME.toEpochMilli() + "-0",
+              fields.subList(sample.body() == null ? 2 : 0, fields.size()));
+      StreamPull.read(redis, entry, 1, reading);
+    } else {
+      ListReceiver.read(
+          redis,
+          headers.isEmpty() ? sample.bytes() : RedisElement.ofAny(sample.bytes(), headers),
+          reading);
+    }
+  }
+
+  @Override
+  protected String unknown() {
+    return "Redis chooses the id of a stream's entry. On a list, a sample with headers or properties is taken to be in a frame.";
+  }
+}

@@ -1,0 +1,140 @@
+package com.babelqueue.connect.source;
+
+import com.babelqueue.connect.broker.Preview;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.envelope.DeadLetterHeaders;
+import com.babelqueue.connect.envelope.HeaderText;
+import com.babelqueue.connect.envelope.PutAsideHeaders;
+import com.babelqueue.connect.source.mapping.Poison;
+import com.babelqueue.connect.source.mapping.RecordMapper;
+import com.babelqueue.connect.source.mapping.RecordMappingResult;
+import com.babelqueue.connect.source.watch.MessageRecord;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows one sample from its mapping through the transforms and converters, which the command line
+ * runs. It answers each record with an outcome: {@code dropped}, {@code failed}, or {@code written}
+ * with the {@code record} as Kafka would get it and the {@code transformed} one. For one thread.
+ */
+final class PreviewedDelivery {
+  private final Delivery delivery;
+  private final SourceConfig config;
+  private final RecordMapper mapper;
+  private final Function<SourceRecord, Map<String, Object>> worker;
+
+  /** Which transform or converter refused its record, and why. */
+  private final Map<String, Object> refusal = new LinkedHashMap<>();
+
+  PreviewedDelivery(
+      Delivery delivery,
+      SourceConfig config,
+      RecordMapper mapper,
+      Function<SourceRecord, Map<String, Object>> worker) {
+    this.delivery = delivery;
+    this.config = config;
+    this.mapper = mapper;
+    this.worker = worker;
+  }
+
+  Map<String, Object> outcome() {
+    Map<String, Object> outcome = of(mapper.map(delivery));
+    outcome.putAll(refusal);
+    return outcome;
+  }
+
+  private Map<String, Object> of(RecordMappingResult result) {
+    if (result instanceof RecordMappingResult.Produce produce) {
+      return write(List.of(produce.record()));
+    } else if (result instanceof RecordMappingResult.InParts parts) {
+      return write(parts.records());
+    } else if (result instanceof RecordMappingResult.Reject reject) {
+      return of("rejected", reject.poison());
+    } else if (result instanceof RecordMappingResult.Hold hold) {
+      return of("held", hold.poison());
+    } else if (result instanceof RecordMappingResult.Return back) {
+      return of("requeued", back.poison());
+    }
+    return of("failed", ((RecordMappingResult.Fail) result).poison());
+  }
+
+  private static Map<String, Object> of(String kind, Poison poison) {
+    return Preview.outcome(kind, poison.code(), poison.detail());
+  }
+
+  private Map<String, Object> write(List<SourceRecord> records) {
+    Deque<SourceRecord> open = new ArrayDeque<>(records);
+    Map<String, Object> outcome = Preview.outcome("written", null, null);
+    List<Object> written = new ArrayList<>();
+    while (!open.isEmpty()) {
+      MessageRecord record = (MessageRecord) open.remove();
+      record.progress().begin();
+      Map<String, Object> sent = worker.apply(record);
+      record.progress().end();
+      if (!(sent.get("transformed") instanceof SourceRecord transformed)) {
+        return "dropped".equals(sent.get(Preview.OUTCOME)) ? dropped(sent) : refused(record, sent);
+      }
+      if (record.progress().isHidden()) {
+        return of("failed", Poison.OF_REFUSED);
+      }
+      if (PutAsideHeaders.areOf(transformed)) {
+        outcome =
+            Preview.outcome(
+                "dead_letter",
+                header(transformed, DeadLetterHeaders.REASON),
+                header(transformed, DeadLetterHeaders.DETAIL));
+      }
+      written.add(Objects.requireNonNull(sent.get("record")));
+      Optional.ofNullable(record.nextPart()).ifPresent(open::addFirst);
+    }
+    outcome.put("records", written);
+    return outcome;
+  }
+
+  private static @Nullable String header(SourceRecord record, String name) {
+    return HeaderText.of(HeaderText.last(record.headers(), name));
+  }
+
+  private Map<String, Object> dropped(Map<String, Object> sent) {
+    sent.put(
+        Preview.DETAIL,
+        switch (config.droppedRecords()) {
+          case SETTLE -> "The source acknowledges the message, and nothing reaches Kafka";
+          case REJECT -> "The source rejects the message, so the broker dead-letters or deletes it";
+          case RELEASE -> "The source requeues the message";
+        });
+    return sent;
+  }
+
+  /** Where a task first waits for the end of an outage, this is what it does in the end. */
+  private Map<String, Object> refused(MessageRecord record, Map<String, Object> failure) {
+    if (!ConnectorSettings.of(config).toleratesErrors()) {
+      return failure;
+    }
+    if (refusal.isEmpty()) {
+      refusal.putAll(failure);
+      refusal.remove(Preview.OUTCOME);
+    }
+    if (config.droppedRecords() != SourceConfig.DroppedRecords.SETTLE) {
+      return of(
+          config.droppedRecords() == SourceConfig.DroppedRecords.REJECT ? "rejected" : "requeued",
+          Poison.OF_REFUSED);
+    }
+    MessageRecord letter = record.replacement();
+    if (letter != null) {
+      return write(List.of(letter));
+    }
+    return PutAsideHeaders.areOf(record)
+        ? of("held", Poison.OF_REFUSED)
+        : of(mapper.refused(delivery));
+  }
+}
