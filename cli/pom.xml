@@ -51,6 +51,17 @@
       <artifactId>connect-api</artifactId>
       <scope>compile</scope>
     </dependency>
+    <!-- Kafka's transforms and JsonConverter, which preview runs. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>connect-transforms</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>connect-json</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>

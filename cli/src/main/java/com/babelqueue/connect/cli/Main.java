@@ -5,12 +5,13 @@ import com.babelqueue.connect.cli.check.ApplyCommand;
 import com.babelqueue.connect.cli.check.CheckCommand;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
+import com.babelqueue.connect.cli.console.Suggestion;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.dlq.DlqCommand;
 import com.babelqueue.connect.cli.init.InitCommand;
+import com.babelqueue.connect.cli.preview.PreviewCommand;
 import com.babelqueue.connect.cli.status.RestartCommand;
 import com.babelqueue.connect.cli.status.StatusCommand;
-import com.babelqueue.connect.config.NearestName;
 import com.babelqueue.connect.config.PluginVersion;
 import java.time.Clock;
 import java.util.List;
@@ -51,11 +52,18 @@ public final class Main {
   /** The addresses have variables too, which their options weigh against other sources. */
   private static final Map<String, String> VARIABLES =
       Map.of(
-          "--user", "BABELQUEUE_WORKER_USER",
-          "--truststore", "BABELQUEUE_TRUSTSTORE",
-          "--keystore", "BABELQUEUE_KEYSTORE",
-          "--command-config", "BABELQUEUE_COMMAND_CONFIG",
-          "--timeout", "BABELQUEUE_TIMEOUT");
+          "--user",
+          "BABELQUEUE_WORKER_USER",
+          "--truststore",
+          "BABELQUEUE_TRUSTSTORE",
+          "--keystore",
+          "BABELQUEUE_KEYSTORE",
+          "--command-config",
+          "BABELQUEUE_COMMAND_CONFIG",
+          "--plugin-path",
+          "BABELQUEUE_PLUGIN_PATH",
+          "--timeout",
+          "BABELQUEUE_TIMEOUT");
 
   @Option(
       names = {"-h", "--help"},
@@ -103,6 +111,7 @@ public final class Main {
     return new CommandLine(new Main())
         .addSubcommand(new InitCommand(context))
         .addSubcommand(new CheckCommand(context))
+        .addSubcommand(new PreviewCommand(context))
         .addSubcommand(new ApplyCommand(context))
         .addSubcommand(new StatusCommand(context))
         .addSubcommand(new RestartCommand(context))
@@ -141,7 +150,7 @@ public final class Main {
       // What follows an unknown option may be its secret value.
       String first = unmatched.getUnmatched().stream().findFirst().orElse("");
       message = "Unknown argument " + first.replaceFirst("(?s)=.*", "");
-      String nearest = NearestName.of(first, names(command));
+      String nearest = Suggestion.of(first.replaceFirst("(?s)=.*", ""), names(command));
       message += nearest == null ? "" : "; did you mean " + nearest;
     }
     terminal.error(message + ". See " + command.getCommandSpec().qualifiedName() + " --help.");

@@ -4,6 +4,7 @@ import static com.babelqueue.connect.cli.Installation.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConnectWorker;
@@ -474,6 +475,46 @@ class CommandLineIT {
   }
 
   /** As the manual does with curl. */
+  @Test
+  void findsOneDeadLetterByItsIdOrByTextInItsBody() throws Exception {
+    kafka.createTopic("find.dlq", 1, Map.of());
+    String reason = "bq-error-reason=missing_urn";
+    write(
+        "none",
+        List.of(
+            Installation.record(
+                "find.dlq",
+                "order A-1".getBytes(UTF_8),
+                reason,
+                "mq_id=own",
+                "bq-error-message-id=broker"),
+            Installation.record("find.dlq", Envelopes.of(2).getBytes(UTF_8), reason),
+            Installation.record("find.dlq", new byte[] {(byte) 0xff, 'B', '-', '2'}, reason)));
+
+    Map<String, String> found =
+        Map.of(
+            "--id own",
+            "0:0",
+            "--id broker",
+            "0:0",
+            "--id " + Envelopes.id(2),
+            "0:1",
+            "--contains B-2",
+            "0:2");
+    for (Map.Entry<String, String> search : found.entrySet()) {
+      assertThat(
+              cli.run("dlq list find.dlq --json " + search.getKey())
+                  .exits(0)
+                  .json()
+                  .findValuesAsText("position"))
+          .as(search.getKey())
+          .containsExactly(search.getValue());
+    }
+    assertThat(cli.run("dlq list find.dlq --contains A-1").exits(0).out())
+        .contains("2 not matched")
+        .containsPattern("0:0 .* own\n");
+  }
+
   private static void post(String connector) throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(worker.rest().address().resolve("/connectors"))

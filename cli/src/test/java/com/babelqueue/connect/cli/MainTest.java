@@ -26,6 +26,7 @@ class MainTest {
         "",
         "init",
         "check",
+        "preview",
         "apply",
         "status",
         "restart",
@@ -72,6 +73,26 @@ class MainTest {
     assertThat(InProcess.piped((Object[]) args).failure(2))
         .contains(words, "--help")
         .doesNotContain("hunter2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "restart x --dry-run,",
+    "pause x,",
+    "check x -x,",
+    "check x --yaml,",
+    "check x --ofline, --offline",
+    "check x --wroker=h, --worker",
+    "check x -json, --json",
+    "check x --bootstrap, --bootstrap-server",
+    "stauts, status"
+  })
+  void suggestsOnlyASimilarWord(String command, String meant) {
+    assertThat(InProcess.piped((Object[]) command.split(" ", -1)).failure(2))
+        .matches(
+            "error: Unknown argument \\S+"
+                + (meant == null ? "" : "; did you mean " + meant)
+                + "\\. See .*");
   }
 
   @Test

@@ -27,6 +27,16 @@ record Run(int exit, byte[] bytes, String err) {
   }
 
   /** Asserts the exit code and the typed {@code --json} fields that scripts know from a release. */
+  Run isAsIn(String release, String what) {
+    GoldenFile golden = GoldenFile.of("command-line");
+    golden.assertUnchanged("exit code of " + what, exit);
+    Set<String> fields = new TreeSet<>();
+    addFields("", json(), fields);
+    golden.assertStillHas(release + " fields of " + what, fields);
+    return this;
+  }
+
+  /** The same for output that every release had. */
   Run isAsReleased(String what) {
     GoldenFile golden = GoldenFile.of("command-line");
     golden.assertUnchanged("exit code of " + what, exit);

@@ -44,7 +44,10 @@ abstract class RecordTransform<R extends ConnectRecord<R>> implements Transforma
                 + key
                 + (nearest == null
                     ? "; this transform has no settings"
-                    : "; the nearest known one is " + nearest));
+                    : NearestName.isTypoOf(key, nearest)
+                        ? "; the nearest known one is " + nearest
+                        : "; the known ones are "
+                            + String.join(", ", new TreeSet<>(definition.names()))));
       }
     }
     return new AbstractConfig(definition, settings, false);

@@ -3,6 +3,8 @@ package com.babelqueue.connect.cli.check;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Terminal;
+import com.babelqueue.connect.cli.offline.PluginOptions;
+import com.babelqueue.connect.cli.offline.PluginPath;
 import com.babelqueue.connect.cli.status.Inspection;
 import com.babelqueue.connect.cli.status.ServerOptions;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -10,6 +12,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -24,12 +27,13 @@ import picocli.CommandLine.Parameters;
     name = "check",
     sortOptions = false,
     abbreviateSynopsis = true,
-    description = "Check a connector file with a worker and Kafka; print the problems.",
+    description = "Check connector files with a worker and Kafka; print the problems.",
     footer = {
       "",
       "Examples:",
       "  babelqueue-connect check orders.json",
       "  babelqueue-connect check orders.json --acls",
+      "  babelqueue-connect check connectors/ --offline --plugin-path plugins",
       "  babelqueue-connect check orders.properties --worker https://connect:8443 \\",
       "      --truststore ca.pem --user admin"
     })
@@ -37,10 +41,17 @@ public final class CheckCommand implements Callable<Integer> {
   private final Context context;
 
   @Parameters(
+      index = "0",
       paramLabel = "FILE",
       description =
           "JSON as it is posted, its config object alone, .properties, or Strimzi's YAML.")
   Path file = Path.of("");
+
+  @Parameters(
+      index = "1..*",
+      paramLabel = "MORE",
+      description = "Further files. A folder stands for the connector files in it.")
+  List<Path> more = new ArrayList<>();
 
   @Option(
       names = "--acls",
@@ -48,6 +59,13 @@ public final class CheckCommand implements Callable<Integer> {
       description = "Only print the ACLs that it needs, as arguments of kafka-acls.")
   boolean acls;
 
+  @Option(
+      names = "--offline",
+      order = 2,
+      description = "Contact no server: validate with the plugins of --plugin-path.")
+  boolean offline;
+
+  @Mixin PluginOptions plugins = new PluginOptions();
   @Mixin ServerOptions servers = new ServerOptions();
 
   public CheckCommand(Context context) {
@@ -56,22 +74,27 @@ public final class CheckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    FileCheck check = new FileCheck(context.terminal(), file);
-    if (acls) {
-      printAcls(check.entries());
+    FileSet files = new FileSet(context.terminal(), file, more);
+    if (acls && files.isValid()) {
+      printAcls(files);
       return 0;
+    } else if (offline) {
+      try (PluginPath path = plugins.open()) {
+        files.checkOffline(path);
+      }
+    } else if (!acls) {
+      try (Inspection inspection = servers.open(context, Duration.ZERO)) {
+        files.check(inspection);
+      }
     }
-    try (Inspection inspection = servers.open(context, Duration.ZERO)) {
-      CheckReport report = check.run(inspection);
-      report.print(servers.json());
-      return report.isValid() ? 0 : 1;
-    }
+    files.print(servers.json());
+    return files.isValid() ? 0 : 1;
   }
 
-  private void printAcls(List<ConnectorFile.Entry> entries) {
+  private void printAcls(FileSet files) {
     Set<List<String>> grants = new LinkedHashSet<>();
     Set<String> notes = new LinkedHashSet<>();
-    for (ConnectorFile.Entry entry : entries) {
+    for (ConnectorFile.Entry entry : files.entries()) {
       Acls needed = new Acls(entry.connector());
       grants.addAll(needed.grants());
       notes.addAll(needed.notes());
@@ -79,6 +102,10 @@ public final class CheckCommand implements Callable<Integer> {
     Terminal terminal = context.terminal();
     if (servers.json()) {
       ObjectNode result = JsonNodeFactory.instance.objectNode().put("file", file.toString());
+      if (!files.isSingle()) {
+        ArrayNode names = result.putArray("files");
+        files.files().forEach(one -> names.add(one.path().toString()));
+      }
       ArrayNode list = result.putArray("acls");
       for (List<String> grant : grants) {
         grant.forEach(list.addArray()::add);

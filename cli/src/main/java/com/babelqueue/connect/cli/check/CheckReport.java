@@ -27,6 +27,9 @@ final class CheckReport {
   private final Terminal terminal;
   private final Path file;
 
+  /** Whether no other file is checked with it. Otherwise each finding names the file. */
+  private final boolean alone;
+
   /** By the connector's name. The command and the worker find some of them twice. */
   private final Map<String, Set<Finding>> findings = new LinkedHashMap<>();
 
@@ -38,7 +41,8 @@ final class CheckReport {
   /** What people should know, and what is no fault of a setting. */
   private final Set<String> remarks = new LinkedHashSet<>();
 
-  CheckReport(Terminal terminal, Path file) {
+  CheckReport(Terminal terminal, Path file, boolean alone) {
+    this.alone = alone;
     this.terminal = terminal;
     this.file = file;
   }
@@ -85,15 +89,18 @@ final class CheckReport {
                 .forEach(one -> action.accept(connector, one)));
   }
 
-  /** Prints the verdict last, so that nothing buries it. */
-  void print(boolean json) {
+  /**
+   * Prints the verdict last, so that nothing buries it.
+   *
+   * @param said the remarks that were printed for earlier files; receives the others
+   */
+  void print(boolean json, Set<String> said) {
     if (json) {
       terminal.json(json(), false);
     } else {
       KINDS.forEach(kind -> forEach(kind, this::print));
     }
-    unchecked.forEach(terminal::note);
-    remarks.forEach(terminal::note);
+    Stream.concat(unchecked.stream(), remarks.stream()).filter(said::add).forEach(terminal::note);
     if (!json) {
       if (isValid()) {
         // Unwrapped, so that a setting can be copied.
@@ -110,18 +117,24 @@ final class CheckReport {
             forEach(
                 kind,
                 (connector, one) ->
-                    terminal.note(kind + ": " + one.setting() + ": " + one.line())));
+                    terminal.note(kind + ": " + place() + one.setting() + ": " + one.line())));
   }
 
   private void print(String connector, Finding one) {
     String kind = one.isProblem() ? "" : " (" + one.kind() + ")";
     terminal.say(
-        Style.BOLD, "", (findings.size() > 1 ? connector + ": " : "") + one.setting() + kind);
+        Style.BOLD,
+        "",
+        place() + (findings.size() > 1 ? connector + ": " : "") + one.setting() + kind);
     for (String line :
         one.hasSentenceAsRemedy() ? List.of(one.cause(), one.remedy()) : List.of(one.line())) {
       terminal.say(Style.PLAIN, "  ", line.replaceAll("\\s*\\R\\s*", " "));
     }
     terminal.blank();
+  }
+
+  private String place() {
+    return alone ? "" : file + ": ";
   }
 
   private void printVerdict() {

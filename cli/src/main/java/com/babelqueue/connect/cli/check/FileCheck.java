@@ -5,18 +5,18 @@ import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.SourceWarnings;
-import com.babelqueue.connect.broker.settings.PluginWarnings;
-import com.babelqueue.connect.cli.connector.ClusterMismatch;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.connector.ProducerTip;
 import com.babelqueue.connect.cli.connector.TopicProblems;
+import com.babelqueue.connect.cli.connector.ValidationFindings;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.console.TextFile;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
 import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
-import com.babelqueue.connect.cli.status.BridgeStatus;
+import com.babelqueue.connect.cli.offline.OfflineConnector;
+import com.babelqueue.connect.cli.offline.PluginPath;
 import com.babelqueue.connect.cli.status.Inspection;
 import com.babelqueue.connect.cli.worker.Worker;
 import java.nio.file.Path;
@@ -27,41 +27,67 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.config.ConfigValue;
 
 /** Checks a saved file: its text, the worker's validation, and its topics. For one thread. */
 final class FileCheck {
-  private static final String REQUIRED = "Missing required configuration";
 
   private final Terminal terminal;
+  private final Path file;
   private final CheckReport report;
-  private final List<ConnectorFile.Entry> entries;
+  private final List<ConnectorFile.Entry> entries = new ArrayList<>();
 
-  /** Reads the file. */
-  FileCheck(Terminal terminal, Path file) {
+  /** Validates one connector, with or without a worker. */
+  private interface Validator {
+    List<Finding> validate(ConnectorState connector) throws InterruptedException;
+  }
+
+  /**
+   * Reads the file.
+   *
+   * @param alone whether it is the only one; otherwise a malformed file is a problem in its report
+   */
+  FileCheck(Terminal terminal, Path file, boolean alone) {
     this.terminal = terminal;
-    this.report = new CheckReport(terminal, file);
-    TextFile saved = TextFile.read(file);
-    if (!saved.portable()) {
-      report.addRemark(
-          file
-              + " has a byte order mark or is not UTF-8. Save it as plain UTF-8 for curl or a standalone worker.");
+    this.file = file;
+    this.report = new CheckReport(terminal, file, alone);
+    try {
+      TextFile saved = TextFile.read(file);
+      if (!saved.portable()) {
+        report.addRemark(
+            file
+                + " has a byte order mark or is not UTF-8. Save it as plain UTF-8 for curl or a standalone worker.");
+      }
+      entries.addAll(ConnectorFile.read(saved));
+    } catch (CommandFailure e) {
+      if (alone) {
+        throw e;
+      }
+      report.add("", List.of(Finding.problem("(file)", String.valueOf(e.getMessage()), "")));
     }
-    entries = ConnectorFile.read(saved);
     entries.forEach(entry -> terminal.secrets().addSettings(entry.settings()));
+  }
+
+  Path path() {
+    return file;
   }
 
   List<ConnectorFile.Entry> entries() {
     return entries;
   }
 
-  CheckReport run(Inspection servers) throws InterruptedException {
-    List<ConnectorState> deployed = deployed(servers.worker());
-    Topology topology =
-        new Topology(deployed, entries.stream().map(ConnectorFile.Entry::connector).toList());
+  List<ConnectorState> connectors() {
+    return entries.stream().map(ConnectorFile.Entry::connector).toList();
+  }
+
+  CheckReport report() {
+    return report;
+  }
+
+  /** Returns the connectors whose settings could be validated. */
+  private List<ConnectorState> checkSettings(Topology topology, Validator validator)
+      throws InterruptedException {
     List<ConnectorState> readable = new ArrayList<>();
     for (ConnectorFile.Entry entry : entries) {
       ConnectorState connector = entry.connector();
@@ -71,13 +97,7 @@ final class FileCheck {
       if (entry.form() != ConnectorFile.Form.PROPERTIES
           || mistakes.stream().noneMatch(one -> one.severity() == Finding.Severity.PROBLEM)) {
         terminal.progress("Validating " + connector.name() + " ...");
-        Map<String, String> config = new HashMap<>(connector.config());
-        if (connector.isOurs()) {
-          Stream.of(CheckKey.TOPICS, CheckKey.JMX, CheckKey.UNKNOWN, CheckKey.WARNINGS)
-              .forEach(question -> config.put(question.key(), "true"));
-          config.put(CheckKey.CLUSTER.key(), servers.cluster());
-        }
-        report.add(connector.name(), validate(servers.worker(), connector, config));
+        report.add(connector.name(), validator.validate(connector));
         report.add(connector.name(), topology.warnings(connector));
         readable.add(connector);
       }
@@ -85,7 +105,33 @@ final class FileCheck {
         SourceWarnings.forReaders(connector.view()).ifPresent(report::addRemark);
       }
     }
-    Optional<String> obstacle = checkKafka(servers, readable, deployed);
+    return readable;
+  }
+
+  void runOffline(PluginPath plugins, Topology topology) throws InterruptedException {
+    report.addUnchecked(
+        "With --offline, the broker, the topics, the worker's own settings and its other connectors were not checked.");
+    checkSettings(
+        topology,
+        connector -> {
+          OfflineConnector loaded = new OfflineConnector(plugins, connector);
+          loaded.unchecked().forEach(report::addUnchecked);
+          return loaded.findings();
+        });
+  }
+
+  /**
+   * @param planned the connectors of all files that are checked together
+   */
+  void run(
+      Inspection servers,
+      Topology topology,
+      List<ConnectorState> planned,
+      List<ConnectorState> deployed)
+      throws InterruptedException {
+    List<ConnectorState> readable =
+        checkSettings(topology, connector -> validate(servers, connector));
+    Optional<String> obstacle = checkKafka(servers, readable, planned, deployed);
     obstacle.ifPresent(why -> report.addUnchecked("Its topics were not checked. " + why));
     for (ConnectorState connector : readable) {
       ProducerTip.ofFile(
@@ -94,12 +140,14 @@ final class FileCheck {
               found -> report.add(connector.name(), List.of(found)))
           .ifPresent(tip -> report.addTip(connector.name(), tip));
     }
-    return report;
   }
 
   /** Returns why that was not possible, if so. */
   private Optional<String> checkKafka(
-      Inspection servers, List<ConnectorState> connectors, List<ConnectorState> deployed)
+      Inspection servers,
+      List<ConnectorState> connectors,
+      List<ConnectorState> planned,
+      List<ConnectorState> deployed)
       throws InterruptedException {
     KafkaSession kafka = servers.kafka();
     if (kafka == null) {
@@ -108,7 +156,7 @@ final class FileCheck {
     try {
       Optional<String> mismatch = kafka.mismatch(servers.cluster());
       if (mismatch.isEmpty()) {
-        checkTopics(kafka, connectors, deployed);
+        checkTopics(kafka, connectors, planned, deployed);
       }
       return mismatch;
     } catch (BrokerException e) {
@@ -116,24 +164,16 @@ final class FileCheck {
     }
   }
 
-  private List<ConnectorState> deployed(Worker worker) throws InterruptedException {
-    try {
-      return BridgeStatus.of(worker, null).connectors();
-    } catch (CommandFailure e) {
-      report.addUnchecked(
-          "Whether another connector creates its topics or uses its queues is unknown. "
-              + e.getMessage());
-      return List.of();
-    }
-  }
-
   private void checkTopics(
-      KafkaSession kafka, List<ConnectorState> connectors, List<ConnectorState> deployed)
+      KafkaSession kafka,
+      List<ConnectorState> connectors,
+      List<ConnectorState> planned,
+      List<ConnectorState> deployed)
       throws BrokerException, InterruptedException {
     Set<String> named = new TreeSet<>();
     connectors.forEach(connector -> named.addAll(TopicProblems.topicsOf(connector)));
     OffsetSnapshot topics = OffsetSnapshot.take(kafka, named, Set.of());
-    List<ConnectorState> neighbours = new ArrayList<>(connectors);
+    List<ConnectorState> neighbours = new ArrayList<>(planned);
     neighbours.addAll(deployed);
     TopicProblems rules = new TopicProblems(kafka, kafka.topics(), topics, neighbours);
     for (ConnectorState connector : connectors) {
@@ -148,9 +188,15 @@ final class FileCheck {
                         .formatted(topic)));
   }
 
-  private static List<Finding> validate(
-      Worker worker, ConnectorState connector, Map<String, String> config)
+  private static List<Finding> validate(Inspection servers, ConnectorState connector)
       throws InterruptedException {
+    Map<String, String> config = new HashMap<>(connector.config());
+    if (connector.isOurs()) {
+      Stream.of(CheckKey.TOPICS, CheckKey.JMX, CheckKey.UNKNOWN, CheckKey.WARNINGS)
+          .forEach(question -> config.put(question.key(), "true"));
+      config.put(CheckKey.CLUSTER.key(), servers.cluster());
+    }
+    Worker worker = servers.worker();
     String type = connector.setting(Keys.CLASS);
     Worker.Response response = worker.validate(type, config);
     if (response.message().contains("Failed to find any class")) {
@@ -162,31 +208,16 @@ final class FileCheck {
     if (!response.isOk() || !response.body().has("configs")) {
       throw worker.failed(response);
     }
-    List<ConfigValue> result = response.values();
-    List<Finding> found = new ArrayList<>();
-    for (int i = 0; i < result.size(); i++) {
-      String key = result.get(i).name();
-      List<String> errors = CheckKey.isOne(key) ? List.of() : result.get(i).errorMessages();
-      String doc = response.body().at("/configs/" + i + "/definition/documentation").asText("");
-      for (String error : errors) {
-        // Our messages begin with their setting, for whoever sees them alone.
-        String message = error.replaceFirst("^" + Pattern.quote(key + ": "), "");
-        // Connect validates null in place of a value that it could not parse.
-        if (!message.startsWith("Invalid value null") || errors.size() == 1) {
-          found.add(
-              Finding.problem(key, message, remedy(connector.view().provider(key), message, doc)));
-        }
-      }
-    }
-    CheckKey.UNKNOWN
-        .answersIn(result)
-        .forEach((key, text) -> found.add(Finding.warning(key, text, "")));
-    CheckKey.JMX
-        .firstLineIn(result)
-        .ifPresent(text -> found.add(Finding.warning(Keys.TOLERANCE, text, "")));
-    ClusterMismatch.in(result, connector).ifPresent(found::add);
-    found.addAll(PluginWarnings.in(result));
-    return found;
+    Map<String, String> docs = new HashMap<>();
+    response
+        .body()
+        .path("configs")
+        .forEach(
+            entry ->
+                docs.put(
+                    entry.at("/value/name").asText(),
+                    entry.at("/definition/documentation").asText("")));
+    return ValidationFindings.in(response.values(), connector, key -> docs.getOrDefault(key, ""));
   }
 
   private static Finding missingPlugin(Worker worker, String type) throws InterruptedException {
@@ -205,26 +236,5 @@ final class FileCheck {
                     .map(c -> c.replaceFirst(".*\\.", ""))
                     .collect(Collectors.joining(", "))
                 + ".");
-  }
-
-  /** For Connect's own messages, which say only what is wrong. */
-  private static String remedy(Optional<String> provider, String message, String doc) {
-    if (provider.isPresent()) {
-      return "The value refers to the config provider %s. Check that the worker's config.providers has it, and that it has this entry."
-          .formatted(provider.get());
-    }
-    String purpose = doc.split("(?<=\\.) ", 2)[0];
-    if (message.startsWith(REQUIRED)) {
-      return ("Add this setting. " + purpose).strip();
-    }
-    if (message.contains("could not be found")) {
-      return "Correct the class name, or install its plugin on the worker.";
-    }
-    if (message.contains("client config override policy")) {
-      return "Remove this setting, or allow it with the worker's connector.client.config.override.policy.";
-    }
-    return message.startsWith("Invalid value") && !purpose.isEmpty()
-        ? "Correct the value. " + purpose
-        : "";
   }
 }

@@ -186,9 +186,17 @@ public final class ConnectorFile {
         file + " is not valid " + language + where + ". Check " + suspects + ".", e);
   }
 
+  /** A file's only connector, with a name. */
+  public static Entry named(TextFile saved) {
+    return single(saved, read(saved));
+  }
+
   /** A file's only connector. It has a name only if the file gives it one. */
   public static Entry only(TextFile saved) {
-    List<Entry> entries = parse(saved);
+    return single(saved, parse(saved));
+  }
+
+  private static Entry single(TextFile saved, List<Entry> entries) {
     if (entries.size() > 1) {
       throw new CommandFailure(saved.file() + " has several connectors. Give each a file.");
     }

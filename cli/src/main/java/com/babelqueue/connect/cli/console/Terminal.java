@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Standard output and standard error. Every method but {@link #bytes} escapes control characters,
@@ -44,6 +46,8 @@ public final class Terminal {
 
   /** Whether the cursor is behind a line that the next output replaces. */
   private boolean transientLine;
+
+  private @Nullable ArrayNode collected;
 
   /** How text stands out. */
   public enum Style {
@@ -210,8 +214,20 @@ public final class Terminal {
     }
   }
 
+  /**
+   * Has {@link #json} add to a list instead of printing, for a command with several results; null
+   * ends that.
+   */
+  public void collectJson(@Nullable ArrayNode list) {
+    collected = list;
+  }
+
   /** JSON in ASCII, which is safe whatever its strings hold. */
   public void json(JsonNode value, boolean oneLine) {
+    if (collected != null) {
+      collected.add(value);
+      return;
+    }
     var writer = JSON.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
     try {
       String text =

@@ -48,6 +48,7 @@ final class DeadLetterCounts {
       @Nullable Long timestamp,
       Group group,
       @Nullable String urn,
+      @Nullable String id,
       long bytes,
       boolean redriven) {}
 
@@ -78,6 +79,7 @@ final class DeadLetterCounts {
             letter.timestamp(),
             group,
             urn == null ? null : cut(urn),
+            MessageSearch.idsOf(letter).findFirst().map(DeadLetterCounts::cut).orElse(null),
             letter.bytes(),
             redriven));
     if (lines.size() > maxLines) {

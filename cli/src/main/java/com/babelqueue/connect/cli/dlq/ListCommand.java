@@ -44,6 +44,7 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  babelqueue-connect dlq list orders.dlq",
       "  babelqueue-connect dlq list orders.dlq --reason missing_urn --since 2h",
+      "  babelqueue-connect dlq list orders.dlq --contains ORD-1042",
       "  babelqueue-connect dlq list orders.dlq --urn 'urn:babel:orders:*' --json"
     })
 final class ListCommand extends TopicCommand {
@@ -51,6 +52,7 @@ final class ListCommand extends TopicCommand {
   private static final int MAX_LIMIT = 100_000;
 
   @Mixin FilterOptions filters = new FilterOptions();
+  @Mixin MessageSearch search = new MessageSearch();
 
   @Option(
       names = "--limit",
@@ -110,6 +112,7 @@ final class ListCommand extends TopicCommand {
     } else {
       print(counts, unmarked);
     }
+    search.noteUnsearched(terminal);
     if (unmarked) {
       String usual = RetryTopic.deadLetterTopic(topic);
       terminal.note(
@@ -122,7 +125,7 @@ final class ListCommand extends TopicCommand {
 
   private void count(
       StoredDeadLetter letter, DeadLetterFilter filter, boolean done, DeadLetterCounts counts) {
-    if (!filter.matches(letter)) {
+    if (!filter.matches(letter) || !search.matches(letter)) {
       unmatched += all || !done ? 1 : 0;
       return;
     }
@@ -197,7 +200,7 @@ final class ListCommand extends TopicCommand {
   }
 
   private void printLines(List<Line> lines) {
-    Table table = new Table(terminal, "LATEST", ">AGE", "REASON", ">BYTES", "URN");
+    Table table = new Table(terminal, "LATEST", ">AGE", "REASON", ">BYTES", "URN", "ID");
     for (Line line : lines) {
       table.row(
           Style.PLAIN,
@@ -205,7 +208,8 @@ final class ListCommand extends TopicCommand {
           Times.age(line.timestamp(), context.clock()),
           line.group().reason(),
           Terminal.number(line.bytes()),
-          Objects.requireNonNullElse(line.urn(), "-"));
+          Objects.requireNonNullElse(line.urn(), "-"),
+          Objects.requireNonNullElse(line.id(), "-"));
     }
     table.print();
   }
@@ -241,6 +245,7 @@ final class ListCommand extends TopicCommand {
           .put("reason", line.group().reason())
           .put("origin", line.group().origin())
           .put("urn", line.urn())
+          .put("id", line.id())
           .put("bytes", line.bytes())
           .put("redriven", line.redriven());
     }

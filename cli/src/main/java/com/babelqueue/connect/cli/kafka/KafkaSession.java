@@ -10,7 +10,7 @@ import com.babelqueue.connect.broker.kafka.RecordWriter;
 import com.babelqueue.connect.broker.kafka.RejectedSettingsException;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
-import com.babelqueue.connect.config.NearestName;
+import com.babelqueue.connect.cli.console.Suggestion;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterJoiner;
 import com.babelqueue.connect.sink.reinject.redrive.Ledger;
 import com.babelqueue.connect.sink.reinject.redrive.TopicLedger;
@@ -125,7 +125,7 @@ public final class KafkaSession implements AutoCloseable {
   public TopicRange range(String topic) throws BrokerException, InterruptedException {
     Optional<TopicRange> range = TopicRange.of(admin(), topic);
     if (range.isEmpty()) {
-      String nearest = NearestName.of(topic, topics());
+      String nearest = Suggestion.of(topic, topics());
       throw new CommandFailure(
           "Kafka at %s has no topic %s. %s"
               .formatted(

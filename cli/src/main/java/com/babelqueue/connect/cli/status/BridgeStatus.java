@@ -8,11 +8,11 @@ import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.connector.ProducerTip;
 import com.babelqueue.connect.cli.connector.TopicProblems;
 import com.babelqueue.connect.cli.console.CommandFailure;
+import com.babelqueue.connect.cli.console.Suggestion;
 import com.babelqueue.connect.cli.kafka.DeadLetterBacklog;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
 import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
 import com.babelqueue.connect.cli.worker.Worker;
-import com.babelqueue.connect.config.NearestName;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Clock;
 import java.time.Duration;
@@ -90,7 +90,7 @@ public final class BridgeStatus {
     }
     ConnectorState named = all.get(name);
     if (named == null) {
-      String nearest = NearestName.of(name, all.keySet());
+      String nearest = Suggestion.of(name, all.keySet());
       throw new CommandFailure(
           "The worker at %s has no connector %s. %s"
               .formatted(

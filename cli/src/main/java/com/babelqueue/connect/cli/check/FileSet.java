@@ -1,0 +1,170 @@
+package com.babelqueue.connect.cli.check;
+
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.cli.connector.ConnectorFile;
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.console.CommandFailure;
+import com.babelqueue.connect.cli.console.Terminal;
+import com.babelqueue.connect.cli.console.Terminal.Style;
+import com.babelqueue.connect.cli.console.TextFile;
+import com.babelqueue.connect.cli.offline.PluginPath;
+import com.babelqueue.connect.cli.status.BridgeStatus;
+import com.babelqueue.connect.cli.status.Inspection;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The files that {@code check} and {@code apply} were given, checked together. For one thread. */
+final class FileSet {
+  /** A file in a folder without any of these is taken for something else, such as a schema. */
+  private static final Pattern CONNECTOR =
+      Pattern.compile("connector\\.class|KafkaConnector\\b|(Source|Sink)Connector|tasks\\.max");
+
+  private final Terminal terminal;
+  private final List<FileCheck> files = new ArrayList<>();
+
+  /** Whether one file was named, for which output and errors are those of earlier releases. */
+  private final boolean single;
+
+  /** Reads the files. */
+  FileSet(Terminal terminal, Path first, List<Path> more) {
+    this.terminal = terminal;
+    this.single = more.isEmpty() && !Files.isDirectory(first);
+    Set<Path> seen = new HashSet<>();
+    Stream.concat(Stream.of(first), more.stream())
+        .flatMap(path -> Files.isDirectory(path) ? inFolder(path).stream() : Stream.of(path))
+        .filter(file -> seen.add(file.toAbsolutePath().normalize()))
+        .forEach(file -> files.add(new FileCheck(terminal, file, single)));
+    Map<String, Path> owners = new HashMap<>();
+    for (FileCheck file : files) {
+      for (ConnectorState connector : file.connectors()) {
+        Path owner = owners.putIfAbsent(connector.name(), file.path());
+        if (owner != null && !owner.equals(file.path())) {
+          file.report()
+              .add(
+                  connector.name(),
+                  List.of(
+                      Finding.problem(
+                          "name",
+                          owner + " also has a connector named " + connector.name(),
+                          "Give each a name of its own.")));
+        }
+      }
+    }
+  }
+
+  private List<Path> inFolder(Path folder) {
+    List<Path> found;
+    try (Stream<Path> children = Files.list(folder)) {
+      found =
+          children
+              .filter(
+                  file ->
+                      String.valueOf(file.getFileName())
+                              .matches("(?i)[^.].*\\.(json|properties|ya?ml)")
+                          && !Files.isDirectory(file))
+              .sorted()
+              .filter(this::mayBeConnector)
+              .toList();
+    } catch (IOException e) {
+      throw new CommandFailure("Cannot read " + folder + ": " + TextFile.why(e) + ".", e);
+    }
+    if (found.isEmpty()) {
+      throw new CommandFailure(
+          "The directory "
+              + folder
+              + " has no connector in a .json, .properties or .yaml file. Its subdirectories are not searched.");
+    }
+    return found;
+  }
+
+  private boolean mayBeConnector(Path file) {
+    try {
+      String text = TextFile.read(file).text();
+      if (!text.isBlank() && !CONNECTOR.matcher(text).find()) {
+        terminal.note(file + " is skipped, since it holds no connector.");
+        return false;
+      }
+    } catch (CommandFailure e) {
+      // Its check reports that.
+    }
+    return true;
+  }
+
+  boolean isSingle() {
+    return single;
+  }
+
+  List<FileCheck> files() {
+    return files;
+  }
+
+  List<ConnectorFile.Entry> entries() {
+    return files.stream().flatMap(file -> file.entries().stream()).toList();
+  }
+
+  private List<ConnectorState> planned() {
+    return entries().stream().map(ConnectorFile.Entry::connector).toList();
+  }
+
+  void check(Inspection servers) throws InterruptedException {
+    List<ConnectorState> deployed;
+    try {
+      deployed = BridgeStatus.of(servers.worker(), null).connectors();
+    } catch (CommandFailure e) {
+      deployed = List.of();
+      files.forEach(
+          file ->
+              file.report()
+                  .addUnchecked(
+                      "Whether another connector creates its topics or uses its queues is unknown. "
+                          + e.getMessage()));
+    }
+    List<ConnectorState> planned = planned();
+    Topology topology = new Topology(deployed, planned);
+    for (FileCheck file : files) {
+      file.run(servers, topology, planned, deployed);
+    }
+  }
+
+  void checkOffline(PluginPath plugins) throws InterruptedException {
+    Topology topology = new Topology(List.of(), planned());
+    for (FileCheck file : files) {
+      file.runOffline(plugins, topology);
+    }
+  }
+
+  boolean isValid() {
+    return files.stream().allMatch(file -> file.report().isValid());
+  }
+
+  void print(boolean json) {
+    ObjectNode result = JsonNodeFactory.instance.objectNode().put("valid", isValid());
+    terminal.collectJson(single ? null : result.putArray("files"));
+    Set<String> said = new HashSet<>();
+    files.forEach(file -> file.report().print(json, said));
+    terminal.collectJson(null);
+    long invalid = files.stream().filter(file -> !file.report().isValid()).count();
+    if (!single && json) {
+      terminal.json(result, false);
+    } else if (!single) {
+      terminal.say(
+          invalid == 0 ? Style.GREEN : Style.RED,
+          "",
+          Terminal.count(files.size(), "file")
+              + (invalid == 0
+                  ? " checked, no problems"
+                  : " checked, " + invalid + " with problems"));
+    }
+  }
+}

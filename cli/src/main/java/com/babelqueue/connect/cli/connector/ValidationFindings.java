@@ -1,0 +1,75 @@
+package com.babelqueue.connect.cli.connector;
+
+import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.settings.PluginWarnings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.config.ConfigValue;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the result of a validation, whether a worker or the command line has run it. Stateless. */
+public final class ValidationFindings {
+  private static final String REQUIRED = "Missing required configuration";
+
+  private ValidationFindings() {}
+
+  /**
+   * Returns the errors as problems, and the answers to each {@link CheckKey} as warnings and notes.
+   *
+   * @param docs gives the description of a setting
+   */
+  public static List<Finding> in(
+      List<ConfigValue> result, ConnectorState connector, Function<String, @Nullable String> docs) {
+    List<Finding> found = new ArrayList<>();
+    for (ConfigValue value : result) {
+      String key = value.name();
+      List<String> errors = CheckKey.isOne(key) ? List.of() : value.errorMessages();
+      String doc = Objects.requireNonNullElse(docs.apply(key), "");
+      for (String error : errors) {
+        // Our messages begin with their setting, for whoever sees them alone.
+        String message = error.replaceFirst("^" + Pattern.quote(key + ": "), "");
+        // Connect validates null in place of a value that it could not parse.
+        if (!message.startsWith("Invalid value null") || errors.size() == 1) {
+          found.add(
+              Finding.problem(key, message, remedy(connector.view().provider(key), message, doc)));
+        }
+      }
+    }
+    CheckKey.UNKNOWN
+        .answersIn(result)
+        .forEach((key, text) -> found.add(Finding.warning(key, text, "")));
+    CheckKey.JMX
+        .firstLineIn(result)
+        .ifPresent(text -> found.add(Finding.warning(Keys.TOLERANCE, text, "")));
+    ClusterMismatch.in(result, connector).ifPresent(found::add);
+    found.addAll(PluginWarnings.in(result));
+    return found;
+  }
+
+  /** For Connect's own messages, which say only what is wrong. */
+  private static String remedy(Optional<String> provider, String message, String doc) {
+    if (provider.isPresent()) {
+      return "The value refers to the config provider %s. Check that the worker's config.providers has it, and that it has this entry."
+          .formatted(provider.get());
+    }
+    String purpose = doc.split("(?<=\\.) ", 2)[0];
+    if (message.startsWith(REQUIRED)) {
+      return ("Add this setting. " + purpose).strip();
+    }
+    if (message.contains("could not be found")) {
+      return "Correct the class name, or install its plugin on the worker.";
+    }
+    if (message.contains("client config override policy")) {
+      return "Remove this setting, or allow it with the worker's connector.client.config.override.policy.";
+    }
+    return message.startsWith("Invalid value") && !purpose.isEmpty()
+        ? "Correct the value. " + purpose
+        : "";
+  }
+}

@@ -1,0 +1,178 @@
+package com.babelqueue.connect.cli.offline;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.cli.console.CommandFailure;
+import com.babelqueue.connect.cli.console.TextFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
+import java.net.URL;
+import java.net.URLConnection;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds classes as a worker does: each jar or folder in a folder of the path is one plugin
+ * (CONNECT-14). Kafka's own transforms and converters come from the command line's jar. For one
+ * thread.
+ */
+public final class PluginPath implements AutoCloseable {
+  private final String path;
+  private final List<PluginLoader> plugins = new ArrayList<>();
+  private boolean hasArchives;
+
+  PluginPath(String path) {
+    this.path = path;
+    for (String entry : ConnectorSettings.entries(path)) {
+      try {
+        Path top = Path.of(entry);
+        if (Files.isRegularFile(top)) {
+          add(top);
+          continue;
+        }
+        try (Stream<Path> children = Files.list(top)) {
+          for (Path child : children.sorted().toList()) {
+            add(child);
+          }
+        }
+      } catch (IOException | UncheckedIOException e) {
+        String why =
+            TextFile.why(
+                e instanceof UncheckedIOException wrapped
+                    ? Objects.requireNonNull(wrapped.getCause())
+                    : (IOException) e);
+        throw new CommandFailure("Cannot read " + entry + " of --plugin-path: " + why + ".", e);
+      }
+    }
+  }
+
+  private void add(Path plugin) throws IOException {
+    hasArchives |= plugin.toString().endsWith(".zip");
+    List<URL> jars = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(plugin, FileVisitOption.FOLLOW_LINKS)) {
+      for (Path jar : files.filter(file -> file.toString().endsWith(".jar")).sorted().toList()) {
+        jars.add(jar.toUri().toURL());
+      }
+    }
+    if (!jars.isEmpty()) {
+      plugins.add(new PluginLoader(jars));
+    }
+  }
+
+  /** What to do about a class that is missing. */
+  public String remedy() {
+    return hasArchives
+        ? "Unpack the archives in " + path + "."
+        : "Correct the class name, or unpack its plugin into " + path + ".";
+  }
+
+  /**
+   * Finds a class by its full name or by an alias that Connect takes. Of several versions it is the
+   * wanted one, else that of the preferred plugin, else the newest.
+   *
+   * @param version empty for any
+   * @param kinds what it may implement
+   */
+  public Optional<Class<?>> find(
+      String name, String version, @Nullable ClassLoader preferred, Class<?>... kinds) {
+    return Stream.concat(Stream.of(PluginLoader.COMMAND_LINE), plugins.stream())
+        .flatMap(loader -> Stream.of(kinds).flatMap(kind -> in(loader, name, kind).stream()))
+        .max(
+            Comparator.comparing((Class<?> type) -> versionOf(type).equals(version))
+                .thenComparing(type -> type.getClassLoader().equals(preferred))
+                .thenComparing(PluginPath::numbersOf, Arrays::compare));
+  }
+
+  private static Optional<Class<?>> in(ClassLoader loader, String name, Class<?> kind) {
+    try {
+      String type = name.contains(".") ? name : withAlias(loader, name, kind);
+      if (loader.getResource(type.replace('.', '/') + ".class") == null
+          || !(loader instanceof PluginLoader || type.startsWith("org.apache.kafka."))) {
+        return Optional.empty();
+      }
+      Class<?> found = Class.forName(type, false, loader);
+      return kind.isAssignableFrom(found) ? Optional.of(found) : Optional.empty();
+    } catch (IOException | ClassNotFoundException | LinkageError e) {
+      throw new CommandFailure(
+          "Cannot load " + name + " from --plugin-path: " + e + ". Unpack its plugin again.", e);
+    }
+  }
+
+  private static String withAlias(ClassLoader loader, String alias, Class<?> kind)
+      throws IOException {
+    String suffix = kind.getSimpleName().replaceFirst("^(Source|Sink)", "");
+    for (URL services :
+        Collections.list(loader.getResources("META-INF/services/" + kind.getName()))) {
+      URLConnection file = services.openConnection();
+      // A cached jar would stay open.
+      file.setUseCaches(false);
+      try (InputStream in = file.getInputStream()) {
+        for (String type :
+            new String(in.readAllBytes(), UTF_8).replaceAll("#.*", "").split("\\s+", -1)) {
+          if (type.endsWith("." + alias) || type.endsWith("." + alias + suffix)) {
+            return type;
+          }
+        }
+      }
+    }
+    return alias;
+  }
+
+  /** As its jar's manifest has it. */
+  public static String versionOf(Class<?> type) {
+    return Objects.requireNonNullElse(
+        type.getPackage().getImplementationVersion(), "of unknown version");
+  }
+
+  private static long[] numbersOf(Class<?> type) {
+    return Pattern.compile("\\d{1,18}")
+        .matcher(versionOf(type))
+        .results()
+        .mapToLong(number -> Long.parseLong(number.group()))
+        .toArray();
+  }
+
+  /**
+   * Runs a plugin's code with its class loader as the thread's, by which libraries find classes.
+   */
+  public static <T> T call(Class<?> plugin, Callable<T> code) {
+    ClassLoader before = Thread.currentThread().getContextClassLoader();
+    Thread.currentThread().setContextClassLoader(plugin.getClassLoader());
+    try {
+      return code.call();
+    } catch (Exception | LinkageError e) {
+      Throwable cause = e instanceof InvocationTargetException ? e.getCause() : e;
+      throw cause instanceof RuntimeException own
+          ? own
+          : new CommandFailure("Cannot run " + plugin.getName() + ": " + cause + ".", e);
+    } finally {
+      Thread.currentThread().setContextClassLoader(before);
+    }
+  }
+
+  @Override
+  public void close() {
+    for (PluginLoader plugin : plugins) {
+      try {
+        plugin.close();
+      } catch (IOException e) {
+        // Its jars were only read.
+      }
+    }
+  }
+}

@@ -1,0 +1,265 @@
+package com.babelqueue.connect.cli.preview;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.babelqueue.connect.broker.Preview;
+import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.cli.console.CommandFailure;
+import com.babelqueue.connect.cli.offline.OfflineConnector;
+import com.babelqueue.connect.cli.offline.PluginPath;
+import com.babelqueue.connect.cli.offline.RecordStopped;
+import com.babelqueue.connect.envelope.DeadLetterHeaders;
+import com.babelqueue.connect.envelope.HeaderText;
+import com.babelqueue.connect.envelope.PutAsideHeaders;
+import java.time.Instant;
+import java.util.AbstractMap;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.connect.connector.ConnectRecord;
+import org.apache.kafka.connect.connector.Connector;
+import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.header.ConnectHeaders;
+import org.apache.kafka.connect.header.Header;
+import org.apache.kafka.connect.sink.SinkRecord;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes samples through a connector in the order of a worker: a source's plugin, transforms and
+ * converters, or a sink's converters, transforms and plugin. For one thread.
+ */
+final class LocalWorker {
+  private static final String SOURCE = "com.babelqueue.connect.source.SourcePreview";
+  private static final String SINK = "com.babelqueue.connect.sink.SinkPreview";
+
+  private final OfflineConnector connector;
+  private final ConnectorSettings settings;
+  private final Consumer<String> unknown;
+  private final RecordPart keys;
+  private final RecordPart values;
+  private final RecordPart headers;
+
+  /** Takes a source's sample or a sink's record, and gives its outcome. */
+  private final Function<Object, Map<String, Object>> plugin;
+
+  /**
+   * @param unknown takes a sentence for each thing that a preview cannot know
+   */
+  LocalWorker(OfflineConnector connector, Consumer<String> unknown) {
+    this.connector = connector;
+    this.settings = connector.settings();
+    this.unknown = unknown;
+    this.keys = new RecordPart(connector, Keys.KEY_CONVERTER, unknown);
+    this.values = new RecordPart(connector, Keys.VALUE_CONVERTER, unknown);
+    this.headers = new RecordPart(connector, Keys.HEADER_CONVERTER, unknown);
+    Class<?> type = settings.isReinjector() ? null : connector.type().orElse(null);
+    if (type != null) {
+      Function<Object, Map<String, Object>> opened = PluginPath.call(type, () -> open(type));
+      this.plugin = given -> PluginPath.call(type, () -> opened.apply(given));
+    } else if (connector.isSource()) {
+      throw new CommandFailure(
+          "Only its own code knows what "
+              + settings.text(Keys.CLASS)
+              + " makes of a message. preview takes the sources of this project, and any sink.");
+    } else {
+      unknown.accept(
+          settings.text(Keys.CLASS) + " is not run. The record that it would get is shown.");
+      this.plugin = record -> passed((SinkRecord) record);
+    }
+    if (type != null
+        && settings.has("idempotency.store")
+        && !settings.is("idempotency.store", "none")) {
+      unknown.accept("idempotency.store is not asked, so no sample counts as a duplicate.");
+    }
+  }
+
+  @SuppressWarnings("unchecked") // Preview describes the boundary.
+  private Function<Object, Map<String, Object>> open(Class<?> type)
+      throws ReflectiveOperationException {
+    ClassLoader loader = type.getClassLoader();
+    Class<?> shared =
+        load(loader, connector.isSource() ? SOURCE : SINK)
+            .orElseThrow(
+                () ->
+                    new CommandFailure(
+                        "The plugin %s %s is too old for preview. Put release 1.5.0 or later on --plugin-path."
+                            .formatted(type.getSimpleName(), PluginPath.versionOf(type))));
+    Object preview =
+        load(loader, type.getName().replaceFirst("(Connector)?$", "Preview"))
+            .filter(shared::isAssignableFrom)
+            .orElse(shared)
+            .getConstructor()
+            .newInstance();
+    Object made = type.getConstructor().newInstance();
+    Function<SourceRecord, Map<String, Object>> worker = this::produce;
+    return (Function<Object, Map<String, Object>>)
+        (connector.isSource()
+            ? shared
+                .getMethod("open", Connector.class, Map.class, Function.class, Consumer.class)
+                .invoke(preview, made, settings.asMap(), worker, unknown)
+            : shared
+                .getMethod("open", Connector.class, Map.class, Consumer.class)
+                .invoke(preview, made, settings.asMap(), unknown));
+  }
+
+  private static Optional<Class<?>> load(ClassLoader loader, String name) {
+    try {
+      return Optional.of(loader.loadClass(name));
+    } catch (ClassNotFoundException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * @param offset of a sink's record
+   * @throws IllegalArgumentException if this connector could never get such a sample
+   */
+  Map<String, Object> outcome(Sample sample, long offset) {
+    if (connector.isSource()) {
+      return plugin.apply(sample.asMap());
+    }
+    try {
+      Map<String, Object> outcome =
+          plugin.apply(connector.transforms().apply(consume(sample, offset)));
+      return "refused".equals(outcome.get(Preview.OUTCOME))
+          ? tolerated(outcome, settings.is("errors.log.enable", "true"))
+          : outcome;
+    } catch (RecordStopped e) {
+      return e.getCause() == null ? e.outcome() : tolerated(e.outcome(), true);
+    }
+  }
+
+  /**
+   * What Connect does with a sink's errant record.
+   *
+   * @param maySkip false where a task has no error reporter without a topic (CONNECT-9)
+   */
+  private Map<String, Object> tolerated(Map<String, Object> failure, boolean maySkip) {
+    boolean kept = settings.toleratesErrors() && settings.has(Keys.ERRORS_TOPIC);
+    failure.put(
+        Preview.OUTCOME,
+        kept ? "dead_letter" : settings.toleratesErrors() && maySkip ? "skipped" : "failed");
+    Preview.put(failure, "topic", kept ? settings.text(Keys.ERRORS_TOPIC) : null);
+    return failure;
+  }
+
+  private Map<String, Object> produce(SourceRecord polled) {
+    try {
+      SourceRecord record = connector.transforms().apply(polled);
+      // In Connect's order, by which the source knows how far its record has got (CONNECT-28).
+      List<Map.Entry<String, @Nullable Object>> written = new ArrayList<>();
+      String generated = null;
+      for (Header header : record.headers()) {
+        boolean isGenerated =
+            header.key().equals(DeadLetterHeaders.ID) && PutAsideHeaders.areOf(record);
+        generated = isGenerated ? HeaderText.of(header.value()) : generated;
+        Object value = headers.write(record.topic(), header.key(), header.schema(), header.value());
+        written.add(
+            new AbstractMap.SimpleEntry<>(
+                header.key(), withoutId(value, isGenerated ? generated : null)));
+      }
+      Object key =
+          withoutId(keys.write(record.topic(), null, record.keySchema(), record.key()), generated);
+      Object value = values.write(record.topic(), null, record.valueSchema(), record.value());
+      return Map.of("transformed", record, "record", describe(record, key, written, value));
+    } catch (RecordStopped e) {
+      return e.outcome();
+    }
+  }
+
+  /** Replaces the random id that a dead letter gets for a compacted topic. */
+  private static @Nullable Object withoutId(@Nullable Object written, @Nullable String id) {
+    return id != null && written instanceof byte[] bytes
+        ? new String(bytes, ISO_8859_1).replace(id, Preview.ID).getBytes(ISO_8859_1)
+        : written;
+  }
+
+  private static Map<String, @Nullable Object> describe(
+      ConnectRecord<?> record,
+      @Nullable Object key,
+      List<Map.Entry<String, @Nullable Object>> headers,
+      @Nullable Object value) {
+    Long time = record.timestamp();
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    fields.put("topic", record.topic());
+    if (record instanceof SourceRecord && record.kafkaPartition() != null) {
+      fields.put("partition", record.kafkaPartition());
+    }
+    fields.put("timestamp", time == null ? null : Instant.ofEpochMilli(time).toString());
+    fields.put("key", key);
+    fields.put("headers", headers);
+    fields.put("value", value);
+    return fields;
+  }
+
+  private SinkRecord consume(Sample sample, long offset) throws RecordStopped {
+    List<String> topics = settings.list(Keys.TOPICS);
+    String topic = sample.queue();
+    if (topic == null && topics.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the sink does not list its topics, so name the sample's topic with --topic");
+    } else if (topic == null) {
+      topic = topics.get(0);
+    } else if (!topics.isEmpty() && !topics.contains(topic)) {
+      unknown.accept("topics does not name " + topic + ", so this sink may never get its records.");
+    }
+    SchemaAndValue key = keys.read(topic, null, sample.key());
+    SchemaAndValue value = values.read(topic, null, sample.body());
+    Map<String, Object> all = new LinkedHashMap<>();
+    sample
+        .properties()
+        .forEach(
+            (name, text) ->
+                all.put(Objects.requireNonNull(MessageProperty.withKey(name)).header(), text));
+    all.putAll(sample.headers());
+    ConnectHeaders converted = new ConnectHeaders();
+    for (Map.Entry<String, Object> header : all.entrySet()) {
+      byte[] bytes =
+          header.getValue() instanceof byte[] own
+              ? own
+              : header.getValue().toString().getBytes(UTF_8);
+      converted.add(header.getKey(), headers.read(topic, header.getKey(), bytes));
+    }
+    // The constructor that takes a timestamp needs a type from outside Kafka's public packages.
+    return new SinkRecord(topic, 0, null, null, null, null, offset)
+        .newRecord(
+            topic,
+            0,
+            key.schema(),
+            key.value(),
+            value.schema(),
+            value.value(),
+            Preview.TIME.toEpochMilli(),
+            converted);
+  }
+
+  private static Map<String, Object> passed(SinkRecord record) {
+    List<Map.Entry<String, @Nullable Object>> all = new ArrayList<>();
+    record
+        .headers()
+        .forEach(
+            one ->
+                all.add(
+                    new AbstractMap.SimpleEntry<>(
+                        one.key(), RecordPart.typed(one.schema(), one.value()))));
+    Map<String, Object> outcome = Preview.outcome("passed", null, null);
+    outcome.put(
+        "records",
+        List.of(
+            describe(
+                record,
+                RecordPart.typed(record.keySchema(), record.key()),
+                all,
+                RecordPart.typed(record.valueSchema(), record.value()))));
+    return outcome;
+  }
+}

@@ -1,0 +1,145 @@
+package com.babelqueue.connect.cli.preview;
+
+import com.babelqueue.connect.broker.Preview;
+import com.babelqueue.connect.cli.console.Secrets;
+import com.babelqueue.connect.cli.console.Table;
+import com.babelqueue.connect.cli.console.Terminal;
+import com.babelqueue.connect.cli.console.Terminal.Style;
+import com.babelqueue.connect.envelope.HeaderText;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** An outcome as JSON, and that JSON as text, so that both always say the same. For one thread. */
+final class OutcomeView {
+  private static final int SHOWN_CHARACTERS = 2_000;
+  private static final String INDENT = "  ";
+  private static final Pattern CONTENT = Pattern.compile("(body|value)(_base64|_typed)?");
+
+  private final Terminal terminal;
+
+  OutcomeView(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  /** Adds the fields of an outcome or of a part of it. Only a message's content is not masked. */
+  ObjectNode json(ObjectNode object, Map<?, ?> fields) {
+    fields.forEach(
+        (name, value) ->
+            put(object, (String) name, value, !CONTENT.matcher((String) name).matches()));
+    return object;
+  }
+
+  private void put(ObjectNode object, String name, @Nullable Object value, boolean masked) {
+    String text = value instanceof byte[] || value instanceof String ? HeaderText.of(value) : null;
+    if (value instanceof byte[] bytes && (text == null || text.indexOf('\0') >= 0)) {
+      object.put(name + "_base64", Base64.getEncoder().encodeToString(bytes));
+    } else if (text != null) {
+      object.put(name, masked ? terminal.secrets().mask(text) : text);
+    } else if (value instanceof JsonNode typed) {
+      object.set(name + "_typed", typed);
+    } else if (value instanceof Map<?, ?> fields) {
+      json(object.putObject(name), fields);
+    } else if (value instanceof List<?> items) {
+      ArrayNode list = object.putArray(name);
+      items.forEach(item -> add(list.addObject(), item));
+    } else {
+      object.set(name, SampleFile.JSON.valueToTree(value));
+    }
+  }
+
+  private void add(ObjectNode object, Object item) {
+    if (item instanceof Map.Entry<?, ?> header) {
+      String name = (String) header.getKey();
+      put(
+          object.put("name", name),
+          "value",
+          Secrets.isSecret(name) ? Secrets.MASK : header.getValue(),
+          true);
+    } else {
+      json(object, (Map<?, ?>) item);
+    }
+  }
+
+  void print(ObjectNode result) {
+    String outcome = result.path(Preview.OUTCOME).asText();
+    Style style =
+        outcome.matches("written|sent|passed")
+            ? Style.GREEN
+            : outcome.equals("failed") ? Style.RED : Style.YELLOW;
+    terminal.say(
+        style,
+        "",
+        "Sample "
+            + result.path("sample")
+            + ": "
+            + (outcome.equals("failed") ? "the task fails" : outcome.replace('_', ' ')));
+    printFields(result.deepCopy().remove(List.of("sample", Preview.OUTCOME)));
+    terminal.blank();
+  }
+
+  private void printFields(JsonNode object) {
+    Table.fields(
+        terminal,
+        INDENT,
+        object
+            .propertyStream()
+            .filter(
+                field ->
+                    !CONTENT.matcher(field.getKey()).matches()
+                        && !field.getKey().matches("headers|properties|records"))
+            .map(field -> Map.entry(field.getKey(), shown(field.getValue())))
+            .toList());
+    printSection(
+        "properties",
+        object
+            .path("properties")
+            .propertyStream()
+            .map(field -> Map.entry(field.getKey(), shown(field.getValue())))
+            .toList());
+    printSection("headers", object.path("headers").valueStream().map(OutcomeView::header).toList());
+    object
+        .propertyStream()
+        .filter(field -> CONTENT.matcher(field.getKey()).matches())
+        .forEach(field -> printContent(field.getKey(), shown(field.getValue())));
+    object.path("records").forEach(this::printFields);
+  }
+
+  private static Map.Entry<String, String> header(JsonNode header) {
+    JsonNode value =
+        header.has("value_typed") ? header.at("/value_typed/payload") : header.path("value");
+    return Map.entry(
+        header.path("name").asText(),
+        header.has("value_base64")
+            ? header.path("value_base64").asText() + " (Base64)"
+            : shown(value));
+  }
+
+  private static String shown(JsonNode value) {
+    String text = value.isTextual() ? value.asText() : value.toString();
+    return value.isNull() ? "(none)" : text.isEmpty() ? "(empty)" : text;
+  }
+
+  private void printSection(String title, List<Map.Entry<String, String>> fields) {
+    if (!fields.isEmpty()) {
+      terminal.say(Style.PLAIN, INDENT, title);
+      Table.fields(terminal, INDENT + INDENT, fields);
+    }
+  }
+
+  private void printContent(String title, String text) {
+    terminal.say(Style.PLAIN, INDENT, title);
+    // Indented, so that a body cannot pass for our own lines.
+    text.substring(0, Math.min(text.length(), SHOWN_CHARACTERS))
+        .lines()
+        .forEach(line -> terminal.content(INDENT + INDENT, line));
+    if (text.length() > SHOWN_CHARACTERS) {
+      terminal.say(Style.PLAIN, INDENT, "Only the beginning is shown. --json has all of it.");
+    }
+  }
+}

@@ -1,0 +1,237 @@
+package com.babelqueue.connect.cli.preview;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.babelqueue.connect.broker.Preview;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.cli.connector.ConnectorFile;
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.connector.FindingJson;
+import com.babelqueue.connect.cli.console.CommandFailure;
+import com.babelqueue.connect.cli.console.Context;
+import com.babelqueue.connect.cli.console.Terminal;
+import com.babelqueue.connect.cli.console.TextFile;
+import com.babelqueue.connect.cli.offline.OfflineConnector;
+import com.babelqueue.connect.cli.offline.PluginOptions;
+import com.babelqueue.connect.cli.offline.PluginPath;
+import com.babelqueue.connect.config.TextEncoding;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The command {@code preview}. */
+@Command(
+    name = "preview",
+    sortOptions = false,
+    abbreviateSynopsis = true,
+    description = "Show what a connector does with sample messages, without any server.",
+    footer = {
+      "",
+      "Exits with 1 if the connector has a problem, whatever becomes of the samples.",
+      "",
+      "Examples:",
+      "  babelqueue-connect preview orders.json order.txt --plugin-path plugins",
+      "  babelqueue-connect preview orders.json --samples orders.jsonl --json"
+    })
+public final class PreviewCommand implements Callable<Integer> {
+  private final Terminal terminal;
+
+  /** What the preview cannot know, each said once. */
+  private final Set<String> unknown = new LinkedHashSet<>();
+
+  @Parameters(index = "0", paramLabel = "FILE", description = "The connector, as for check.")
+  Path file = Path.of("");
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "BODY",
+      description = "A file with the exact body of one sample. Default: standard input.")
+  @Nullable String body;
+
+  @Option(
+      names = "--samples",
+      order = 1,
+      paramLabel = "FILE",
+      description = "Many samples, as JSON lines; - is standard input.")
+  @Nullable String samples;
+
+  @Option(
+      names = "--header",
+      order = 2,
+      paramLabel = "NAME=VALUE",
+      description = "A header of the sample.")
+  Map<String, String> headers = new LinkedHashMap<>();
+
+  @Option(
+      names = "--property",
+      order = 3,
+      paramLabel = "NAME=VALUE",
+      description = "A property of the sample, such as type or content.type.")
+  Map<String, String> properties = new LinkedHashMap<>();
+
+  @Option(
+      names = "--key",
+      order = 4,
+      paramLabel = "KEY",
+      description = "For a source the group, session or routing key; for a sink the record's key.")
+  @Nullable String key;
+
+  @Option(
+      names = {"--queue", "--topic"},
+      order = 5,
+      paramLabel = "NAME",
+      description = "Where the sample is read. Default: the connector's first queue or topic.")
+  @Nullable String queue;
+
+  @Option(
+      names = "--set",
+      order = 6,
+      paramLabel = "KEY=VALUE",
+      description = "Change a setting for this preview; an empty value removes it.")
+  Map<String, String> changes = new LinkedHashMap<>();
+
+  @Option(names = "--json", order = 90, description = "Print JSON instead of text.")
+  boolean json;
+
+  @Mixin PluginOptions plugins = new PluginOptions();
+  @Spec @Nullable CommandSpec command;
+
+  public PreviewCommand(Context context) {
+    this.terminal = context.terminal();
+  }
+
+  @Override
+  public Integer call() {
+    Map<String, String> settings =
+        new LinkedHashMap<>(ConnectorFile.named(TextFile.read(file)).settings());
+    terminal.secrets().addSettings(settings);
+    changes.forEach(
+        (name, value) -> settings.compute(name, (same, old) -> value.isEmpty() ? null : value));
+    ConnectorState state = ConnectorState.ofFile(settings);
+    try (PluginPath path = plugins.open()) {
+      List<Sample> all = samples();
+      OfflineConnector connector = new OfflineConnector(path, state);
+      unknown.addAll(connector.unchecked());
+      List<Finding> problems = connector.findings().stream().filter(Finding::isProblem).toList();
+      ObjectNode result =
+          JsonNodeFactory.instance
+              .objectNode()
+              .put("connector", state.name())
+              .put("type", connector.isSource() ? "source" : "sink");
+      ArrayNode listed = result.putArray("problems");
+      problems.forEach(one -> listed.add(FindingJson.of(one, terminal.secrets())));
+      ArrayNode results = result.putArray("results");
+      start(connector, problems).ifPresent(worker -> run(worker, all, results));
+      print(result, problems);
+      return problems.isEmpty() ? 0 : 1;
+    }
+  }
+
+  private List<Sample> samples() {
+    Sample flags;
+    try {
+      flags =
+          new Sample(
+                  null,
+                  queue,
+                  key == null ? null : key.getBytes(UTF_8),
+                  new LinkedHashMap<>(headers),
+                  properties)
+              .checked();
+    } catch (IllegalArgumentException e) {
+      throw usage("--property: " + e.getMessage());
+    }
+    if (samples != null && body != null) {
+      throw usage("Give either a body or --samples");
+    } else if (samples != null) {
+      return SampleFile.read(samples, flags);
+    } else if (body == null && terminal.isInteractive()) {
+      terminal.note("Reading the sample's body from standard input.");
+    }
+    byte[] bytes = SampleFile.bytes(body == null ? SampleFile.STANDARD_INPUT : body);
+    if (TextEncoding.explain(bytes).isPresent()) {
+      unknown.add(
+          "The body has a byte order mark or is UTF-16, and is taken as it is. If an editor did that, save it as plain UTF-8.");
+    }
+    return List.of(
+        new Sample(bytes, flags.queue(), flags.key(), flags.headers(), flags.properties()));
+  }
+
+  private ParameterException usage(String message) {
+    return new ParameterException(Objects.requireNonNull(command).commandLine(), message);
+  }
+
+  /** Empty if the problems keep it from running. With others, the samples show their effect. */
+  private Optional<LocalWorker> start(OfflineConnector connector, List<Finding> problems) {
+    boolean incomplete =
+        !connector.transforms().problems().isEmpty()
+            || (connector.type().isEmpty() && connector.settings().isOurs());
+    String cause =
+        connector.transforms().problems().stream()
+            .map(Finding::line)
+            .collect(Collectors.joining(" "));
+    try {
+      if (!incomplete) {
+        return Optional.of(new LocalWorker(connector, unknown::add));
+      }
+    } catch (ConfigException e) {
+      cause = e.getMessage();
+    }
+    if (problems.isEmpty()) {
+      throw new CommandFailure(
+          "The connector cannot start: "
+              + cause
+              + ". Give a local file or the value of a config provider with --set.");
+    }
+    return Optional.empty();
+  }
+
+  private void run(LocalWorker worker, List<Sample> all, ArrayNode results) {
+    OutcomeView view = new OutcomeView(terminal);
+    for (int i = 0; i < all.size(); i++) {
+      try {
+        view.json(results.addObject().put("sample", i + 1), worker.outcome(all.get(i), i));
+      } catch (IllegalArgumentException | ConnectException e) {
+        throw new CommandFailure(
+            "Cannot preview sample " + (i + 1) + ": " + e.getMessage() + ".", e);
+      }
+    }
+    unknown.add(
+        "Kafka is not asked, so each topic is taken to exist and to accept its records. %s stands for the current time, and %s for a generated id."
+            .formatted(Preview.TIME, Preview.ID));
+  }
+
+  private void print(ObjectNode result, List<Finding> problems) {
+    if (json) {
+      ArrayNode listed = result.putArray("unknown");
+      unknown.forEach(sentence -> listed.add(terminal.secrets().mask(sentence)));
+      terminal.json(result, false);
+      return;
+    }
+    OutcomeView view = new OutcomeView(terminal);
+    result.path("results").forEach(one -> view.print((ObjectNode) one));
+    unknown.forEach(sentence -> terminal.note("note: " + sentence));
+    problems.forEach(one -> terminal.note("problem: " + one.setting() + ": " + one.line()));
+  }
+}

@@ -1,0 +1,195 @@
+package com.babelqueue.connect.cli.preview;
+
+import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.cli.offline.OfflineConnector;
+import com.babelqueue.connect.cli.offline.PluginPath;
+import com.babelqueue.connect.cli.offline.RecordStopped;
+import com.babelqueue.connect.envelope.PlainData;
+import com.babelqueue.connect.logging.ConnectErrors;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.storage.Converter;
+import org.apache.kafka.connect.storage.ConverterConfig;
+import org.apache.kafka.connect.storage.ConverterType;
+import org.apache.kafka.connect.storage.HeaderConverter;
+import org.apache.kafka.connect.storage.SimpleHeaderConverter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts the key, the value or the headers of records. Only Kafka's own converters run, since any
+ * other may ask a registry. In their place a source shows the typed data, and a sink reads JSON.
+ * For one thread.
+ */
+final class RecordPart {
+  private static final String JSON_CONVERTER = "org.apache.kafka.connect.json.JsonConverter";
+
+  private final String setting;
+  private final boolean takesBytes;
+
+  /** A {@link Converter}, or for headers a {@link HeaderConverter}; null if it is not run. */
+  private final @Nullable Object converter;
+
+  private final Runnable notRun;
+
+  RecordPart(OfflineConnector connector, String setting, Consumer<String> unknown) {
+    this.setting = setting;
+    String name = connector.settings().text(setting);
+    this.takesBytes =
+        name.matches("(org\\.apache\\.kafka\\.connect\\.converters\\.)?ByteArray(Converter)?");
+    Optional<Class<?>> type =
+        connector
+            .converter(setting)
+            .filter(found -> found.getName().startsWith("org.apache.kafka."));
+    if (name.isEmpty() && setting.equals(Keys.HEADER_CONVERTER)) {
+      unknown.accept(
+          "header.converter is not set, so the worker is taken to have Connect's default, SimpleHeaderConverter.");
+      type = Optional.of(SimpleHeaderConverter.class);
+    }
+    Map<String, Object> own = new HashMap<>();
+    connector
+        .settings()
+        .asMap()
+        .forEach(
+            (key, value) -> {
+              if (key.startsWith(setting + ".")) {
+                own.put(key.substring(setting.length() + 1), value);
+              }
+            });
+    this.converter = takesBytes ? null : type.map(found -> make(found, setting, own)).orElse(null);
+    String cause =
+        name.isEmpty()
+            ? setting + " is not set, and only the worker knows its default"
+            : setting + " is not run, since it may need a registry";
+    String instead =
+        connector.isSource()
+            ? ". The typed data that it would get is shown."
+            : ". The sample is read as JSON that stands for its result.";
+    this.notRun = () -> unknown.accept(cause + instead);
+  }
+
+  private static Object make(Class<?> type, String setting, Map<String, Object> settings) {
+    return PluginPath.call(
+        type,
+        () -> {
+          Object made = type.getConstructor().newInstance();
+          if (setting.equals(Keys.HEADER_CONVERTER)) {
+            settings.put(ConverterConfig.TYPE_CONFIG, ConverterType.HEADER.getName());
+            ((HeaderConverter) made).configure(settings);
+          } else {
+            ((Converter) made).configure(settings, setting.equals(Keys.KEY_CONVERTER));
+          }
+          return made;
+        });
+  }
+
+  private static Converter json(boolean schemas) {
+    try {
+      return (Converter)
+          make(
+              Class.forName(JSON_CONVERTER),
+              Keys.VALUE_CONVERTER,
+              Map.of(
+                  "schemas.enable",
+                  schemas,
+                  "decimal.format",
+                  "NUMERIC",
+                  "replace.null.with.default",
+                  false));
+    } catch (ClassNotFoundException e) {
+      throw new IllegalStateException("The command line's jar lacks JsonConverter", e);
+    }
+  }
+
+  /**
+   * What Kafka gets: bytes, null, or the schema and payload as JSON where the converter is not run.
+   *
+   * @param header its name; null for a key or a value
+   */
+  @Nullable Object write(
+      String topic, @Nullable String header, @Nullable Schema schema, @Nullable Object value)
+      throws RecordStopped {
+    try {
+      if (takesBytes) {
+        return bytes(schema, value);
+      } else if (converter != null) {
+        return header == null
+            ? ((Converter) converter).fromConnectData(topic, schema, value)
+            : ((HeaderConverter) converter).fromConnectHeader(topic, header, schema, value);
+      } else if (value == null) {
+        return null;
+      }
+      notRun.run();
+      return parsed(json(true).fromConnectData(topic, schema, value));
+    } catch (RuntimeException e) {
+      throw new RecordStopped("converter", setting, e);
+    }
+  }
+
+  /** ByteArrayConverter is part of the worker's own jar, which the command line does not carry. */
+  private static byte @Nullable [] bytes(@Nullable Schema schema, @Nullable Object value) {
+    if ((schema != null && schema.type() != Schema.Type.BYTES)
+        || !(value == null || value instanceof byte[] || value instanceof ByteBuffer)) {
+      throw ConnectErrors.data("ByteArrayConverter takes only bytes");
+    }
+    return PlainData.bytes(value);
+  }
+
+  /** What a sink's transforms get; the inverse of {@link #write}. */
+  SchemaAndValue read(String topic, @Nullable String header, byte @Nullable [] bytes)
+      throws RecordStopped {
+    if (takesBytes) {
+      return new SchemaAndValue(Schema.OPTIONAL_BYTES_SCHEMA, bytes);
+    } else if (converter == null && bytes == null) {
+      return SchemaAndValue.NULL;
+    } else if (converter == null) {
+      notRun.run();
+      JsonNode typed = parsed(Objects.requireNonNull(bytes));
+      if (typed.isMissingNode()) {
+        throw new IllegalArgumentException(
+            setting + " is not run, so give what it would decode as JSON");
+      }
+      return convert(
+          json(typed.size() == 2 && typed.has("schema") && typed.has("payload")),
+          topic,
+          null,
+          bytes);
+    }
+    return convert(converter, topic, header, bytes);
+  }
+
+  private SchemaAndValue convert(
+      Object by, String topic, @Nullable String header, byte @Nullable [] bytes)
+      throws RecordStopped {
+    try {
+      return header == null
+          ? ((Converter) by).toConnectData(topic, bytes)
+          : ((HeaderConverter) by).toConnectHeader(topic, header, bytes);
+    } catch (RuntimeException e) {
+      throw new RecordStopped("converter", setting, e);
+    }
+  }
+
+  /** Schema and payload of any data, for a record that no code of this project receives. */
+  static @Nullable Object typed(@Nullable Schema schema, @Nullable Object value) {
+    return value == null || value instanceof byte[] || value instanceof String
+        ? value
+        : parsed(json(true).fromConnectData("", schema, value));
+  }
+
+  private static JsonNode parsed(byte[] json) {
+    try {
+      return SampleFile.JSON.readTree(json);
+    } catch (IOException e) {
+      return MissingNode.getInstance();
+    }
+  }
+}

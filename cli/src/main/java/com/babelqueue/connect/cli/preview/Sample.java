@@ -1,0 +1,54 @@
+package com.babelqueue.connect.cli.preview;
+
+import com.babelqueue.connect.broker.NativeText;
+import com.babelqueue.connect.broker.Preview;
+import com.babelqueue.connect.broker.message.MessageProperty;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message for a source, or a record for a sink.
+ *
+ * @param body null for none
+ * @param queue or a sink's topic; null for the first that the connector names
+ * @param headers values are text, bytes, numbers or booleans
+ */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+record Sample(
+    byte @Nullable [] body,
+    @Nullable String queue,
+    byte @Nullable [] key,
+    Map<String, Object> headers,
+    Map<String, String> properties) {
+
+  /**
+   * Returns this sample.
+   *
+   * @throws IllegalArgumentException for a property that no message can have
+   */
+  Sample checked() {
+    properties.forEach(
+        (name, text) -> {
+          MessageProperty property = MessageProperty.withKey(name);
+          if (property == null) {
+            throw new IllegalArgumentException(
+                name + " is not a property; use one of " + MessageProperty.keys());
+          }
+          if (property.parse(text) == null) {
+            throw new IllegalArgumentException(
+                "the property " + name + " must be " + property.expected());
+          }
+        });
+    return this;
+  }
+
+  /** As a source's plugin takes it. */
+  Map<String, Object> asMap() {
+    Map<String, Object> map = new HashMap<>(Map.of("headers", headers, "properties", properties));
+    Preview.put(map, "body", body);
+    Preview.put(map, "queue", queue);
+    Preview.put(map, "key", key == null ? null : NativeText.of(key));
+    return map;
+  }
+}

@@ -1,0 +1,179 @@
+package com.babelqueue.connect.cli.preview;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.babelqueue.connect.cli.console.CommandFailure;
+import com.babelqueue.connect.cli.console.Terminal;
+import com.babelqueue.connect.cli.console.TextFile;
+import com.babelqueue.connect.config.TextEncoding;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Reads samples from a file or from standard input. No error quotes them. Stateless. */
+final class SampleFile {
+  static final String STANDARD_INPUT = "-";
+
+  private static final int MAX_BYTES = 16 * 1024 * 1024;
+  private static final int MAX_SAMPLES = 10_000;
+  private static final List<String> FIELDS =
+      List.of(
+          "body", "body_base64", "headers", "properties", "key", "key_base64", "queue", "topic");
+
+  /** Keeps the digits of the numbers in a body that is written as JSON. */
+  static final ObjectMapper JSON =
+      JsonMapper.builder()
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+          .build();
+
+  private SampleFile() {}
+
+  static byte[] bytes(String file) {
+    byte[] bytes;
+    try (InputStream opened =
+        file.equals(STANDARD_INPUT) ? null : Files.newInputStream(Path.of(file))) {
+      bytes = (opened == null ? System.in : opened).readNBytes(MAX_BYTES + 1);
+    } catch (IOException e) {
+      throw new CommandFailure("Cannot read " + name(file) + ": " + TextFile.why(e) + ".", e);
+    } catch (InvalidPathException e) {
+      throw new CommandFailure(
+          "The sample's argument is not the name of a file. Give a file, or - for standard input.",
+          e);
+    }
+    if (bytes.length > MAX_BYTES) {
+      throw new CommandFailure(name(file) + " is larger than 16 MiB. Use smaller samples.");
+    }
+    return bytes;
+  }
+
+  private static String name(String file) {
+    return file.equals(STANDARD_INPUT) ? "Standard input" : file;
+  }
+
+  /**
+   * Reads a JSON object for each sample.
+   *
+   * @param defaults has what a sample leaves out
+   */
+  static List<Sample> read(String file, Sample defaults) {
+    String text;
+    try {
+      text = TextEncoding.decode(bytes(file));
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(name(file) + " " + e.getMessage() + ".", e);
+    }
+    List<Sample> samples = new ArrayList<>();
+    int line = 1;
+    try (JsonParser parser = JSON.createParser(text)) {
+      while (parser.nextToken() != null) {
+        line = parser.currentTokenLocation().getLineNr();
+        if (samples.size() == MAX_SAMPLES) {
+          throw new IllegalArgumentException(
+              "a file may hold " + Terminal.count(MAX_SAMPLES, "sample") + " at most");
+        }
+        samples.add(sample(JSON.readTree(parser), defaults));
+      }
+    } catch (IOException e) {
+      int at =
+          e instanceof JsonProcessingException parse && parse.getLocation() != null
+              ? parse.getLocation().getLineNr()
+              : line;
+      throw new CommandFailure(
+          "%s, line %d: this is not valid JSON, repeats a field, or is nested too deeply. Write one object on each line."
+              .formatted(name(file), at),
+          e);
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure("%s, line %d: %s.".formatted(name(file), line, e.getMessage()), e);
+    }
+    if (samples.isEmpty()) {
+      throw new CommandFailure(
+          name(file) + " holds no sample. Write one on each line, such as {\"body\": \"text\"}.");
+    }
+    return samples;
+  }
+
+  private static Sample sample(JsonNode line, Sample defaults) {
+    if (line.has("body") == line.has("body_base64")) {
+      throw new IllegalArgumentException(
+          "a sample is an object with either body or body_base64, such as {\"body\": \"text\"}");
+    }
+    if (!line.propertyStream().allMatch(field -> FIELDS.contains(field.getKey()))) {
+      throw new IllegalArgumentException(
+          "a sample has no other fields than " + String.join(", ", FIELDS));
+    }
+    Map<String, Object> headers = new LinkedHashMap<>(defaults.headers());
+    members(line, "headers").forEach(one -> headers.put(one.getKey(), header(one.getValue())));
+    Map<String, String> properties = new LinkedHashMap<>(defaults.properties());
+    members(line, "properties")
+        .forEach(one -> properties.put(one.getKey(), text(one.getValue(), "a property")));
+    JsonNode queue = line.has("queue") ? line.get("queue") : line.get("topic");
+    return new Sample(
+            content(line, "body"),
+            queue == null ? defaults.queue() : text(queue, "queue or topic"),
+            line.has("key") || line.has("key_base64") ? content(line, "key") : defaults.key(),
+            headers,
+            properties)
+        .checked();
+  }
+
+  private static Set<Map.Entry<String, JsonNode>> members(JsonNode line, String field) {
+    if (line.has(field) && !line.get(field).isObject()) {
+      throw new IllegalArgumentException(field + " must be an object of names and values");
+    }
+    return line.path(field).properties();
+  }
+
+  private static Object header(JsonNode value) {
+    if (value.size() == 1 && value.has("base64")) {
+      return decoded(value.get("base64"), "a header's base64");
+    }
+    if (value.isNumber()) {
+      return value.isInt() || value.isLong() ? value.numberValue() : (Object) value.doubleValue();
+    }
+    return value.isBoolean() ? value.booleanValue() : text(value, "a header");
+  }
+
+  private static String text(JsonNode value, String what) {
+    if (value.isContainerNode() || value.isNull()) {
+      throw new IllegalArgumentException(what + " must be a string, a number or a boolean");
+    }
+    return value.asText();
+  }
+
+  private static byte @Nullable [] content(JsonNode line, String field) {
+    if (line.has(field + "_base64")) {
+      return decoded(line.get(field + "_base64"), field + "_base64");
+    }
+    JsonNode value = line.path(field);
+    return value.isNull()
+        ? null
+        : (value.isTextual() ? value.asText() : value.toString()).getBytes(UTF_8);
+  }
+
+  private static byte[] decoded(JsonNode value, String what) {
+    try {
+      return Base64.getDecoder().decode(text(value, what).replaceAll("\\s", ""));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(what + " is not Base64", e);
+    }
+  }
+}

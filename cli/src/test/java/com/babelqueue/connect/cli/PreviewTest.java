@@ -1,0 +1,134 @@
+package com.babelqueue.connect.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Samples as people save them, through another project's sink, which needs no plugin. */
+class PreviewTest {
+  @TempDir Path folder;
+  private Path connector;
+
+  @BeforeEach
+  void writeConnector() throws IOException {
+    connector =
+        Files.writeString(
+            folder.resolve("sink.properties"),
+            """
+            connector.class=org.example.OtherSinkConnector
+            topics=orders
+            db.password=hunter2
+            key.converter=ByteArrayConverter
+            value.converter=ByteArrayConverter
+            header.converter=org.apache.kafka.connect.storage.StringConverter
+            transforms=rename
+            transforms.rename.type=RegexRouter
+            transforms.rename.regex=(.*)
+            transforms.rename.replacement=db-$1
+            """);
+  }
+
+  private Run preview(Object... more) {
+    return InProcess.piped(
+        Stream.concat(Stream.of("preview", connector, "--plugin-path", folder), Stream.of(more))
+            .toArray());
+  }
+
+  private Path file(byte[] content) throws IOException {
+    return Files.write(folder.resolve("samples"), content);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UTF-8,''", "UTF-8,\ufeff", "UTF-16LE,\ufeff", "UTF-16BE,\ufeff"})
+  void readsSamplesInEveryEncodingWithFlagsAsDefaults(Charset encoding, String mark)
+      throws IOException {
+    String lines =
+        "{\"body\":\"ü\",\"key\":\"own\"}\r\n\r\n{\"body\":{\"total\":19.90}}\r\n{\"body_base64\":\"AP8=\",\"topic\":\"t\"}\r\n{\r\n\"body\":null}";
+
+    JsonNode results =
+        preview("--samples", file((mark + lines).getBytes(encoding)), "--key", "flag", "--json")
+            .exits(0)
+            .json()
+            .path("results");
+
+    assertThat(results.findValuesAsText("value")).containsExactly("ü", "{\"total\":19.90}", "null");
+    assertThat(results.findValuesAsText("value_base64")).containsExactly("AP8=");
+    assertThat(results.findValuesAsText("key")).containsExactly("own", "flag", "flag", "flag");
+    assertThat(results.findValuesAsText("topic"))
+        .containsExactly("db-orders", "db-orders", "db-t", "db-orders");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{\"body\": hunter3}|line 2: this is not valid JSON",
+        "{\"body\":1,\"body\":2}|line 2: this is not valid JSON, repeats a field",
+        "{\"hunter3\":1}|line 2: a sample is an object with either body or body_base64",
+        "[]|line 2: a sample is an object",
+        "{\"body\":1,\"header\":{}}|no other fields than",
+        "{\"body\":1,\"headers\":[]}|headers must be an object",
+        "{\"body\":1,\"headers\":{\"a\":[]}}|a header must be a string",
+        "{\"body_base64\":\"hunter3!\"}|body_base64 is not Base64",
+        "{\"body\":1,\"properties\":{\"colour\":1}}|colour is not a property",
+        "{\"body\":1,\"properties\":{\"priority\":\"hunter3\"}}|priority must be an integer"
+      })
+  void aMalformedSampleIsOneLineThatDoesNotQuoteIt(String line, String words) throws IOException {
+    assertThat(preview("--samples", file(("{\"body\":1}\n" + line).getBytes(UTF_8))).failure(1))
+        .contains(words)
+        .doesNotContain("hunter3");
+  }
+
+  @Test
+  void refusesSamplesThatAreTooLargeTooManyTooDeepOrMissing() throws IOException {
+    assertThat(preview(file(new byte[16 * 1024 * 1024 + 1])).failure(1))
+        .contains("larger than 16 MiB");
+    assertThat(
+            preview("--samples", file("{\"body\":1}\n".repeat(10_001).getBytes(UTF_8))).failure(1))
+        .contains("10,000 samples");
+    assertThat(
+            preview("--samples", file(("{\"body\":" + "[".repeat(100_000)).getBytes(UTF_8)))
+                .failure(1))
+        .contains("nested too deeply");
+    assertThat(preview("--samples", file(new byte[0])).failure(1)).contains("holds no sample");
+    assertThat(InProcess.piped("preview", connector, "x").failure(2)).contains("--plugin-path");
+  }
+
+  @Test
+  void aBodyOnStandardInputStaysTextAndNoSecretIsPrinted() {
+    InputStream before = System.in;
+    System.setIn(new ByteArrayInputStream("a\u001b[2J\u202e\nSample 2: forged".getBytes(UTF_8)));
+    try {
+      Run run =
+          preview("--header", "a\u001b=hunter2", "--header", "Authorization=Bearer-1").exits(0);
+
+      assertThat(run.toString())
+          .contains("a\\u001b[2J")
+          .doesNotContain("\u001b", "\u202e", "hunter2", "Bearer-1");
+      assertThat(run.out().lines())
+          .filteredOn(line -> line.startsWith("Sample"))
+          .containsExactly("Sample 1: passed");
+    } finally {
+      System.setIn(before);
+    }
+  }
+
+  @Test
+  void theFieldsOfItsJsonStay() throws IOException {
+    preview(file(new byte[] {'a'}), "--header", "a=b", "--key", "k", "--json")
+        .isAsIn("1.5.0", "preview");
+  }
+}

@@ -1,0 +1,180 @@
+package com.babelqueue.connect.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * {@code check} and {@code apply} with a folder, and the dry run, against a worker that only
+ * stores.
+ */
+class SeveralFilesTest {
+  private static final String SOURCE =
+      "connector.class=RedisSource\nredis.queues=jobs\nkafka.topic=orders\nmessage.format=raw\n";
+  private static final String SINK =
+      "connector.class=RedisSink\nredis.queue=jobs\ntopics=orders\nmessage.format=raw\n";
+
+  @TempDir Path folder;
+  private HttpServer server;
+
+  // Shared with the server's thread.
+  private final Map<String, String> configs = new ConcurrentHashMap<>();
+
+  @BeforeEach
+  void start() throws IOException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", this::respond);
+    server.start();
+  }
+
+  @AfterEach
+  void stop() {
+    server.stop(0);
+  }
+
+  private void respond(HttpExchange exchange) throws IOException {
+    String request = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+    String path = exchange.getRequestURI().getPath();
+    String name = path.replaceAll("^/connectors/|/config$", "");
+    int status = 200;
+    String text = path.equals("/") ? "{\"version\":\"4\"}" : "{}";
+    if (path.endsWith("/validate")) {
+      text =
+          request.contains("wrong")
+              ? "{\"configs\":[{\"value\":{\"name\":\"wrong\",\"errors\":[\"No\"]}}]}"
+              : "{\"configs\":[]}";
+    } else if (exchange.getRequestMethod().equals("PUT")) {
+      status = request.contains("refused") ? 400 : configs.put(name, request) == null ? 201 : 200;
+    } else if (path.endsWith("/config")) {
+      status = configs.containsKey(name) ? 200 : 404;
+      text = configs.getOrDefault(name, "{}");
+    } else if (path.endsWith("/status")) {
+      status = 404;
+    }
+    byte[] body = text.getBytes(UTF_8);
+    exchange.sendResponseHeaders(status, body.length);
+    try (OutputStream out = exchange.getResponseBody()) {
+      out.write(body);
+    }
+  }
+
+  private Path write(String name, String text) throws IOException {
+    return Files.writeString(folder.resolve(name), text);
+  }
+
+  private Run run(Object... args) {
+    return InProcess.piped(
+        Stream.concat(
+                Stream.of(args),
+                Stream.of("--timeout=2m", "--worker=127.0.0.1:" + server.getAddress().getPort()))
+            .toArray());
+  }
+
+  @Test
+  void findsLoopsAndSharedQueuesAmongTheFilesOfAFolder() throws IOException {
+    Path first = write("a.properties", SOURCE);
+    write("b.properties", SOURCE.replace("orders", "copy"));
+    write("c.properties", SINK);
+    write("order.schema.json", "{\"type\":\"object\"}");
+
+    Run run = run("check", folder, first).exits(0);
+
+    assertThat(run.out())
+        .contains(
+            first + ": redis.queues (warning)",
+            "The source b also reads jobs",
+            "topic orders -> c -> queue jobs -> a -> topic orders")
+        .endsWith("3 files checked, no problems\n");
+    assertThat(run.err())
+        .contains("order.schema.json is skipped")
+        .containsOnlyOnce("topics were not checked");
+    run("check", folder, "--json").isAsIn("1.5.0", "check of several files");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "z.properties, connector.class=C|wrong=1, No",
+    "z.json, '{\"connector.class\":', not valid JSON",
+    "z.properties, connector.class=C|name=a, also has a connector named a"
+  })
+  void appliesNothingIfAnyFileHasAProblem(String name, String text, String words)
+      throws IOException {
+    write("a.properties", SOURCE);
+    write(name, text.replace('|', '\n'));
+
+    JsonNode report = run("apply", folder, "--json").exits(1).json();
+
+    assertThat(report.findValuesAsText("valid")).containsExactly("false", "true", "false");
+    assertThat(report.at("/files/1/problems/0/message").asText()).contains(words);
+    assertThat(configs).isEmpty();
+  }
+
+  @Test
+  void aDryRunSaysWhatWouldChangeAndChangesNothing() throws IOException {
+    write(
+        "changed.properties",
+        "connector.class=C\npassword=new-secret\nuri=x://u:new-word@h\nsize=2");
+    write("new.properties", "connector.class=C");
+    write("same.properties", "connector.class=C");
+    configs.put("same", "{\"name\":\"same\",\"connector.class\":\"C\"}");
+    configs.put(
+        "changed",
+        "{\"name\":\"changed\",\"connector.class\":\"C\",\"password\":\"old-secret\",\"uri\":\"x://u:old-word@g\",\"gone\":\"1\"}");
+    Map<String, String> before = Map.copyOf(configs);
+
+    assertThat(run("apply", folder, "--dry-run").exits(0).out())
+        .isEqualTo(
+            """
+            changed: would be updated
+              gone: 1 -> (not set)
+              password changes
+              size: (not set) -> 2
+              uri: x://u:[hidden]@g -> x://u:[hidden]@h
+            new: would be created
+            same: would be left unchanged
+            """);
+    Run json = run("apply", folder, "--dry-run", "--json").isAsIn("1.5.0", "a dry run of apply");
+    assertThat(json.json().findValuesAsText("change"))
+        .containsExactly("updated", "created", "unchanged");
+    assertThat(json.toString()).doesNotContain("-secret", "-word");
+    assertThat(configs).isEqualTo(before);
+  }
+
+  @Test
+  void appliesEachFileAndSaysHowFarItGot() throws IOException {
+    Path first = write("a.properties", "connector.class=C");
+    Path second = write("b.properties", "connector.class=C\nrefused=1");
+    assertThat(run("apply", first, second).exits(1).err())
+        .contains("a: created", "b and the connectors after it were not applied");
+
+    write("b.properties", "connector.class=C");
+    // This worker never starts a connector.
+    JsonNode result =
+        run("apply", first, second, "--wait=1s", "--json")
+            .exits(1)
+            .isAsIn("1.5.0", "apply of several files")
+            .json();
+
+    assertThat(result.path("connectors").findValuesAsText("change"))
+        .containsExactly("unchanged", "created");
+    assertThat(configs).containsOnlyKeys("a", "b");
+  }
+}
