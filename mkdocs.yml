@@ -83,6 +83,7 @@ nav:
   - Operations:
       - Going to production: production.md
       - Command line: command-line.md
+      - Preview a connector: preview.md
       - Running a cluster: operations.md
       - Move to another Kafka cluster: move-cluster.md
       - Monitoring: monitoring.md

@@ -1,0 +1,18 @@
+package com.babelqueue.connect.interop;
+
+import com.babelqueue.connect.contract.SystemTest;
+import com.babelqueue.connect.harness.TestBroker;
+import com.babelqueue.connect.testbroker.redis.RedisStreamBroker;
+
+@SystemTest
+class RedisStreamPreviewIT extends PreviewContract {
+  @Override
+  TestBroker startBroker() {
+    return RedisStreamBroker.start();
+  }
+
+  @Override
+  Object signature() {
+    return "text";
+  }
+}
