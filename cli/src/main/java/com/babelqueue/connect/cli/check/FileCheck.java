@@ -24,11 +24,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigValue;
+import org.jspecify.annotations.Nullable;
 
 /** Checks a saved file: its text, the worker's validation, and its topics. For one thread. */
 final class FileCheck {
@@ -36,6 +39,10 @@ final class FileCheck {
   private final Terminal terminal;
   private final Path file;
   private final CheckReport report;
+
+  /** The worker's result for each connector, by name. */
+  private final Map<String, List<ConfigValue>> validations = new HashMap<>();
+
   private final List<ConnectorFile.Entry> entries = new ArrayList<>();
 
   /** Validates one connector, with or without a worker. */
@@ -99,6 +106,7 @@ final class FileCheck {
         terminal.progress("Validating " + connector.name() + " ...");
         report.add(connector.name(), validator.validate(connector));
         report.add(connector.name(), topology.warnings(connector));
+        report.add(connector.name(), topology.otherConsumers(connector, validationOf(connector)));
         readable.add(connector);
       }
       if (connector.isOurs() && connector.isSource()) {
@@ -122,12 +130,13 @@ final class FileCheck {
 
   /**
    * @param planned the connectors of all files that are checked together
+   * @param deployed those of the worker; null if it does not tell
    */
   void run(
       Inspection servers,
       Topology topology,
       List<ConnectorState> planned,
-      List<ConnectorState> deployed)
+      @Nullable List<ConnectorState> deployed)
       throws InterruptedException {
     List<ConnectorState> readable =
         checkSettings(topology, connector -> validate(servers, connector));
@@ -147,7 +156,7 @@ final class FileCheck {
       Inspection servers,
       List<ConnectorState> connectors,
       List<ConnectorState> planned,
-      List<ConnectorState> deployed)
+      @Nullable List<ConnectorState> deployed)
       throws InterruptedException {
     KafkaSession kafka = servers.kafka();
     if (kafka == null) {
@@ -168,16 +177,17 @@ final class FileCheck {
       KafkaSession kafka,
       List<ConnectorState> connectors,
       List<ConnectorState> planned,
-      List<ConnectorState> deployed)
+      @Nullable List<ConnectorState> deployed)
       throws BrokerException, InterruptedException {
     Set<String> named = new TreeSet<>();
     connectors.forEach(connector -> named.addAll(TopicProblems.topicsOf(connector)));
     OffsetSnapshot topics = OffsetSnapshot.take(kafka, named, Set.of());
     List<ConnectorState> neighbours = new ArrayList<>(planned);
-    neighbours.addAll(deployed);
+    neighbours.addAll(Objects.requireNonNullElse(deployed, List.of()));
     TopicProblems rules = new TopicProblems(kafka, kafka.topics(), topics, neighbours);
     for (ConnectorState connector : connectors) {
       report.add(connector.name(), rules.all(connector, deployed));
+      report.add(connector.name(), rules.ofSessions(connector, validationOf(connector)));
     }
     named.stream()
         .filter(topics::isHidden)
@@ -188,7 +198,7 @@ final class FileCheck {
                         .formatted(topic)));
   }
 
-  private static List<Finding> validate(Inspection servers, ConnectorState connector)
+  private List<Finding> validate(Inspection servers, ConnectorState connector)
       throws InterruptedException {
     Map<String, String> config = new HashMap<>(connector.config());
     if (connector.isOurs()) {
@@ -208,6 +218,7 @@ final class FileCheck {
     if (!response.isOk() || !response.body().has("configs")) {
       throw worker.failed(response);
     }
+    validations.put(connector.name(), response.values());
     Map<String, String> docs = new HashMap<>();
     response
         .body()
@@ -218,6 +229,10 @@ final class FileCheck {
                     entry.at("/value/name").asText(),
                     entry.at("/definition/documentation").asText("")));
     return ValidationFindings.in(response.values(), connector, key -> docs.getOrDefault(key, ""));
+  }
+
+  private List<ConfigValue> validationOf(ConnectorState connector) {
+    return validations.getOrDefault(connector.name(), List.of());
   }
 
   private static Finding missingPlugin(Worker worker, String type) throws InterruptedException {

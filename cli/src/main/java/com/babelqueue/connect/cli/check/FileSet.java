@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -122,7 +123,7 @@ final class FileSet {
     try {
       deployed = BridgeStatus.of(servers.worker(), null).connectors();
     } catch (CommandFailure e) {
-      deployed = List.of();
+      deployed = null;
       files.forEach(
           file ->
               file.report()
@@ -131,7 +132,7 @@ final class FileSet {
                           + e.getMessage()));
     }
     List<ConnectorState> planned = planned();
-    Topology topology = new Topology(deployed, planned);
+    Topology topology = new Topology(Objects.requireNonNullElse(deployed, List.of()), planned);
     for (FileCheck file : files) {
       file.run(servers, topology, planned, deployed);
     }
