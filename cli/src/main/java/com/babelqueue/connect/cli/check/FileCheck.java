@@ -106,7 +106,7 @@ final class FileCheck {
         terminal.progress("Validating " + connector.name() + " ...");
         report.add(connector.name(), validator.validate(connector));
         report.add(connector.name(), topology.warnings(connector));
-        report.add(connector.name(), topology.otherConsumers(connector, validationOf(connector)));
+
         readable.add(connector);
       }
       if (connector.isOurs() && connector.isSource()) {
@@ -140,6 +140,11 @@ final class FileCheck {
       throws InterruptedException {
     List<ConnectorState> readable =
         checkSettings(topology, connector -> validate(servers, connector));
+    // Without the worker's list, the counted consumers may be its own tasks.
+    if (deployed != null) {
+      readable.forEach(
+          one -> report.add(one.name(), topology.otherConsumers(one, validationOf(one))));
+    }
     Optional<String> obstacle = checkKafka(servers, readable, planned, deployed);
     obstacle.ifPresent(why -> report.addUnchecked("Its topics were not checked. " + why));
     for (ConnectorState connector : readable) {
