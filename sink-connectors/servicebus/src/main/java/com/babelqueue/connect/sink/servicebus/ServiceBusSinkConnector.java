@@ -3,11 +3,12 @@ package com.babelqueue.connect.sink.servicebus;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
 import com.babelqueue.connect.broker.servicebus.ServiceBusSettings;
+import com.babelqueue.connect.broker.settings.PluginWarnings;
 import com.babelqueue.connect.config.NameTemplate;
-import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.BridgeSinkConnector;
 import com.babelqueue.connect.sink.SinkConfig;
 import java.time.Clock;
@@ -24,7 +25,6 @@ import org.apache.kafka.connect.connector.Task;
  * <p>Called by the worker's herder threads, one call at a time.
  */
 public final class ServiceBusSinkConnector extends BridgeSinkConnector {
-  private static final EscapingLogger LOG = EscapingLogger.of(ServiceBusSinkConnector.class);
 
   @Override
   public ConfigDef config() {
@@ -104,10 +104,13 @@ public final class ServiceBusSinkConnector extends BridgeSinkConnector {
                 entity -> ServiceBusClients.detectsDuplicates(config.settings(), entity, limit));
     String entity = ServiceBusSinkConfig.ENTITY.of(config);
     if (detects.isEmpty()) {
-      LOG.warn(
-          "Cannot check whether {} has duplicate detection, which {} needs. Check it in the Azure portal, or grant the Manage permission",
-          entity,
-          SinkConfig.DELIVERY);
+      PluginWarnings.report(
+          config,
+          Finding.warning(
+              SinkConfig.DELIVERY.key(),
+              "Cannot check whether %s has duplicate detection, which %s needs"
+                  .formatted(entity, SinkConfig.DELIVERY.key()),
+              "Check it in the Azure portal, or grant the Manage permission."));
     } else if (!detects.get()) {
       throw BrokerException.misconfigured(
           SinkConfig.DELIVERY.key(),

@@ -2,7 +2,10 @@ package com.babelqueue.connect.sink.servicebus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.settings.PluginWarnings;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusServer;
@@ -147,6 +150,14 @@ class ServiceBusSinkConnectorTest {
     assertThat(
             errors(once, "servicebus.entity", "forgetful", "servicebus.connection.string", maySend))
         .isEmpty();
+
+    Map<String, String> checked =
+        settings(once, "servicebus.entity", "forgetful", "servicebus.connection.string", maySend);
+    checked.put(CheckKey.WARNINGS.key(), "true");
+    assertThat(PluginWarnings.in(connector.validate(checked).configValues()))
+        .map(Finding::cause)
+        .contains(
+            "Cannot check whether forgetful has duplicate detection, which delivery.guarantee needs");
   }
 
   private Map<String, List<String>> errors(String... pairs) {
@@ -159,6 +170,10 @@ class ServiceBusSinkConnectorTest {
 
   /** Errors by key, of settings that are good but for the pairs given. */
   private Map<String, List<String>> errors(Map<String, String> more, String... pairs) {
+    return ConfigErrors.byKey(connector, settings(more, pairs));
+  }
+
+  private Map<String, String> settings(Map<String, String> more, String... pairs) {
     Map<String, String> props = broker.sink("orders", broker.address());
     props.putAll(more);
     props.put("name", "test");
@@ -169,6 +184,6 @@ class ServiceBusSinkConnectorTest {
     for (int i = 0; i < pairs.length; i += 2) {
       props.put(pairs[i], pairs[i + 1]);
     }
-    return ConfigErrors.byKey(connector, props);
+    return props;
   }
 }
