@@ -43,6 +43,7 @@ validation:
 
 nav:
   - Overview: index.md
+  - Common tasks: tasks.md
   - Get started:
       - Tutorial: tutorial.md
       - Quickstart: quickstart.md
