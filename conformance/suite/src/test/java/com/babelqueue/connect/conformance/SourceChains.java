@@ -111,7 +111,7 @@ final class SourceChains {
         List.of(
             new ChainInput(topic, paid),
             new ChainInput(topic, "{\"status\":\"new\"}"),
-            new ChainInput(topic, "{}"),
+            new ChainInput(topic, "{\"status\":\"unpaid\"}"),
             new ChainInput(topic, refunded)),
         List.of(
             new ChainOutput(topic, List.of(), paid), new ChainOutput(topic, List.of(), refunded)));
