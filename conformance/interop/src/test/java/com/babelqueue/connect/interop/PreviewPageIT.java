@@ -107,10 +107,13 @@ class PreviewPageIT {
       String content, String values, String body, String flags, int exit, String outcome)
       throws Exception {
     cli.write("filtered.txt", body);
+    Map<String, String> settings = PAGE.connector("orders-from-rabbitmq");
+    settings.remove("predicates.unwanted.missing");
+    cli.write("lenient.json", OfflineCommand.JSON.writeValueAsString(settings));
 
     JsonNode shown =
         cli.run(
-                "preview orders.json filtered.txt --json --set predicates.unwanted.content=%s --set predicates.unwanted.values=%s %s"
+                "preview lenient.json filtered.txt --json --set predicates.unwanted.content=%s --set predicates.unwanted.values=%s %s"
                     .formatted(content, values, flags))
             .exits(exit)
             .json();
