@@ -55,7 +55,8 @@ record Run(int exit, byte[] bytes, String err) {
   }
 
   private static void addFields(String path, JsonNode node, Set<String> fields) {
-    if (node.isArray() && !node.isEmpty()) {
+    if (node.isArray()) {
+      fields.add(path + ":array");
       node.forEach(item -> addFields(path + "[]", item, fields));
     } else if (node.isObject() && !node.isEmpty()) {
       node.properties()
