@@ -2,8 +2,8 @@ package com.babelqueue.connect.broker;
 
 import com.babelqueue.connect.config.AllowedNames;
 import com.babelqueue.connect.config.Setting;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -89,21 +89,23 @@ public final class ConfigSection {
                     + " takes part of the name from a message. Other names make dead letters."));
   }
 
-  /**
-   * The settings that differ from their default while others switch them off, each with those
-   * others.
-   */
-  public static Map<String, List<String>> ignored(ConfigDef def, Map<String, String> props) {
+  /** One sentence for each setting that differs from its default while others switch it off. */
+  public static List<String> ignored(ConfigDef def, Map<String, String> props) {
     Map<String, Object> values = new HashMap<>();
     def.validate(props).forEach(value -> values.put(value.name(), value.value()));
-    Map<String, List<String>> ignored = new LinkedHashMap<>();
+    List<String> ignored = new ArrayList<>();
     for (ConfigKey key : def.configKeys().values()) {
       if (key.recommender instanceof Relevance relevance
           && !text(values.get(key.name)).isEmpty()
           && !Objects.equals(values.get(key.name), key.defaultValue)) {
         List<String> switches = relevance.switchedOffBy(values);
         if (!switches.isEmpty()) {
-          ignored.put(key.name, switches);
+          ignored.add(
+              key.name
+                  + " has no effect with the current "
+                  + String.join(" and ", switches)
+                  + "; change that, or remove "
+                  + key.name);
         }
       }
     }

@@ -176,24 +176,18 @@ public final class SettingsValidation {
     UnknownSettings.in(props, def, prefixes).forEach(unknown -> warnings.add(unknown.message()));
     IntendedValues.check(def, props, (key, message) -> warnings.add(message));
     warnings.addAll(MisreadValues.in(props, def, prefixes).values());
-    ignored(def, props).forEach(finding -> warnings.add(finding.line()));
+    warnings.addAll(ConfigSection.ignored(def, props));
     SettingRules.ofConnector(settings, isOldWorker()).stream()
         .filter(finding -> finding.severity() != Finding.Severity.NOTE)
         .forEach(finding -> warnings.add(finding.line()));
     return warnings;
   }
 
+  /** Each of these sentences begins with its setting. */
   private static List<Finding> ignored(ConfigDef def, Map<String, String> props) {
-    List<Finding> found = new ArrayList<>();
-    ConfigSection.ignored(def, props)
-        .forEach(
-            (key, others) ->
-                found.add(
-                    Finding.warning(
-                        key,
-                        key + " has no effect with the current " + String.join(" and ", others),
-                        "change that, or remove " + key)));
-    return found;
+    return ConfigSection.ignored(def, props).stream()
+        .map(text -> Finding.warning(text.substring(0, text.indexOf(' ')), text, ""))
+        .toList();
   }
 
   private static List<String> prefixes(Rules<?> rules) {
