@@ -52,7 +52,7 @@ final class FilterRules {
                       "A Filter that negates ContentMatches would drop dead letters too",
                       "remove %snegate, and set predicates.%s.invert=true to keep only the records that match"
                           .formatted(filter.prefix(), alias)))
-              : ofContent(alias, predicate, parts);
+              : ofContent(alias, predicate, parts).or(() -> ofOrdinary(alias, predicate, parts));
       case "HasHeaderKey" ->
           parts.whyNoHeader(predicate.get("name", "")).map(why -> drops(negated, alias, why));
       case "TopicNameMatches" -> ofTopics(filter, before);
@@ -105,6 +105,20 @@ final class FilterRules {
                 "write that text in the values too, or remove it from "
                     + predicate.prefix()
                     + "content")));
+  }
+
+  /** Only a warning, since an envelope has the value in its body and can pass. */
+  private static Optional<Finding> ofOrdinary(String alias, Step predicate, RecordParts parts) {
+    boolean fails = predicate.is("missing", "", "fail");
+    boolean drops = predicate.is("missing", "", "match") != predicate.is("invert", "", "true");
+    String effect = (fails ? "fail on" : "drop") + " every message that is not an envelope";
+    return VARIABLE
+        .matcher(predicate.get("content", ""))
+        .results()
+        .flatMap(variable -> parts.whyOnlyInEnvelopes(variable.group(1)).stream())
+        .filter(why -> fails || drops)
+        .findFirst()
+        .map(why -> outcome(effect, alias, why).warningIf(true));
   }
 
   /** Whether some text matches both wildcard patterns, of which the first has a star. */

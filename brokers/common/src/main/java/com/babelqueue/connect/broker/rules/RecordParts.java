@@ -21,19 +21,18 @@ import org.apache.kafka.common.config.ConfigException;
 record RecordParts(ConnectorSettings settings, List<Step> before) {
   private static final String HEADER = "header.";
 
+  /** The predicate also finds these in an envelope's body. */
+  private static final Set<MessageProperty> IN_ENVELOPES =
+      Set.of(MessageProperty.ID, MessageProperty.TYPE, MessageProperty.CORRELATION_ID);
+
   /** For a variable of {@code ContentMatches}; empty if some record may have a value. */
   Optional<Finding> whyNoValue(String variable) {
     if (variable.startsWith(HEADER)) {
       return whyNoHeader(variable.substring(HEADER.length()));
     }
     if (variable.startsWith(MessageProperty.VARIABLE)) {
-      // The predicate also finds an envelope's id, type and correlation id in the body.
-      return Optional.ofNullable(
-              MessageProperty.withKey(variable.substring(MessageProperty.VARIABLE.length())))
-          .filter(
-              property ->
-                  !Set.of(MessageProperty.ID, MessageProperty.TYPE, MessageProperty.CORRELATION_ID)
-                      .contains(property))
+      return propertyOf(variable)
+          .filter(property -> !IN_ENVELOPES.contains(property))
           .flatMap(property -> whyNoHeader(property.header()));
     }
     boolean keyless =
@@ -43,6 +42,19 @@ record RecordParts(ConnectorSettings settings, List<Step> before) {
             Finding.warning(
                 Keys.KAFKA_KEY, "compares the key, but records have none", "set kafka.key"))
         : Optional.empty();
+  }
+
+  /** For a variable that some record may have; empty unless ordinary messages lose it. */
+  Optional<Finding> whyOnlyInEnvelopes(String variable) {
+    return settings.is(MessageFormat.SETTING.key(), "raw", "auto")
+            && variable.startsWith(MessageProperty.VARIABLE)
+        ? propertyOf(variable).flatMap(property -> whyNoHeader(property.header()))
+        : Optional.empty();
+  }
+
+  private static Optional<MessageProperty> propertyOf(String variable) {
+    return Optional.ofNullable(
+        MessageProperty.withKey(variable.substring(MessageProperty.VARIABLE.length())));
   }
 
   Optional<Finding> whyNoHeader(String name) {

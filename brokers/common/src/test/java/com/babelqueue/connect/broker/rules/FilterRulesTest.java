@@ -82,6 +82,19 @@ class FilterRulesTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"type", "id", "correlation.id"})
+  void warnsWhereOnlyEnvelopesCanPass(String property) {
+    assertThat(findings("headers.exclude=mq_* p.content=${property." + property + "}"))
+        .singleElement()
+        .satisfies(
+            found -> {
+              assertThat(found.severity() + " " + found.setting())
+                  .isEqualTo("WARNING headers.exclude");
+              assertThat(found.cause()).endsWith("drop every message that is not an envelope");
+            });
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "p.missing=fail",
