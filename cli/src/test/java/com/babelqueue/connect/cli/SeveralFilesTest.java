@@ -102,7 +102,9 @@ class SeveralFilesTest {
             first + ": redis.queues (warning)",
             "The source b also reads jobs",
             "topic orders -> c -> queue jobs -> a -> topic orders")
-        .endsWith("3 files checked, no problems\n");
+        .endsWith(
+            "3 files checked, no problems, %d warnings\n"
+                .formatted(run.out().lines().filter(line -> line.endsWith("(warning)")).count()));
     assertThat(run.err())
         .contains("order.schema.json is skipped")
         .containsOnlyOnce("topics were not checked");

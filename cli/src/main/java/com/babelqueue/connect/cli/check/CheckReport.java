@@ -77,6 +77,10 @@ final class CheckReport {
     return all().noneMatch(Finding::isProblem);
   }
 
+  long count(String kind) {
+    return all().filter(one -> one.kind().equals(kind)).count();
+  }
+
   private Stream<Finding> all() {
     return findings.values().stream().flatMap(Set::stream);
   }
@@ -140,7 +144,7 @@ final class CheckReport {
   private void printVerdict() {
     List<String> counts = new ArrayList<>();
     for (String kind : List.of("problem", "warning")) {
-      long count = all().filter(one -> one.kind().equals(kind)).count();
+      long count = count(kind);
       if (count > 0) {
         counts.add(Terminal.count(count, kind));
       }

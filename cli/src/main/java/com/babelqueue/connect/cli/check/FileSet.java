@@ -159,13 +159,14 @@ final class FileSet {
     if (!single && json) {
       terminal.json(result, false);
     } else if (!single) {
+      long warnings = files.stream().mapToLong(file -> file.report().count("warning")).sum();
       terminal.say(
-          invalid == 0 ? Style.GREEN : Style.RED,
+          invalid > 0 ? Style.RED : warnings > 0 ? Style.YELLOW : Style.GREEN,
           "",
           Terminal.count(files.size(), "file")
-              + (invalid == 0
-                  ? " checked, no problems"
-                  : " checked, " + invalid + " with problems"));
+              + " checked, "
+              + (invalid == 0 ? "no problems" : invalid + " with problems")
+              + (warnings == 0 ? "" : ", " + Terminal.count(warnings, "warning")));
     }
   }
 }

@@ -2,17 +2,22 @@ package com.babelqueue.connect.cli.offline;
 
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.connector.ValidationFindings;
+import com.babelqueue.connect.cli.console.Suggestion;
 import java.io.File;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigValue;
@@ -33,7 +38,10 @@ public final class OfflineConnector {
   private final @Nullable Class<?> type;
   private final ConnectorSettings settings;
   private final TransformSteps transforms;
-  private final List<Finding> findings = new ArrayList<>();
+
+  /** The plugin's validation and the transforms themselves find some of them twice. */
+  private final Set<Finding> findings = new LinkedHashSet<>();
+
   private final List<String> unchecked = new ArrayList<>();
 
   public OfflineConnector(PluginPath plugins, ConnectorState connector) {
@@ -56,6 +64,9 @@ public final class OfflineConnector {
     } else {
       unchecked.add(
           name + " is another project's connector, so its own settings were not checked.");
+      if (found.isEmpty()) {
+        ifMisspelled(name).ifPresent(findings::add);
+      }
     }
     this.settings = new ConnectorSettings(standIns.settings());
     this.transforms =
@@ -68,6 +79,22 @@ public final class OfflineConnector {
               + String.join(", ", standIns.keys())
               + ".");
     }
+  }
+
+  /** Only a warning, since Confluent's RabbitMQSourceConnector differs from ours in one letter. */
+  private static Optional<Finding> ifMisspelled(String name) {
+    Set<String> ours =
+        BrokerFacts.ALL.stream()
+            .flatMap(row -> Stream.of(row.name() + "Source", row.name() + "Sink"))
+            .map(alias -> name.contains("Conn") ? alias + "Connector" : alias)
+            .collect(Collectors.toSet());
+    return Optional.ofNullable(Suggestion.of(name, ours))
+        .map(
+            nearest ->
+                Finding.warning(
+                    Keys.CLASS,
+                    "No plugin has the class " + name,
+                    "Did you mean " + nearest + "?"));
   }
 
   /** That includes a third party's broker on this project's runtimes. */
@@ -194,7 +221,7 @@ public final class OfflineConnector {
   }
 
   public List<Finding> findings() {
-    return findings;
+    return List.copyOf(findings);
   }
 
   /** What was not checked, and why. */

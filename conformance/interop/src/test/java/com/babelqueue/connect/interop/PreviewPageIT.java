@@ -219,6 +219,33 @@ class PreviewPageIT {
   }
 
   @Test
+  void aMisspelledShortClassNameIsWarnedOf() throws Exception {
+    Map<String, String> settings = PAGE.connector("orders-from-rabbitmq");
+    settings.put("connector.class", "RabbitMQSourceConnector");
+    cli.write("class.json", OfflineCommand.JSON.writeValueAsString(settings));
+
+    assertThat(cli.run("check class.json --offline").exits(0).out())
+        .contains("connector.class (warning)", "Did you mean RabbitMqSourceConnector?");
+  }
+
+  @Test
+  void aRefusedSchemaIsOneProblem() throws Exception {
+    cli.write("list.json", "{\"type\":\"array\"}");
+
+    JsonNode shown =
+        cli.run(
+                "preview orders.json order.txt --json --set transforms=json --set transforms.json.type=ParseJson"
+                    + " --set transforms.json.schema.file=list.json")
+            .exits(1)
+            .json();
+
+    assertThat(shown.path("problems").findValuesAsText("message"))
+        .singleElement()
+        .asString()
+        .contains("no object with properties");
+  }
+
+  @Test
   void aFileThatOnlyTheWorkersHaveIsUncheckedAndCanBeSet() throws Exception {
     Map<String, String> settings = PAGE.connector("orders-from-rabbitmq");
     settings.putAll(
