@@ -229,7 +229,7 @@ final class StructReader {
     long absentAfter = absentFields;
     Struct first = null;
     List<String> records = new ArrayList<>();
-    String fault = "none has all of its members";
+    String fault = "its members belong to different records; send only those of one record";
     for (List<Field> group : AvroUnions.candidates(branches, json, names)) {
       for (Field branch : group) {
         absentFields = absentBefore;

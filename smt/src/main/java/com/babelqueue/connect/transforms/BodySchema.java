@@ -27,7 +27,8 @@ final class BodySchema {
       List.of("object", "array", "string", "integer", "number", "boolean", "null");
 
   static final String NO_PROPERTIES =
-      "describes no object with properties; add them, or remove unknown.members and all schema.* settings to get a map";
+      "describes no object with properties; add them, or remove unknown.members and all schema.* settings to get a map."
+          + " If the schema is inside an OpenAPI document or a registry's response, save the schema alone";
 
   static final String FEWER_FIELDS =
       "give the largest properties the schema {}, which keeps their values as JSON text";
