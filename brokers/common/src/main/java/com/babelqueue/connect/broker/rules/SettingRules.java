@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker.rules;
 
 import com.babelqueue.connect.broker.message.MessageFormat;
+import com.babelqueue.connect.config.TopicTemplate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,8 +49,26 @@ public final class SettingRules {
               "delivery.guarantee=effectively-once removes no duplicates on Redis and Pulsar, so a record can arrive twice",
               "Set exactly-once; docs/exactly-once.md says what that needs"));
     }
+    illegalDeadLetterTopic(settings).ifPresent(found::add);
     found.addAll(ConverterCheck.warnings(settings));
     return found;
+  }
+
+  private static Optional<Finding> illegalDeadLetterTopic(ConnectorSettings sink) {
+    String topic = sink.text(Keys.ERRORS_TOPIC);
+    if (sink.isSource()
+        || topic.isEmpty()
+        || sink.isUnknown(Keys.ERRORS_TOPIC)
+        || TopicTemplate.isLegal(topic)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Finding.refusal(
+                Keys.ERRORS_TOPIC,
+                "Kafka allows no topic of this name, so the sink's tasks cannot start",
+                "name one topic, with only ASCII letters, digits, dots, underscores and hyphens")
+            // A managed service may replace a variable of its own.
+            .warningIf(topic.contains("${")));
   }
 
   /** For a source that has fewer queues to assign than {@code tasks.max}. */

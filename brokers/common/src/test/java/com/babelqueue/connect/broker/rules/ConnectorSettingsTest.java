@@ -44,6 +44,20 @@ class ConnectorSettingsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"'a,b.dlq', [REFUSAL]", "${topic}.dlq, [WARNING]", "${env:DLQ}, []", "a.dlq, []"})
+  void aSinksDeadLetterTopicNeedsALegalName(String topic, String severities) {
+    ConnectorSettings sink =
+        new ConnectorSettings(Map.of(Keys.CLASS, "SqsSink", Keys.ERRORS_TOPIC, topic));
+
+    assertThat(
+            SettingRules.of(sink, false).stream()
+                .filter(found -> found.setting().equals(Keys.ERRORS_TOPIC))
+                .map(Finding::severity)
+                .toList())
+        .hasToString(severities);
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "SqsSource, true",
     "ReinjectSinkConnector, true",
