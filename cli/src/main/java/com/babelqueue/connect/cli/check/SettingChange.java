@@ -35,7 +35,8 @@ record SettingChange(String key, @Nullable String from, @Nullable String to) {
   }
 
   String line() {
-    return Secrets.isSecret(key)
+    // Both sides look the same where only a hidden part differs.
+    return Secrets.isSecret(key) || Objects.equals(from, to)
         ? key + " changes"
         : key
             + ": "
