@@ -153,6 +153,9 @@ class ServiceBusSinkConnectorTest {
 
     Map<String, String> checked =
         settings(once, "servicebus.entity", "forgetful", "servicebus.connection.string", maySend);
+    for (String part : List.of("key", "value", "header")) {
+      checked.put(part + ".converter", "org.apache.kafka.connect.converters.ByteArrayConverter");
+    }
     checked.put(CheckKey.WARNINGS.key(), "true");
     assertThat(PluginWarnings.in(connector.validate(checked).configValues()))
         .map(Finding::cause)
