@@ -235,7 +235,7 @@ class PreviewPageIT {
     JsonNode shown =
         cli.run(
                 "preview orders.json order.txt --json --set transforms=json --set transforms.json.type=ParseJson"
-                    + " --set transforms.json.schema.file=list.json")
+                    + " --set transforms.json.schema.file=list.json --set value.converter=JsonConverter --set value.converter.schemas.enable=false")
             .exits(1)
             .json();
 
