@@ -36,9 +36,11 @@ final class FilterRules {
     if (alias.isEmpty()) {
       return Optional.of(
           Finding.refusal(
-              filter.prefix() + "predicate",
-              "A Filter without a predicate would drop every message",
-              "set " + filter.prefix() + "predicate to one of the names in predicates"));
+                  filter.prefix() + "predicate",
+                  "A Filter without a predicate would drop every message",
+                  "set " + filter.prefix() + "predicate to one of the names in predicates")
+              // Where no predicate was forgotten, it is a working way to discard a queue.
+              .warningIf(!filter.settings().has("predicates")));
     }
     Step predicate = filter.predicate();
     boolean negated = filter.is("negate", "", "true");

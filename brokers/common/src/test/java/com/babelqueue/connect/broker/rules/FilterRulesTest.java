@@ -44,7 +44,7 @@ class FilterRulesTest {
       p.content=${header.region}/${body.status} p.values=paid,eu | predicates.p.values
       p.content=x${header.region} p.values=e*,us | predicates.p.values
       p.values=* p.invert=false p.missing=match | predicates.p.values
-      f.predicate= | transforms.f.predicate
+      f.predicate= predicates=p | transforms.f.predicate
       p.type=~HasHeaderKey p.name=rabbitmq.exchange f.negate=true | headers.metadata
       p.type=~TopicNameMatches p.pattern=order f.negate=true connector.class=RedisSink topics=orders | predicates.p.pattern
       """)
@@ -70,6 +70,7 @@ class FilterRulesTest {
       p.values=* p.missing=match | predicates.p.values | no
       p.type=~HasHeaderKey p.name=region headers.exclude=region | headers.exclude | no
       p.type=~TopicNameMatches p.pattern=orders | predicates.p.pattern | every
+      f.predicate= | transforms.f.predicate | every
       """)
   void warnsOfAFilterThatMayBeIntended(String changes, String setting, String dropped) {
     assertThat(findings(changes))
