@@ -1,9 +1,9 @@
 package com.babelqueue.connect.broker;
 
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.Setting;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.types.Password;
 
 /** The settings of an {@link OAuth2Login}, behind a broker's prefix. Immutable; for any thread. */
@@ -30,13 +30,7 @@ public final class OAuth2Settings {
         Setting.text(
                 prefix + "oauth2.token.endpoint.url",
                 null,
-                LambdaValidator.with(
-                    (key, value) -> {
-                      if (value != null) {
-                        HttpAddress.parse(key, value.toString());
-                      }
-                    },
-                    () -> "http or https URL"))
+                ValueCheck.ofText("http or https URL", HttpAddress::parse))
             .medium("Token endpoint", "The identity provider's token endpoint.");
     clientId =
         Setting.text(prefix + "oauth2.client.id")

@@ -5,12 +5,14 @@ import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.idempotency.IdempotencySettings;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTiers;
+import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.message.HeaderRenames;
 import com.babelqueue.connect.broker.message.NativeFields;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.settings.BridgeConfig;
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.AllowedNames;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.Setting;
@@ -19,7 +21,6 @@ import com.babelqueue.connect.sink.settings.HeaderTemplate;
 import com.babelqueue.connect.sink.settings.JsonStyle;
 import com.babelqueue.connect.sink.settings.PropertyTemplates;
 import com.babelqueue.connect.sink.settings.TemplateVariables;
-import com.babelqueue.connect.sink.settings.WorkTopicsValidator;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
+import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,7 +148,12 @@ public abstract class SinkConfig extends BridgeConfig {
               + "; without it Connect's own errors.* settings decide about such records.");
 
   public static final Setting<List<String>> WORK_TOPICS =
-      Setting.list(Keys.WORK_TOPICS, List.of(), new WorkTopicsValidator())
+      Setting.list(
+              Keys.WORK_TOPICS,
+              List.of(),
+              ValueCheck.ofList(
+                  "names of topics, none of them a retry or dead-letter topic",
+                  SinkConfig::checkWorkTopics))
           .low(
               "Work topics",
               "Topics that any record may name in its header bq-original-topic as the one it belongs to, so that its "
@@ -225,6 +232,18 @@ public abstract class SinkConfig extends BridgeConfig {
     retries(def);
     headers(def);
     return IdempotencySettings.define(def);
+  }
+
+  /** A record that returns to a retry or dead-letter topic would loop. */
+  private static void checkWorkTopics(String setting, List<String> topics) {
+    for (String topic : topics) {
+      if (!TopicTemplate.isLegal(topic) || RetryTopic.isParked(topic)) {
+        throw new ConfigException(
+            setting,
+            topic,
+            "is no work topic: a name that Kafka takes, and no retry or dead-letter topic");
+      }
+    }
   }
 
   private static void messages(ConfigDef def) {

@@ -44,7 +44,7 @@ public final class ArtemisSettings {
                   + " options override them. Credentials, stores, prefetch and redelivery options are refused.");
 
   public static final Setting<Password> URI =
-      Setting.secret("artemis.uri", NO_DEFAULT_VALUE, new ArtemisUri.Validator())
+      Setting.secret("artemis.uri", NO_DEFAULT_VALUE, ArtemisUri.VALIDATOR)
           .high(
               "Broker URI",
               "The broker's AMQP URI, or several as failover:(amqp://a:5672,amqp://b:5672), tried "

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker.artemis;
 
 import com.babelqueue.connect.broker.BrokerUri;
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.StrictValidator;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -33,6 +34,9 @@ final class ArtemisUri {
   private static final Map<String, Integer> PORTS =
       Map.of("amqps", 5671, "amqpws", 80, "amqpwss", 443);
   private static final int AMQP_PORT = 5672;
+
+  static final StrictValidator VALIDATOR =
+      ValueCheck.ofSecret(FORM, ArtemisUri::parse).strictly(ArtemisUri::checkIntended);
 
   private final List<Node> nodes;
   private final boolean failover;
@@ -223,31 +227,15 @@ final class ArtemisUri {
     }
   }
 
-  /** Checks the setting by itself. */
-  static final class Validator implements StrictValidator {
-    @Override
-    public void ensureValid(String name, Object value) {
-      if (value instanceof Password address) {
-        parse(name, address);
-      }
+  private static void checkIntended(String name, Password value) {
+    ArtemisUri uri = parse(name, value);
+    if (value.value().contains("#")) {
+      throw new ConfigException(name + " is cut short by a #; write it as %23");
     }
-
-    @Override
-    public void ensureIntended(String name, Object value) {
-      ArtemisUri uri = parse(name, (Password) value);
-      if (((Password) value).value().contains("#")) {
-        throw new ConfigException(name + " is cut short by a #; write it as %23");
-      }
-      if (uri.nodes.stream()
-          .anyMatch(node -> !node.scheme.contains("ws") && node.path.length() > 1)) {
-        throw new ConfigException(
-            name + " has a path, which only WebSocket addresses use; remove it");
-      }
-    }
-
-    @Override
-    public String toString() {
-      return FORM;
+    if (uri.nodes.stream()
+        .anyMatch(node -> !node.scheme.contains("ws") && node.path.length() > 1)) {
+      throw new ConfigException(
+          name + " has a path, which only WebSocket addresses use; remove it");
     }
   }
 }

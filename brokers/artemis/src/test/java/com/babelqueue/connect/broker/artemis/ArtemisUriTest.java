@@ -26,7 +26,7 @@ class ArtemisUriTest {
         "amqp://h?jms.connectTimeout | name=value"
       })
   void isRefusedWithTheCause(String address, String cause) {
-    StrictValidator validator = new ArtemisUri.Validator();
+    StrictValidator validator = ArtemisUri.VALIDATOR;
 
     assertThatThrownBy(
             () -> {

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PulsarSettings {
   public static final Setting<String> SERVICE_URL =
-      Setting.text("pulsar.service.url", ConfigDef.NO_DEFAULT_VALUE, new ServiceUrl())
+      Setting.text("pulsar.service.url", ConfigDef.NO_DEFAULT_VALUE, ServiceUrl.VALIDATOR)
           .high(
               "Service URL",
               "The cluster's URL, such as pulsar://host:6650 or, with TLS, "

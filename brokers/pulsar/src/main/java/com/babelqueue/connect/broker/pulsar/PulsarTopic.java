@@ -1,8 +1,9 @@
 package com.babelqueue.connect.broker.pulsar;
 
-import java.util.List;
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.config.ConfigDef;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
@@ -20,6 +21,11 @@ public record PulsarTopic(String name) {
 
   /** Tenant, namespace and local name. */
   private static final int FULL_PARTS = 3;
+
+  public static final Validator LIST =
+      ValueCheck.ofList(
+          "names of persistent topics",
+          (key, topics) -> topics.forEach(topic -> parse(key, topic)));
 
   /**
    * Reads the name of a topic that a message came from.
@@ -56,12 +62,8 @@ public record PulsarTopic(String name) {
   }
 
   private static boolean hasBlank(String[] parts) {
-    for (String part : parts) {
-      if (part.isEmpty() || part.chars().anyMatch(Character::isWhitespace)) {
-        return true;
-      }
-    }
-    return false;
+    return Stream.of(parts)
+        .anyMatch(part -> part.isEmpty() || part.chars().anyMatch(Character::isWhitespace));
   }
 
   /** The last part of the name, which the contract takes for the queue's name (PUL-2). */
@@ -75,20 +77,5 @@ public record PulsarTopic(String name) {
       return name;
     }
     return PERSISTENT + (name.indexOf('/') < 0 ? DEFAULT_NAMESPACE : "") + name;
-  }
-
-  /** Accepts a list of names that {@link #parse} accepts. */
-  public static final class ListValidator implements ConfigDef.Validator {
-    @Override
-    public void ensureValid(String setting, Object value) {
-      for (Object topic : (List<?>) value) {
-        parse(setting, String.valueOf(topic));
-      }
-    }
-
-    @Override
-    public String toString() {
-      return "names of persistent topics";
-    }
   }
 }

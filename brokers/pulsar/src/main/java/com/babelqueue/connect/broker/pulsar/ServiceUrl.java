@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker.pulsar;
 
 import com.babelqueue.connect.broker.BrokerUri;
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.StrictValidator;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -12,24 +13,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Says what a service URL must look like: a scheme that the client knows and one or more hosts, and
  * no user, since Pulsar's addresses hold none and this setting is shown in the clear.
  */
-final class ServiceUrl implements StrictValidator {
+final class ServiceUrl {
   private static final Set<String> TLS_SCHEMES = Set.of("pulsar+ssl", "https");
   private static final Map<String, Integer> PORTS =
       Map.of("pulsar", 6650, "pulsar+ssl", 6651, "http", 80, "https", 443);
 
-  @Override
-  public void ensureValid(String setting, @Nullable Object value) {
-    // Null is a missing value, which the definition reports itself.
-    if (value == null) {
-      return;
-    }
-    String text = value.toString().strip();
+  static final StrictValidator VALIDATOR =
+      ValueCheck.ofText(
+              "pulsar://, pulsar+ssl://, http:// or https:// and hosts", ServiceUrl::check)
+          .strictly(ServiceUrl::checkIntended);
+
+  private ServiceUrl() {}
+
+  private static void check(String setting, String url) {
+    String text = url.strip();
     int end = text.indexOf("://");
     if (end < 0 || !PORTS.containsKey(scheme(text)) || text.length() == end + 3) {
       throw new ConfigException(setting + " must look like pulsar://host:6650[,host:6650]");
@@ -48,9 +50,7 @@ final class ServiceUrl implements StrictValidator {
     }
   }
 
-  @Override
-  public void ensureIntended(String setting, Object value) {
-    String url = value.toString();
+  private static void checkIntended(String setting, String url) {
     if (url.contains("?") || url.contains("#")) {
       throw new ConfigException(
           setting
@@ -93,10 +93,5 @@ final class ServiceUrl implements StrictValidator {
 
   private static String scheme(String url) {
     return url.substring(0, Math.max(0, url.indexOf("://"))).toLowerCase(Locale.ROOT);
-  }
-
-  @Override
-  public String toString() {
-    return "pulsar://, pulsar+ssl://, http:// or https:// and hosts";
   }
 }

@@ -21,7 +21,7 @@ class ServiceUrlTest {
         "pulsar://u:canary@h | pulsar.auth.token"
       })
   void isRefusedWithTheCause(String address, String cause) {
-    StrictValidator validator = new ServiceUrl();
+    StrictValidator validator = ServiceUrl.VALIDATOR;
 
     assertThatThrownBy(
             () -> {

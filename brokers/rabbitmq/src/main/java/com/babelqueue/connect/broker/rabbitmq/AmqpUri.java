@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerUri;
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.StrictValidator;
 import com.rabbitmq.client.ConnectionFactory;
 import java.net.URI;
@@ -32,6 +33,9 @@ final class AmqpUri {
           "rabbitmq.connection.timeout.ms",
           "channel_max",
           ClientSettings.PREFIX + "connection.channel.max");
+
+  static final StrictValidator VALIDATOR =
+      ValueCheck.ofSecret(FORM, AmqpUri::parse).strictly(AmqpUri::checkIntended);
 
   private final URI uri;
 
@@ -108,24 +112,8 @@ final class AmqpUri {
     };
   }
 
-  /** Checks the setting by itself. */
-  static final class Validator implements StrictValidator {
-    @Override
-    public void ensureValid(String name, Object value) {
-      if (value instanceof Password address) {
-        parse(name, address);
-      }
-    }
-
-    @Override
-    public void ensureIntended(String name, Object value) {
-      BrokerUri.refuseIgnoredParts(
-          name, parse(name, (Password) value).uri, PARAMETERS::containsKey, AmqpUri::remedy);
-    }
-
-    @Override
-    public String toString() {
-      return FORM;
-    }
+  private static void checkIntended(String name, Password value) {
+    BrokerUri.refuseIgnoredParts(
+        name, parse(name, value).uri, PARAMETERS::containsKey, AmqpUri::remedy);
   }
 }

@@ -48,7 +48,7 @@ public final class RabbitMqSettings {
                   + "are sent with their types.");
 
   static final Setting<Password> URI =
-      Setting.secret("rabbitmq.uri", null, new AmqpUri.Validator())
+      Setting.secret("rabbitmq.uri", null, AmqpUri.VALIDATOR)
           .high(
               "Broker URI",
               "The broker's URI; hidden in logs. Set this or rabbitmq.addresses. The settings for "

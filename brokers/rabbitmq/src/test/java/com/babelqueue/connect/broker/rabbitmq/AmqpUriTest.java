@@ -38,7 +38,7 @@ class AmqpUriTest {
         "amqp://h?heartbeats=5 | heartbeats"
       })
   void isRefusedWithTheCause(String address, String cause) {
-    StrictValidator validator = new AmqpUri.Validator();
+    StrictValidator validator = AmqpUri.VALIDATOR;
 
     assertThatThrownBy(
             () -> {
@@ -57,7 +57,7 @@ class AmqpUriTest {
     Password address =
         new Password("AMQP://h:5672" + path + "?heartbeat=7&connection_timeout=900&channel_max=5");
 
-    new AmqpUri.Validator().ensureIntended("uri", address);
+    AmqpUri.VALIDATOR.ensureIntended("uri", address);
     AmqpUri.parse("uri", address).applyTo("uri", factory);
 
     assertThat(factory.getVirtualHost()).isEqualTo(virtualHost);

@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.OAuth2Settings;
 import com.babelqueue.connect.broker.redis.internal.BoundedConnection;
 import com.babelqueue.connect.broker.redis.internal.TokenConnection;
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.broker.tls.TlsClient;
 import com.babelqueue.connect.broker.tls.TlsSettings;
 import com.babelqueue.connect.config.Setting;
@@ -243,7 +244,7 @@ public final class RedisSettings {
         .user(user())
         .password(tokens.areInUse() ? tokens.fresh() : password())
         .database(database())
-        .clientName(own == null ? Keys.ClientName.legal(name) : own.isBlank() ? null : own)
+        .clientName(own == null ? Keys.legalName(name) : own.isBlank() ? null : own)
         .build();
   }
 
@@ -302,6 +303,8 @@ public final class RedisSettings {
     /** Means what the URI says, else 0. */
     static final int URI_DECIDES = -1;
 
+    private static final String CLIENT_NAME = "printable ASCII without spaces";
+
     final Setting<Password> uri;
     final Setting<List<String>> hostAndPorts;
     final Setting<RedisMode> mode;
@@ -323,7 +326,7 @@ public final class RedisSettings {
      */
     Keys(String prefix) {
       uri =
-          Setting.secret(prefix + "redis.uri", null, new RedisUri.Validator())
+          Setting.secret(prefix + "redis.uri", null, RedisUri.VALIDATOR)
               .high(
                   "Server URI",
                   "The server as redis[s]://user:password@host:port/database. Hidden in logs, since it may "
@@ -382,7 +385,10 @@ public final class RedisSettings {
           Setting.secret(prefix + "redis.sentinel.password")
               .low("Sentinel password", "The password for the sentinels, if they require one.");
       clientName =
-          Setting.text(prefix + "redis.client.name", null, new ClientName())
+          Setting.text(
+                  prefix + "redis.client.name",
+                  null,
+                  ValueCheck.ofText(CLIENT_NAME, Keys::checkName))
               .low(
                   "Client name",
                   "The connections' name in CLIENT LIST; by default made of connector and task. Empty "
@@ -409,31 +415,17 @@ public final class RedisSettings {
       oauth2.define(def);
     }
 
-    /** A name that CLIENT SETNAME takes: printable ASCII without spaces. */
-    static final class ClientName implements ConfigDef.Validator {
-      private static final char FIRST = '!';
-      private static final char LAST = '~';
-
-      @Override
-      public void ensureValid(String name, Object value) {
-        if (value instanceof String text && !text.equals(legal(text))) {
-          throw new ConfigException(name, value, "must be " + this);
-        }
+    private static void checkName(String key, String name) {
+      if (!name.equals(legalName(name))) {
+        throw new ConfigException(key, name, "must be " + CLIENT_NAME);
       }
+    }
 
-      static String legal(String name) {
-        StringBuilder legal = new StringBuilder(name.length());
-        for (int i = 0; i < name.length(); i++) {
-          char c = name.charAt(i);
-          legal.append(c < FIRST || c > LAST ? '-' : c);
-        }
-        return legal.toString();
-      }
-
-      @Override
-      public String toString() {
-        return "printable ASCII without spaces";
-      }
+    /** A name that CLIENT SETNAME takes. */
+    static String legalName(String name) {
+      StringBuilder legal = new StringBuilder();
+      name.chars().forEach(c -> legal.append(c < '!' || c > '~' ? '-' : (char) c));
+      return legal.toString();
     }
   }
 }

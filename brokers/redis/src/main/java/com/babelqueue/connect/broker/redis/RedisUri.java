@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.redis;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.BrokerUri;
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.StrictValidator;
 import java.net.URI;
 import java.net.URLDecoder;
@@ -22,6 +23,9 @@ import redis.clients.jedis.Protocol;
 final class RedisUri {
   private static final String TLS_SCHEME = "rediss";
   private static final String FORM = "redis[s]://user:password@host:port/database";
+
+  static final StrictValidator VALIDATOR =
+      ValueCheck.ofSecret(FORM, RedisUri::parse).strictly(RedisUri::checkIntended);
 
   private final HostAndPort address;
   private final @Nullable String user;
@@ -112,27 +116,8 @@ final class RedisUri {
     return tls;
   }
 
-  /** Checks the setting by itself. */
-  static final class Validator implements StrictValidator {
-    @Override
-    public void ensureValid(String name, Object value) {
-      if (value instanceof Password address) {
-        parse(name, address);
-      }
-    }
-
-    @Override
-    public void ensureIntended(String name, Object value) {
-      BrokerUri.refuseIgnoredParts(
-          name,
-          uri(name, (Password) value),
-          parameter -> false,
-          parameter -> remedy(name, parameter));
-    }
-
-    @Override
-    public String toString() {
-      return FORM;
-    }
+  private static void checkIntended(String name, Password value) {
+    BrokerUri.refuseIgnoredParts(
+        name, uri(name, value), parameter -> false, parameter -> remedy(name, parameter));
   }
 }

@@ -24,7 +24,7 @@ class RedisUriTest {
         "redis://:canary/x@h | / as %2F"
       })
   void isRefusedWithTheCause(String address, String cause) {
-    StrictValidator validator = new RedisUri.Validator();
+    StrictValidator validator = RedisUri.VALIDATOR;
 
     assertThatThrownBy(
             () -> {

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
@@ -170,20 +169,5 @@ final class ConnectionString {
   /** What the SDK is given. */
   String text() {
     return text;
-  }
-
-  /** Checks the setting. */
-  static final class Validator implements ConfigDef.Validator {
-    @Override
-    public void ensureValid(String name, Object value) {
-      if (value instanceof Password password) {
-        parse(name, password);
-      }
-    }
-
-    @Override
-    public String toString() {
-      return "a Service Bus connection string";
-    }
   }
 }

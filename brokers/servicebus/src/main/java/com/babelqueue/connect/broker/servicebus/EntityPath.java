@@ -1,5 +1,6 @@
 package com.babelqueue.connect.broker.servicebus;
 
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -28,9 +29,10 @@ public record EntityPath(String name, @Nullable String subscription, boolean dea
   private static final Pattern SUBSCRIPTION =
       Pattern.compile("(.+)/subscriptions/([^/]{1,50})", Pattern.CASE_INSENSITIVE);
 
-  EntityPath(String name, @Nullable String subscription) {
-    this(name, subscription, false);
-  }
+  public static final ConfigDef.Validator LIST =
+      ValueCheck.ofList(
+          "names of queues, or TOPIC/subscriptions/NAME, each with /$DeadLetterQueue for its dead letters",
+          EntityPath::check);
 
   /**
    * Reads a path.
@@ -74,25 +76,17 @@ public record EntityPath(String name, @Nullable String subscription, boolean dea
   }
 
   /** Checks a list of paths: at least one, each readable, none twice. */
-  public static final class ListValidator implements ConfigDef.Validator {
-    @Override
-    public void ensureValid(String setting, Object value) {
-      if (!(value instanceof List<?> paths) || paths.isEmpty()) {
-        throw new ConfigException(setting + ": at least one queue or subscription is needed");
-      }
-      Set<String> seen = new HashSet<>();
-      for (Object path : paths) {
-        EntityPath entity = parse(setting, path.toString());
-        // Names of entities differ in more than case.
-        if (!seen.add(entity.toString().toLowerCase(Locale.ROOT))) {
-          throw new ConfigException(setting + ": " + entity + " is given twice");
-        }
-      }
+  private static void check(String setting, List<String> paths) {
+    if (paths.isEmpty()) {
+      throw new ConfigException(setting + ": at least one queue or subscription is needed");
     }
-
-    @Override
-    public String toString() {
-      return "names of queues, or TOPIC/subscriptions/NAME, each with /$DeadLetterQueue for its dead letters";
+    Set<String> seen = new HashSet<>();
+    for (String path : paths) {
+      EntityPath entity = parse(setting, path);
+      // Names of entities differ in more than case.
+      if (!seen.add(entity.toString().toLowerCase(Locale.ROOT))) {
+        throw new ConfigException(setting + ": " + entity + " is given twice");
+      }
     }
   }
 }

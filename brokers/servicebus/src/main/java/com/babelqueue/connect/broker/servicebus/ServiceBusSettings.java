@@ -8,6 +8,7 @@ import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.HttpAddress;
 import com.babelqueue.connect.broker.ProtocolCheck;
 import com.babelqueue.connect.broker.WireProtocol;
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.broker.validation.PortCheck;
 import com.babelqueue.connect.config.Setting;
 import java.net.InetSocketAddress;
@@ -32,13 +33,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceBusSettings {
   public static final Setting<Password> CONNECTION_STRING =
-      Setting.secret("servicebus.connection.string", null, new ConnectionString.Validator())
+      Setting.secret(
+              "servicebus.connection.string",
+              null,
+              ValueCheck.ofSecret("a Service Bus connection string", ConnectionString::parse))
           .high(
               "Connection string",
               "The connection string as the Azure portal shows it. TransportType=AmqpWebSockets in it selects web sockets. Set either this or servicebus.namespace.");
 
   static final Setting<String> NAMESPACE =
-      Setting.text("servicebus.namespace", null, new NamespaceValidator())
+      Setting.text(
+              "servicebus.namespace",
+              null,
+              ValueCheck.ofText("a host name", ServiceBusSettings::checkHost))
           .high(
               "Namespace",
               "The namespace's host name, such as shop.servicebus.windows.net. Credentials then come from Azure's default "
@@ -264,22 +271,14 @@ public final class ServiceBusSettings {
   }
 
   /** A host name and no address, which is a frequent mix-up. */
-  private static final class NamespaceValidator implements ConfigDef.Validator {
-    @Override
-    public void ensureValid(String name, Object value) {
-      if (value instanceof String text && !text.matches("\\s*|\\s*[A-Za-z0-9.-]+\\s*")) {
-        throw new ConfigException(
-            name
-                + ": "
-                + BrokerUri.underscoreInHost(text)
-                    .orElse(
-                        "must be a host name such as shop.servicebus.windows.net, without sb:// or a port"));
-      }
-    }
-
-    @Override
-    public String toString() {
-      return "a host name";
+  private static void checkHost(String name, String text) {
+    if (!text.matches("\\s*|\\s*[A-Za-z0-9.-]+\\s*")) {
+      throw new ConfigException(
+          name
+              + ": "
+              + BrokerUri.underscoreInHost(text)
+                  .orElse(
+                      "must be a host name such as shop.servicebus.windows.net, without sb:// or a port"));
     }
   }
 }

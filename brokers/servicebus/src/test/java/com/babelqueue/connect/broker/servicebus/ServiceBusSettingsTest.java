@@ -46,13 +46,14 @@ class ServiceBusSettingsTest {
 
   @Test
   void pathsNameQueuesAndSubscriptions() {
-    assertThat(EntityPath.parse("k", "orders")).isEqualTo(new EntityPath("orders", null));
+    assertThat(EntityPath.parse("k", "orders")).isEqualTo(new EntityPath("orders", null, false));
     // How MassTransit names the topic of a fault.
     assertThat(EntityPath.parse("k", "MassTransit/Fault--Shop/Order--/subscriptions/bridge-"))
-        .isEqualTo(new EntityPath("MassTransit/Fault--Shop/Order--", "bridge-"));
-    assertThat(EntityPath.parse("k", "shop/orders")).isEqualTo(new EntityPath("shop/orders", null));
+        .isEqualTo(new EntityPath("MassTransit/Fault--Shop/Order--", "bridge-", false));
+    assertThat(EntityPath.parse("k", "shop/orders"))
+        .isEqualTo(new EntityPath("shop/orders", null, false));
     assertThat(EntityPath.parse("k", "shop/events/Subscriptions/bridge"))
-        .isEqualTo(new EntityPath("shop/events", "bridge"))
+        .isEqualTo(new EntityPath("shop/events", "bridge", false))
         .hasToString("shop/events/subscriptions/bridge");
   }
 

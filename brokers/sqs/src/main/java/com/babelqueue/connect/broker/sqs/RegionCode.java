@@ -1,28 +1,28 @@
 package com.babelqueue.connect.broker.sqs;
 
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.StrictValidator;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigException;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.regions.Region;
 
 /**
  * Refuses what people copy in place of a region's code: its name in the console, an availability
  * zone, a misspelling. Regions newer than the SDK, and those of other servers, pass. Stateless.
  */
-final class RegionCode implements StrictValidator {
+final class RegionCode {
   private static final Pattern ANY = Pattern.compile("[a-z0-9-]*");
   private static final Pattern MEANT_FOR_AWS =
       Pattern.compile("(af|ap|ca|cn|eu|il|me|mx|sa|us)-?(east|west|north|south|central|gov).*");
   private static final Pattern OF_AWS = Pattern.compile("[a-z]{2}(-[a-z]+)+-\\d+(-fips)?");
 
-  @Override
-  public void ensureValid(String key, @Nullable Object value) {}
+  static final StrictValidator VALIDATOR =
+      ValueCheck.ofText("a region code", (key, text) -> {}).strictly(RegionCode::check);
 
-  @Override
-  public void ensureIntended(String key, Object value) {
-    String text = value.toString();
+  private RegionCode() {}
+
+  private static void check(String key, String text) {
     if (!ANY.matcher(text).matches()
         || (MEANT_FOR_AWS.matcher(text).matches() && !OF_AWS.matcher(text).matches())) {
       throw new ConfigException(key + ": not the code of a region; use " + suggestion(text));
@@ -43,10 +43,5 @@ final class RegionCode implements StrictValidator {
 
   private static String bare(String text) {
     return text.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
-  }
-
-  @Override
-  public String toString() {
-    return "a region code";
   }
 }

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker.sqs;
 
 import com.babelqueue.connect.broker.HttpAddress;
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import java.net.URI;
 import java.util.HashSet;
 import java.util.List;
@@ -26,6 +27,9 @@ public record SqsQueue(
   private static final String FIFO_SUFFIX = ".fifo";
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,80}");
   private static final int MAX_NAME = 80;
+
+  public static final ConfigDef.Validator LIST =
+      ValueCheck.ofList("queue names, URLs or ARNs", SqsQueue::check);
 
   /** The second form is the older one. */
   private static final Pattern AWS_HOST =
@@ -148,24 +152,16 @@ public record SqsQueue(
   }
 
   /** Checks a list of references: at least one, each readable, none twice. */
-  public static final class ListValidator implements ConfigDef.Validator {
-    @Override
-    public void ensureValid(String setting, Object value) {
-      if (!(value instanceof List<?> references) || references.isEmpty()) {
-        throw new ConfigException(setting + ": at least one queue is needed");
-      }
-      Set<SqsQueue> seen = new HashSet<>();
-      for (Object reference : references) {
-        SqsQueue queue = parse(setting, reference.toString());
-        if (!seen.add(queue)) {
-          throw new ConfigException(setting + ": queue " + queue.name() + " is given twice");
-        }
-      }
+  private static void check(String setting, List<String> references) {
+    if (references.isEmpty()) {
+      throw new ConfigException(setting + ": at least one queue is needed");
     }
-
-    @Override
-    public String toString() {
-      return "queue names, URLs or ARNs";
+    Set<SqsQueue> seen = new HashSet<>();
+    for (String reference : references) {
+      SqsQueue queue = parse(setting, reference);
+      if (!seen.add(queue)) {
+        throw new ConfigException(setting + ": queue " + queue.name() + " is given twice");
+      }
     }
   }
 }

@@ -30,7 +30,7 @@ public final class SqsSettings {
   private static final int THREADS_DECIDE = 0;
 
   static final Setting<String> REGION =
-      Setting.text("sqs.region", null, new RegionCode())
+      Setting.text("sqs.region", null, RegionCode.VALIDATOR)
           .high(
               "Region",
               "The AWS region of the queues, such as eu-west-1. Without it the region is taken from queue URLs or ARNs, "

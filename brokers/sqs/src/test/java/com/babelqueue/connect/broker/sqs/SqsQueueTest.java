@@ -114,7 +114,7 @@ class SqsQueueTest {
 
   @Test
   void aListNeedsOneQueueAndNoneTwice() {
-    SqsQueue.ListValidator validator = new SqsQueue.ListValidator();
+    var validator = SqsQueue.LIST;
 
     validator.ensureValid("sqs.queues", List.of("a", "b"));
     assertThatThrownBy(() -> validator.ensureValid("sqs.queues", List.of()))

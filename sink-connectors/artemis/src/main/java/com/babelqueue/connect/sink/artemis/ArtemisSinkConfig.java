@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.artemis.ArtemisProperties;
 import com.babelqueue.connect.broker.artemis.ArtemisSettings;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.NativeFields;
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.sink.SinkConfig;
@@ -22,7 +23,11 @@ import org.jspecify.annotations.Nullable;
 /** The settings of the Artemis sink. Immutable; any thread may read it. */
 public final class ArtemisSinkConfig extends SinkConfig {
   static final Setting<String> QUEUE =
-      Setting.text("artemis.queue", NO_DEFAULT_VALUE, new QueueTemplate())
+      Setting.text(
+              "artemis.queue",
+              NO_DEFAULT_VALUE,
+              ValueCheck.ofText(
+                  new NameTemplate.Validator(VARIABLES).toString(), ArtemisSinkConfig::checkQueue))
           .high(
               "Queue",
               "The queue to write to, a fully qualified name (address::queue), or a template such as"
@@ -164,21 +169,10 @@ public final class ArtemisSinkConfig extends SinkConfig {
     MULTICAST
   }
 
-  /** A template that is not blank. */
-  private static final class QueueTemplate implements ConfigDef.Validator {
-    private final NameTemplate.Validator template = new NameTemplate.Validator(VARIABLES);
-
-    @Override
-    public void ensureValid(String setting, @Nullable Object value) {
-      if (value != null && ((String) value).isBlank()) {
-        throw new ConfigException(setting, value, "must not be blank");
-      }
-      template.ensureValid(setting, value);
+  private static void checkQueue(String setting, String text) {
+    if (text.isBlank()) {
+      throw new ConfigException(setting, text, "must not be blank");
     }
-
-    @Override
-    public String toString() {
-      return template.toString();
-    }
+    NameTemplate.parse(setting, text, VARIABLES);
   }
 }

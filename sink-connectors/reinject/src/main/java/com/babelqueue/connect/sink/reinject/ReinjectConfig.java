@@ -11,11 +11,13 @@ import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveSelection;
 import com.babelqueue.connect.sink.reinject.redrive.RedriveTarget;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,15 +99,18 @@ final class ReinjectConfig extends RotatableConfig {
                   + " the contract's headers. auto: envelopes with their other headers too, and all"
                   + " other messages unchanged. raw: all messages unchanged.");
 
+  private static final ValueCheck<String> TIME =
+      ValueCheck.ofText("a time in UTC such as 2026-01-31T08:00:00Z", ReinjectConfig::parseTime);
+
   static final Setting<String> REDRIVE_FROM =
-      Setting.text("redrive.from", "", new InstantValidator())
+      Setting.text("redrive.from", "", TIME)
           .medium(
               "Dead since",
               "Redrives only dead letters that were written at this time or later. Empty for"
                   + " no limit.");
 
   static final Setting<String> REDRIVE_UNTIL =
-      Setting.text("redrive.until", "", new InstantValidator())
+      Setting.text("redrive.until", "", TIME)
           .medium(
               "Dead before",
               "Redrives only dead letters that were written before this time. Empty for no"
@@ -250,8 +255,8 @@ final class ReinjectConfig extends RotatableConfig {
             REDRIVE_REASONS.of(this),
             REDRIVE_URNS.of(this),
             REDRIVE_QUEUES.of(this),
-            instant(REDRIVE_FROM),
-            instant(REDRIVE_UNTIL)),
+            parseTime(REDRIVE_FROM.key(), REDRIVE_FROM.of(this)),
+            parseTime(REDRIVE_UNTIL.key(), REDRIVE_UNTIL.of(this))),
         FORMAT.of(this),
         REDRIVE_MAX.of(this),
         false,
@@ -284,9 +289,12 @@ final class ReinjectConfig extends RotatableConfig {
   }
 
   /** Null when it is not set. */
-  private @Nullable Instant instant(Setting<String> setting) {
-    String text = setting.of(this);
-    return text.isBlank() ? null : Instant.parse(text.strip());
+  private static @Nullable Instant parseTime(String setting, String text) {
+    try {
+      return text.isBlank() ? null : Instant.parse(text.strip());
+    } catch (DateTimeParseException e) {
+      throw new ConfigException(setting, text, "must be a time such as 2026-01-31T08:00:00Z");
+    }
   }
 
   /** The connector's name; {@code unnamed} where Connect has not said. */
@@ -314,26 +322,5 @@ final class ReinjectConfig extends RotatableConfig {
   enum RecordTime {
     CREATED_AT,
     NOW
-  }
-
-  /** Checks a point in time that may be left out. */
-  static final class InstantValidator implements ConfigDef.Validator {
-    @Override
-    public void ensureValid(String setting, @Nullable Object value) {
-      String text = value == null ? "" : value.toString();
-      if (text.isBlank()) {
-        return;
-      }
-      try {
-        Instant.parse(text.strip());
-      } catch (java.time.format.DateTimeParseException e) {
-        throw new ConfigException(setting, value, "must be a time such as 2026-01-31T08:00:00Z");
-      }
-    }
-
-    @Override
-    public String toString() {
-      return "a time in UTC such as 2026-01-31T08:00:00Z";
-    }
   }
 }

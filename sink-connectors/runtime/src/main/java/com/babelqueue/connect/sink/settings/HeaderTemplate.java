@@ -1,12 +1,12 @@
 package com.babelqueue.connect.sink.settings;
 
 import com.babelqueue.connect.broker.message.CarrierHeaders;
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.Setting;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.config.AbstractConfig;
-import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
@@ -20,10 +20,7 @@ public record HeaderTemplate(String name, String text, NameTemplate template) {
   /** Text and not a list, since Connect's lists cannot hold a comma. */
   public static final Setting<String> SETTING =
       Setting.text(
-              "headers.set",
-              "",
-              LambdaValidator.with(
-                  (key, value) -> parse(key, (String) value), () -> "name=template, ..."))
+              "headers.set", "", ValueCheck.ofText("name=template, ...", HeaderTemplate::parse))
           .low(
               "Headers to set",
               "Headers to set on every message, as name=template separated by commas, such as"

@@ -1,11 +1,11 @@
 package com.babelqueue.connect.sink.settings;
 
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
 import com.babelqueue.connect.envelope.HeaderText;
 import org.apache.kafka.common.config.AbstractConfig;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +17,7 @@ public final class MessageDelay {
   private static final String FORM = "a number of milliseconds, 0 or more, or a template";
 
   public static final Setting<String> SETTING =
-      Setting.text(
-              "message.delay.ms",
-              null,
-              ConfigDef.LambdaValidator.with(MessageDelay::check, () -> FORM))
+      Setting.text("message.delay.ms", null, ValueCheck.ofText(FORM, MessageDelay::check))
           .low(
               "Message delay",
               "How long in ms the broker holds each message back, counted from the send, such as 30000 or ${header.wait}."
@@ -68,12 +65,10 @@ public final class MessageDelay {
     return Math.max(0, Long.parseLong(text));
   }
 
-  private static void check(String key, @Nullable Object value) {
+  private static void check(String key, String text) {
     // With a digit for each variable, a unit as in ${header.wait}s shows too.
-    if (value instanceof String text
-        && (text.startsWith("-")
-            || millis(NameTemplate.parse(key, text, TemplateVariables.ALL).render("1"))
-                == UNREADABLE)) {
+    if (text.startsWith("-")
+        || millis(NameTemplate.parse(key, text, TemplateVariables.ALL).render("1")) == UNREADABLE) {
       throw new ConfigException(key, text, "must be " + FORM);
     }
   }

@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink.settings;
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.Setting;
 import java.util.EnumMap;
@@ -41,7 +42,7 @@ public final class PropertyTemplates {
   public static void addTo(ConfigSection section) {
     for (MessageProperty property : SETTABLE) {
       section.add(
-          Setting.text(key(property), null, new Check(property))
+          Setting.text(key(property), null, check(property))
               .low(
                   "Message " + property.key().replace('.', ' '),
                   describe(property)
@@ -92,21 +93,16 @@ public final class PropertyTemplates {
     return property == MessageProperty.BODY_KIND ? "text or bytes" : property.expected();
   }
 
-  private record Check(MessageProperty property) implements ConfigDef.Validator {
-
-    @Override
-    public void ensureValid(String key, @Nullable Object value) {
-      if (value instanceof String text
-          && !text.isEmpty()
-          && NameTemplate.parse(key, text, TemplateVariables.ALL).isFixed()
-          && parse(property, text) == null) {
-        throw new ConfigException(key, text, "must be " + this);
-      }
-    }
-
-    @Override
-    public String toString() {
-      return expected(property) + ", or a template";
-    }
+  private static ConfigDef.Validator check(MessageProperty property) {
+    String form = expected(property) + ", or a template";
+    return ValueCheck.ofText(
+        form,
+        (key, text) -> {
+          if (!text.isEmpty()
+              && NameTemplate.parse(key, text, TemplateVariables.ALL).isFixed()
+              && parse(property, text) == null) {
+            throw new ConfigException(key, text, "must be " + form);
+          }
+        });
   }
 }

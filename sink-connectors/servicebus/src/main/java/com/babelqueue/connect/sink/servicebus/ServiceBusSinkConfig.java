@@ -10,6 +10,7 @@ import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusFailures;
 import com.babelqueue.connect.broker.servicebus.ServiceBusProperties;
 import com.babelqueue.connect.broker.servicebus.ServiceBusSettings;
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.sink.SinkConfig;
@@ -29,7 +30,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceBusSinkConfig extends SinkConfig {
   static final Setting<String> ENTITY =
-      Setting.text("servicebus.entity", NO_DEFAULT_VALUE, new EntityTemplate())
+      Setting.text(
+              "servicebus.entity",
+              NO_DEFAULT_VALUE,
+              ValueCheck.ofText(
+                  new NameTemplate.Validator(VARIABLES).toString(),
+                  ServiceBusSinkConfig::checkEntity))
           .high(
               "Queue or topic",
               "The queue or topic to send to, or a template that names one for each record. A"
@@ -111,6 +117,20 @@ public final class ServiceBusSinkConfig extends SinkConfig {
   @Nullable NameTemplate template(Setting<String> setting) {
     String text = setting.of(this);
     return text == null ? null : NameTemplate.parse(setting.key(), text, VARIABLES);
+  }
+
+  private static void checkEntity(String setting, String text) {
+    if (NameTemplate.parse(setting, text, VARIABLES).isFixed()) {
+      EntityPath entity = EntityPath.parse(setting, text);
+      if (entity.deadLetters()) {
+        throw new ConfigException(
+            setting, text, "is for dead letters, and only Service Bus writes there");
+      }
+      if (entity.subscription() != null) {
+        throw new ConfigException(
+            setting, text, "is a subscription, which is read; name the topic to write to");
+      }
+    }
   }
 
   private static ConfigDef define() {

@@ -1,42 +1,34 @@
 package com.babelqueue.connect.sink.sqs;
 
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.broker.sqs.SqsQueue;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.sink.SinkConfig;
-import java.util.Set;
+import com.babelqueue.connect.sink.settings.TemplateVariables;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the queue of a sink: its variables are known and, whatever they hold, it reads as a name,
- * URL or ARN. Errors never repeat the value, since a URL may hold a password. Immutable.
+ * URL or ARN. Errors never repeat the value, since a URL may hold a password. Stateless.
  */
-final class QueueTemplate implements ConfigDef.Validator {
+final class QueueTemplate {
   /** Stands for what a record may hold; every part of a queue reference may hold it. */
   static final String SAMPLE = "1";
 
-  private final Set<String> variables;
-  private final String description;
+  private static final String FORM = new NameTemplate.Validator(TemplateVariables.ALL).toString();
 
-  /**
-   * @param variables those a template may name
-   */
-  QueueTemplate(Set<String> variables) {
-    this.variables = variables;
-    this.description = new NameTemplate.Validator(variables).toString();
-  }
+  static final ConfigDef.Validator VALIDATOR =
+      ValueCheck.ofText("the name, URL or ARN of a queue: " + FORM, QueueTemplate::check);
 
-  @Override
-  public void ensureValid(String setting, @Nullable Object value) {
-    if (value == null) {
-      return; // Connect itself reports that it is missing.
-    }
+  private QueueTemplate() {}
+
+  private static void check(String setting, String text) {
     NameTemplate template;
     try {
-      template = NameTemplate.parse(setting, (String) value, variables);
+      template = NameTemplate.parse(setting, text, TemplateVariables.ALL);
     } catch (ConfigException e) {
-      throw new ConfigException(setting + ": must be " + description);
+      throw new ConfigException(setting + ": must be " + FORM);
     }
     if (template.render(name -> name.equals(SinkConfig.VARIABLE_URN) ? null : SAMPLE) == null) {
       throw new ConfigException(
@@ -45,10 +37,5 @@ final class QueueTemplate implements ConfigDef.Validator {
               + " transform RouteByUrn");
     }
     SqsQueue.parse(setting, template.render(SAMPLE));
-  }
-
-  @Override
-  public String toString() {
-    return "the name, URL or ARN of a queue: " + description;
   }
 }

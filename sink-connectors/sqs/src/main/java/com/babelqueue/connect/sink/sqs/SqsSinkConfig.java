@@ -5,6 +5,7 @@ import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.message.NativeFields;
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.broker.sqs.SqsBinding;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsQueue;
@@ -30,7 +31,7 @@ public final class SqsSinkConfig extends SinkConfig {
   private static final int QUEUE_DECIDES = 0;
 
   static final Setting<String> QUEUE =
-      Setting.text("sqs.queue", NO_DEFAULT_VALUE, new QueueTemplate(VARIABLES))
+      Setting.text("sqs.queue", NO_DEFAULT_VALUE, QueueTemplate.VALIDATOR)
           .high(
               "Queue",
               "The queue to write to, by name, URL or ARN, or a template that names one for each record. If the queue does "
@@ -49,8 +50,7 @@ public final class SqsSinkConfig extends SinkConfig {
       Setting.text(
               "sqs.message.deduplication.id",
               null,
-              ConfigDef.LambdaValidator.with(
-                  SqsSinkConfig::checkDeduplicationId, () -> "a template with a variable"))
+              ValueCheck.ofText("a template with a variable", SqsSinkConfig::checkDeduplicationId))
           .medium(
               "Deduplication id",
               "On FIFO queues, a template for the deduplication id, such as ${header.event-id}. SQS drops a message whose id "
@@ -118,8 +118,8 @@ public final class SqsSinkConfig extends SinkConfig {
         id == null ? null : NameTemplate.parse(DEDUPLICATION_ID.key(), id, VARIABLES);
   }
 
-  private static void checkDeduplicationId(String key, @Nullable Object value) {
-    if (value != null && NameTemplate.parse(key, value.toString(), VARIABLES).isFixed()) {
+  private static void checkDeduplicationId(String key, String value) {
+    if (NameTemplate.parse(key, value, VARIABLES).isFixed()) {
       throw new ConfigException(
           key,
           value,

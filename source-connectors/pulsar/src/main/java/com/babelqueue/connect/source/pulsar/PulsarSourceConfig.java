@@ -8,6 +8,7 @@ import com.babelqueue.connect.broker.pulsar.PulsarClients;
 import com.babelqueue.connect.broker.pulsar.PulsarSettings;
 import com.babelqueue.connect.broker.pulsar.PulsarTopic;
 import com.babelqueue.connect.broker.pulsar.TopicStats;
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.EnumSetting;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.config.StrictValidator;
@@ -44,7 +45,7 @@ public final class PulsarSourceConfig extends SourceConfig {
           SubscriptionInitialPosition.class, position -> position.name().toLowerCase(Locale.ROOT));
 
   private static final Setting<List<String>> TOPICS =
-      Setting.list("pulsar.topics", List.of(), new PulsarTopic.ListValidator())
+      Setting.list("pulsar.topics", List.of(), PulsarTopic.LIST)
           .high(
               "Topics",
               "The topics to read, partitioned or not, as orders, tenant/namespace/orders or "
@@ -54,8 +55,12 @@ public final class PulsarSourceConfig extends SourceConfig {
                   + "that limit by two messages and each partition by three. Set this or "
                   + "pulsar.topics.pattern.");
 
+  private static final StrictValidator PATTERN =
+      ValueCheck.ofText("a regular expression", PulsarSourceConfig::compile)
+          .strictly(PulsarSourceConfig::refuseWildcard);
+
   private static final Setting<String> TOPICS_PATTERN =
-      Setting.text("pulsar.topics.pattern", null, new PatternValidator())
+      Setting.text("pulsar.topics.pattern", null, PATTERN)
           .medium(
               "Topic pattern",
               "A regular expression for the topics of one namespace, such as orders-.* or tenant/namespace/orders-.*; "
@@ -296,27 +301,12 @@ public final class PulsarSourceConfig extends SourceConfig {
     }
   }
 
-  private static final class PatternValidator implements StrictValidator {
-    @Override
-    public void ensureValid(String setting, @Nullable Object value) {
-      if (value != null) {
-        compile(setting, value.toString());
-      }
-    }
-
-    @Override
-    public void ensureIntended(String setting, Object value) {
-      if (value.toString().matches("[\\w:/-]*[_/-]\\*")) {
-        throw new ConfigException(
-            setting,
-            value,
-            "is a regular expression, in which * only repeats the character before it; write .* for any text");
-      }
-    }
-
-    @Override
-    public String toString() {
-      return "a regular expression";
+  private static void refuseWildcard(String setting, String value) {
+    if (value.matches("[\\w:/-]*[_/-]\\*")) {
+      throw new ConfigException(
+          setting,
+          value,
+          "is a regular expression, in which * only repeats the character before it; write .* for any text");
     }
   }
 

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.rabbitmq;
 
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,10 @@ record DeliveryLimit(int count, boolean deadLetters) {
 
   /** From RabbitMQ 4 on. */
   private static final long DEFAULT = 20;
+
+  /** For the setting that repeats a policy's limit. */
+  static final ConfigDef.Validator VALIDATOR =
+      ValueCheck.ofText("empty, -1, or a number of deliveries", DeliveryLimit::check);
 
   /**
    * Resolves a quorum queue's limit as RabbitMQ does: the lower one wins, and negative is none.
@@ -51,18 +56,9 @@ record DeliveryLimit(int count, boolean deadLetters) {
     return count > 0 && !deadLetters;
   }
 
-  /** Checks the setting that repeats a policy's limit. */
-  static final class Validator implements ConfigDef.Validator {
-    @Override
-    public void ensureValid(String name, Object value) {
-      if (value instanceof String text && !text.matches("|-1|\\d{1,9}")) {
-        throw new ConfigException(name, value, "must be " + this);
-      }
-    }
-
-    @Override
-    public String toString() {
-      return "empty, -1, or a number of deliveries";
+  private static void check(String key, String text) {
+    if (!text.matches("|-1|\\d{1,9}")) {
+      throw new ConfigException(key, text, "must be " + VALIDATOR);
     }
   }
 }

@@ -58,7 +58,7 @@ public final class RabbitMqSourceConfig extends SourceConfig {
                   + "the warning about quorum queues that drop messages at their delivery limit.");
 
   static final Setting<String> DELIVERY_LIMIT_BY_POLICY =
-      Setting.text("rabbitmq.delivery.limit.by.policy", "", new DeliveryLimit.Validator())
+      Setting.text("rabbitmq.delivery.limit.by.policy", "", DeliveryLimit.VALIDATOR)
           .low(
               "Delivery limit by policy",
               "The delivery-limit that a policy gives the quorum queues, which no client can see; -1 for unlimited. "
@@ -66,7 +66,7 @@ public final class RabbitMqSourceConfig extends SourceConfig {
                   + "A message close to the limit is written to Kafka instead of being requeued.");
 
   static final Setting<String> STREAM_OFFSET =
-      Setting.text("rabbitmq.stream.offset", "", new StreamStart.Validator())
+      Setting.text("rabbitmq.stream.offset", "", StreamStart.VALIDATOR)
           .medium(
               "Stream start",
               "Set it if all queues are streams; leave it empty if none is. Where to start in a "

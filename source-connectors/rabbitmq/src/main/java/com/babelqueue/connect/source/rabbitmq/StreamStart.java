@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.rabbitmq;
 
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 /** Reads where to begin with a stream. Stateless. */
 final class StreamStart {
   private static final Set<String> WORDS = Set.of("first", "last", "next");
+
+  private static final String FORM =
+      "first, last, next, an offset, or a time such as 2026-01-31T00:00:00Z";
+
+  static final ConfigDef.Validator VALIDATOR = ValueCheck.ofText(FORM, (key, text) -> parse(text));
 
   private StreamStart() {}
 
@@ -31,10 +37,7 @@ final class StreamStart {
     try {
       return value.matches("\\d+") ? Long.valueOf(value) : Date.from(Instant.parse(value));
     } catch (DateTimeException | IllegalArgumentException e) {
-      throw new ConfigException(
-          RabbitMqSourceConfig.STREAM_OFFSET.key(),
-          value,
-          "must be first, last, next, an offset, or a time such as 2026-01-31T00:00:00Z");
+      throw new ConfigException(RabbitMqSourceConfig.STREAM_OFFSET.key(), value, "must be " + FORM);
     }
   }
 
@@ -48,18 +51,5 @@ final class StreamStart {
   static Object again(Object place, Duration since) {
     // The broker takes a length of time by its own clock, in whole seconds.
     return place.equals("next") || place.equals("last") ? since.toSeconds() + 1 + "s" : place;
-  }
-
-  /** Refuses what {@link #parse} does. */
-  static final class Validator implements ConfigDef.Validator {
-    @Override
-    public void ensureValid(String name, Object value) {
-      parse((String) value);
-    }
-
-    @Override
-    public String toString() {
-      return "first, last, next, an offset, or a time such as 2026-01-31T00:00:00Z";
-    }
   }
 }

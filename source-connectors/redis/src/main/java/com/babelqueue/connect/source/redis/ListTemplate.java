@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.redis;
 
+import com.babelqueue.connect.broker.settings.ValueCheck;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
@@ -8,6 +9,11 @@ final class ListTemplate {
   static final String QUEUE = "${queue}";
   static final String CONNECTOR = "${connector}";
   static final String READER = "${reader}";
+
+  static final ConfigDef.Validator VALIDATOR =
+      ValueCheck.ofText(
+          "the name of a list with " + QUEUE + ", " + CONNECTOR + " and " + READER,
+          ListTemplate::check);
 
   private ListTemplate() {}
 
@@ -19,18 +25,9 @@ final class ListTemplate {
   }
 
   /** Refuses a blank template and names that stand for nothing. */
-  static final class Validator implements ConfigDef.Validator {
-    @Override
-    public void ensureValid(String name, Object value) {
-      String template = String.valueOf(value);
-      if (template.isBlank() || fill(template, "", "", 0).contains("${")) {
-        throw new ConfigException(name, value, "must be " + this);
-      }
-    }
-
-    @Override
-    public String toString() {
-      return "the name of a list with " + QUEUE + ", " + CONNECTOR + " and " + READER;
+  private static void check(String name, String template) {
+    if (template.isBlank() || fill(template, "", "", 0).contains("${")) {
+      throw new ConfigException(name, template, "must be " + VALIDATOR);
     }
   }
 }

@@ -41,7 +41,7 @@ public final class RedisSourceConfig extends SourceConfig {
                   + ListTemplate.CONNECTOR
                   + "-"
                   + ListTemplate.READER,
-              new ListTemplate.Validator())
+              ListTemplate.VALIDATOR)
           .low(
               "Processing list",
               "The list that holds a queue's messages in flight: a name with ${queue}, "
@@ -51,8 +51,7 @@ public final class RedisSourceConfig extends SourceConfig {
                   + "{${queue}}:processing:${connector}-${reader} is.");
 
   static final Setting<String> DEAD_LETTER_LIST =
-      Setting.text(
-              "redis.dead.letter.list", ListTemplate.QUEUE + ".dlq", new ListTemplate.Validator())
+      Setting.text("redis.dead.letter.list", ListTemplate.QUEUE + ".dlq", ListTemplate.VALIDATOR)
           .low(
               "Dead-letter list",
               "The list for messages that poison.policy, oversize.policy or dropped.records "

@@ -23,7 +23,7 @@ import org.apache.kafka.common.config.ConfigDef.Range;
  */
 public final class ServiceBusSourceConfig extends SourceConfig {
   static final Setting<List<String>> QUEUES =
-      Setting.list("servicebus.queues", NO_DEFAULT_VALUE, new EntityPath.ListValidator())
+      Setting.list("servicebus.queues", NO_DEFAULT_VALUE, EntityPath.LIST)
           .high(
               "Queues",
               "The queues to read, and subscriptions as TOPIC/subscriptions/NAME; append"

@@ -23,7 +23,7 @@ import org.apache.kafka.common.config.ConfigDef.Range;
  */
 public final class SqsSourceConfig extends SourceConfig {
   static final Setting<List<String>> QUEUES =
-      Setting.list("sqs.queues", NO_DEFAULT_VALUE, new SqsQueue.ListValidator())
+      Setting.list("sqs.queues", NO_DEFAULT_VALUE, SqsQueue.LIST)
           .high(
               "Queues",
               "The queues to read, by name, URL or ARN. Each is assigned to one of at most tasks.max tasks. A wildcard such as"

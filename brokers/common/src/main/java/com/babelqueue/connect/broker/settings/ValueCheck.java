@@ -1,0 +1,63 @@
+package com.babelqueue.connect.broker.settings;
+
+import com.babelqueue.connect.config.StrictValidator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.apache.kafka.common.config.types.Password;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The validator of one setting. Each check takes the key and the value, and throws a {@code
+ * ConfigException}. Null text passes, since Connect itself reports a required setting. Immutable.
+ *
+ * @param description what the value looks like, for the reference
+ */
+@NullMarked
+public record ValueCheck<T>(
+    String description,
+    Function<@Nullable Object, @Nullable T> reader,
+    BiConsumer<String, T> valid,
+    BiConsumer<String, T> intended)
+    implements StrictValidator {
+  public static ValueCheck<String> ofText(String description, BiConsumer<String, String> valid) {
+    return new ValueCheck<>(description, value -> (String) value, valid, (key, value) -> {});
+  }
+
+  public static ValueCheck<Password> ofSecret(
+      String description, BiConsumer<String, Password> valid) {
+    return new ValueCheck<>(description, value -> (Password) value, valid, (key, value) -> {});
+  }
+
+  /** Checks a missing list as an empty one. */
+  public static ValueCheck<List<String>> ofList(
+      String description, BiConsumer<String, List<String>> valid) {
+    return new ValueCheck<>(description, ValueCheck::entries, valid, (key, value) -> {});
+  }
+
+  private static List<String> entries(@Nullable Object value) {
+    return value instanceof List<?> list ? list.stream().map(String::valueOf).toList() : List.of();
+  }
+
+  /** The same with a check for {@link #ensureIntended}. */
+  public StrictValidator strictly(BiConsumer<String, T> check) {
+    return new ValueCheck<>(description, reader, valid, check);
+  }
+
+  @Override
+  public void ensureValid(String key, @Nullable Object value) {
+    Optional.ofNullable(reader.apply(value)).ifPresent(typed -> valid.accept(key, typed));
+  }
+
+  @Override
+  public void ensureIntended(String key, Object value) {
+    Optional.ofNullable(reader.apply(value)).ifPresent(typed -> intended.accept(key, typed));
+  }
+
+  @Override
+  public String toString() {
+    return description;
+  }
+}
