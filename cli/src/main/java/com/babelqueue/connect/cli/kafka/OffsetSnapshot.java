@@ -123,14 +123,7 @@ public final class OffsetSnapshot {
       }
     }
     for (var group : descriptions.entrySet()) {
-      String name = group.getKey();
-      try {
-        members.put(name, group.getValue().get());
-      } catch (BrokerException e) {
-        if (e.isRetriable()) {
-          throw e;
-        }
-      }
+      members.put(group.getKey(), group.getValue().orElse(List.of()));
     }
   }
 

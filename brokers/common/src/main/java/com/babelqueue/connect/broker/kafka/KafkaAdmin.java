@@ -80,6 +80,15 @@ public final class KafkaAdmin implements AutoCloseable {
   @FunctionalInterface
   public interface Response<T> {
     T get() throws BrokerException, InterruptedException;
+
+    /** The fallback if Kafka refuses the request, as for a missing permission. Throws an outage. */
+    default T orElse(T fallback) throws BrokerException, InterruptedException {
+      try {
+        return get();
+      } catch (BrokerException e) {
+        return instead(e, !e.isRetriable(), fallback);
+      }
+    }
   }
 
   /** Gives the result that a failure stands for, or throws it. */

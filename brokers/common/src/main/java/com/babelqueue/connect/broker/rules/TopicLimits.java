@@ -62,14 +62,8 @@ public record TopicLimits(
   /** Unknown if the topic is missing, or hidden from this user. */
   static int partitions(KafkaAdmin.Response<TopicDescription> description)
       throws BrokerException, InterruptedException {
-    try {
-      return description.get().partitions().size();
-    } catch (BrokerException e) {
-      if (e.isRetriable()) {
-        throw e;
-      }
-      return UNKNOWN;
-    }
+    KafkaAdmin.Response<Integer> count = () -> description.get().partitions().size();
+    return count.orElse(UNKNOWN);
   }
 
   private static int number(String text) {

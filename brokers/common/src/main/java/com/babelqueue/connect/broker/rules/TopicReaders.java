@@ -39,14 +39,9 @@ public final class TopicReaders {
 
     Set<String> found = new TreeSet<>();
     for (var group : kafka.members(kafka.groups()).entrySet()) {
-      try {
-        if (group.getValue().get().stream().anyMatch(member -> isTask.test(member.clientId()))) {
-          found.add(group.getKey());
-        }
-      } catch (BrokerException e) {
-        if (e.isRetriable()) {
-          throw e;
-        }
+      if (group.getValue().orElse(List.of()).stream()
+          .anyMatch(one -> isTask.test(one.clientId()))) {
+        found.add(group.getKey());
       }
     }
     return found;
@@ -88,17 +83,15 @@ public final class TopicReaders {
     Set<String> readers = new TreeSet<>();
     for (var offsets : kafka.committed(kafka.groups()).entrySet()) {
       String group = offsets.getKey();
-      try {
-        Set<TopicPartition> committed = offsets.getValue().get().keySet();
-        if (committed.isEmpty()
-            ? topicsOf(kafka, group).contains(topic)
-            : committed.stream().anyMatch(partition -> partition.topic().equals(topic))) {
-          readers.add(group);
-        }
-      } catch (BrokerException e) {
-        if (e.isRetriable()) {
-          throw e;
-        }
+      KafkaAdmin.Response<Boolean> reads =
+          () -> {
+            Set<TopicPartition> committed = offsets.getValue().get().keySet();
+            return committed.isEmpty()
+                ? topicsOf(kafka, group).contains(topic)
+                : committed.stream().anyMatch(partition -> partition.topic().equals(topic));
+          };
+      if (reads.orElse(false)) {
+        readers.add(group);
       }
     }
     return readers;
