@@ -75,10 +75,7 @@ public final class TransformSteps {
               : Finding.problem(key, "The class is not named", "Add this setting."));
       return null;
     }
-    Map<String, String> own = new HashMap<>();
-    settings.asMap().keySet().stream()
-        .filter(name -> name.startsWith(prefix))
-        .forEach(name -> own.put(name.substring(prefix.length()), settings.asMap().get(name)));
+    Map<String, String> own = settings.withPrefix(prefix);
     own.keySet().removeAll(Set.of("predicate", "negate"));
     try {
       return PluginPath.call(

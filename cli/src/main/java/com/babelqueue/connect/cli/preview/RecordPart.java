@@ -54,16 +54,7 @@ final class RecordPart {
           "header.converter is not set, so the worker is taken to have Connect's default, SimpleHeaderConverter.");
       type = Optional.of(SimpleHeaderConverter.class);
     }
-    Map<String, Object> own = new HashMap<>();
-    connector
-        .settings()
-        .asMap()
-        .forEach(
-            (key, value) -> {
-              if (key.startsWith(setting + ".")) {
-                own.put(key.substring(setting.length() + 1), value);
-              }
-            });
+    Map<String, Object> own = new HashMap<>(connector.settings().withPrefix(setting + "."));
     this.converter = takesBytes ? null : type.map(found -> make(found, setting, own)).orElse(null);
     String cause =
         name.isEmpty()

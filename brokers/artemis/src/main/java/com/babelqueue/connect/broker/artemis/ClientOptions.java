@@ -1,12 +1,14 @@
 package com.babelqueue.connect.broker.artemis;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.config.AbstractConfig;
 
@@ -63,28 +65,19 @@ final class ClientOptions {
 
   /** Reports the options that do not pass. */
   static void check(AbstractConfig config, BiConsumer<String, String> problems) {
-    given(config)
-        .forEach(
-            (name, value) ->
-                refusal(name)
-                    .ifPresent(why -> problems.accept(PREFIX + name, PREFIX + name + " " + why)));
+    for (String name : new TreeSet<>(config.originalsWithPrefix(PREFIX).keySet())) {
+      refusal(name).ifPresent(why -> problems.accept(PREFIX + name, PREFIX + name + " " + why));
+    }
   }
 
   /** What was given, encoded for an address. */
   static Map<String, String> of(AbstractConfig config) {
     Map<String, String> encoded = new TreeMap<>();
-    given(config)
-        .forEach(
-            (name, value) ->
-                encoded.put(name, URLEncoder.encode(value.strip(), StandardCharsets.UTF_8)));
-    return encoded;
-  }
-
-  private static Map<String, String> given(AbstractConfig config) {
-    Map<String, String> given = new TreeMap<>();
     config
         .originalsWithPrefix(PREFIX)
-        .forEach((name, value) -> given.put(name, String.valueOf(value)));
-    return given;
+        .forEach(
+            (name, value) ->
+                encoded.put(name, URLEncoder.encode(String.valueOf(value).strip(), UTF_8)));
+    return encoded;
   }
 }

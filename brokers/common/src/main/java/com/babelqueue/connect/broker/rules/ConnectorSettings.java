@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker.rules;
 
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,15 @@ public final class ConnectorSettings {
 
   public Map<String, String> asMap() {
     return Collections.unmodifiableMap(values);
+  }
+
+  /** A copy of those that begin with a prefix, without it. */
+  public Map<String, String> withPrefix(String prefix) {
+    Map<String, String> own = new HashMap<>();
+    values.keySet().stream()
+        .filter(key -> key.startsWith(prefix))
+        .forEach(key -> own.put(key.substring(prefix.length()), values.get(key)));
+    return own;
   }
 
   /** Without surrounding spaces; empty if it is not set. */
@@ -84,6 +94,10 @@ public final class ConnectorSettings {
 
   public boolean isUnknown(String key) {
     return provider(key).isPresent();
+  }
+
+  boolean hasUnknownUnder(String prefix) {
+    return values.keySet().stream().anyMatch(key -> key.startsWith(prefix) && isUnknown(key));
   }
 
   public TransformChain transforms() {

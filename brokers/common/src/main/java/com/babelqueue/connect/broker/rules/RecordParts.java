@@ -72,10 +72,7 @@ record RecordParts(ConnectorSettings settings, List<Step> before) {
         return Optional.empty();
       }
     }
-    boolean unknown =
-        settings.asMap().keySet().stream()
-            .filter(key -> key.startsWith("headers."))
-            .anyMatch(settings::isUnknown);
+    boolean unknown = settings.hasUnknownUnder("headers.");
     // The source writes its own headers whatever the settings say. A sink's settings apply later.
     return !settings.isSource() || unknown || name.isEmpty() || name.startsWith("bq-")
         ? Optional.empty()

@@ -280,9 +280,7 @@ public final class TransformChain {
 
     /** False if a config provider fills in one of its settings. */
     boolean isKnown() {
-      return settings.asMap().keySet().stream()
-          .filter(key -> key.startsWith(prefix))
-          .noneMatch(settings::isUnknown);
+      return !settings.hasUnknownUnder(prefix);
     }
 
     boolean mayChangeTopic() {

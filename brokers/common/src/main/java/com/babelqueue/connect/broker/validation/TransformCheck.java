@@ -3,7 +3,6 @@ package com.babelqueue.connect.broker.validation;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Keys;
-import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.transforms.Transformation;
@@ -25,20 +24,16 @@ final class TransformCheck {
       // Connect takes a plugin's simple name, too.
       if (type.startsWith(OURS) || (!type.isEmpty() && type.indexOf('.') < 0)) {
         check(
-            OURS + type.substring(type.lastIndexOf('.') + 1), prefix, connector.asMap(), problems);
+            OURS + type.substring(type.lastIndexOf('.') + 1),
+            prefix,
+            connector.withPrefix(prefix),
+            problems);
       }
     }
   }
 
   private static void check(
-      String type, String prefix, Map<String, String> props, ConfigErrors problems) {
-    Map<String, String> settings = new HashMap<>();
-    props.forEach(
-        (key, value) -> {
-          if (key.startsWith(prefix)) {
-            settings.put(key.substring(prefix.length()), value);
-          }
-        });
+      String type, String prefix, Map<String, String> settings, ConfigErrors problems) {
     try (Transformation<?> transform =
         Class.forName(type)
             .asSubclass(Transformation.class)

@@ -1,5 +1,7 @@
 package com.babelqueue.connect.broker.rabbitmq;
 
+import static com.rabbitmq.client.ConnectionFactoryConfigurator.CLIENT_PROPERTIES_PREFIX;
+
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.ConnectionFactoryConfigurator;
 import java.util.Map;
@@ -34,7 +36,7 @@ final class ClientSettings {
     passed(config).forEach((key, value) -> load(factory, key, value));
     Map<String, String> properties = new TreeMap<>();
     config
-        .originalsWithPrefix(PREFIX + ConnectionFactoryConfigurator.CLIENT_PROPERTIES_PREFIX)
+        .originalsWithPrefix(PREFIX + CLIENT_PROPERTIES_PREFIX)
         .forEach((key, value) -> properties.put(key, String.valueOf(value)));
     factory.getClientProperties().putAll(properties);
   }
@@ -59,22 +61,15 @@ final class ClientSettings {
 
   /** What passes, for documentation and messages. */
   static String names() {
-    return String.join(", ", new TreeSet<>(PASSED))
-        + ", "
-        + ConnectionFactoryConfigurator.CLIENT_PROPERTIES_PREFIX
-        + "*";
+    return String.join(", ", new TreeSet<>(PASSED)) + ", " + CLIENT_PROPERTIES_PREFIX + "*";
   }
 
   private static Map<String, String> passed(AbstractConfig config) {
     Map<String, String> passed = new TreeMap<>();
     config
         .originalsWithPrefix(PREFIX)
-        .forEach(
-            (key, value) -> {
-              if (!key.startsWith(ConnectionFactoryConfigurator.CLIENT_PROPERTIES_PREFIX)) {
-                passed.put(key, String.valueOf(value));
-              }
-            });
+        .forEach((key, value) -> passed.put(key, String.valueOf(value)));
+    passed.keySet().removeIf(key -> key.startsWith(CLIENT_PROPERTIES_PREFIX));
     return passed;
   }
 
