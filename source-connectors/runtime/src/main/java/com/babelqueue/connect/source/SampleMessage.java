@@ -4,7 +4,6 @@ import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -55,16 +54,5 @@ public record SampleMessage(
         .messageId(properties.text(MessageProperty.ID))
         .group(key == null ? properties.text(MessageProperty.GROUP) : key)
         .deliveryCount(1);
-  }
-
-  /** Lists metadata from names and values in turn, without the values that are null. */
-  public static List<NativeHeader> metadata(@Nullable Object... pairs) {
-    List<NativeHeader> metadata = new ArrayList<>();
-    for (int i = 0; i < pairs.length; i += 2) {
-      if (pairs[i + 1] != null) {
-        metadata.add(new NativeHeader(String.valueOf(pairs[i]), pairs[i + 1]));
-      }
-    }
-    return metadata;
   }
 }

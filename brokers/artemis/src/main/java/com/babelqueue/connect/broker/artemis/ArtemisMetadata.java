@@ -1,5 +1,7 @@
 package com.babelqueue.connect.broker.artemis;
 
+import static com.babelqueue.connect.broker.message.MetadataHeaders.add;
+
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.amqp.AmqpValues;
@@ -84,11 +86,5 @@ public final class ArtemisMetadata {
 
   private static @Nullable String address(@Nullable JmsDestination destination) {
     return destination == null ? null : destination.getAddress();
-  }
-
-  private static void add(List<NativeHeader> metadata, String name, @Nullable Object value) {
-    if (value != null) {
-      metadata.add(new NativeHeader(name, value));
-    }
   }
 }

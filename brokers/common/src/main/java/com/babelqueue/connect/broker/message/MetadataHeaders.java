@@ -1,5 +1,7 @@
 package com.babelqueue.connect.broker.message;
 
+import com.babelqueue.connect.broker.NativeHeader;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -43,6 +45,13 @@ public final class MetadataHeaders {
           .collect(Collectors.toUnmodifiableSet());
 
   private MetadataHeaders() {}
+
+  /** Adds an entry to a message's metadata, unless the message has no value for it. */
+  public static void add(List<NativeHeader> metadata, String name, @Nullable Object value) {
+    if (value != null) {
+      metadata.add(new NativeHeader(name, value));
+    }
+  }
 
   private static Stream<String> named(String prefix, String names) {
     return Stream.of(names.split(" ", -1)).map(name -> prefix + name);

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.broker.pulsar;
 
+import static com.babelqueue.connect.broker.message.MetadataHeaders.add;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.BrokerBinding;
@@ -148,12 +149,6 @@ public final class PulsarBinding {
       return message.hasKey() && message.hasBase64EncodedKey() ? message.getKeyBytes() : null;
     } catch (IllegalArgumentException e) {
       return null;
-    }
-  }
-
-  private static void add(List<NativeHeader> metadata, String name, @Nullable Object value) {
-    if (value != null) {
-      metadata.add(new NativeHeader(name, value));
     }
   }
 }

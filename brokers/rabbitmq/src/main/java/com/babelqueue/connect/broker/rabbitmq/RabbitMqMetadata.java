@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker.rabbitmq;
 
 import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.MetadataHeaders;
 import com.babelqueue.connect.broker.rabbitmq.internal.BinaryStrings;
 import com.rabbitmq.client.AMQP.BasicProperties;
 import com.rabbitmq.client.Envelope;
@@ -53,9 +54,6 @@ public final class RabbitMqMetadata {
       BasicProperties properties,
       String name,
       @Nullable Object decoded) {
-    Object value = BinaryStrings.of(properties, name, decoded);
-    if (value != null) {
-      metadata.add(new NativeHeader(PREFIX + name, value));
-    }
+    MetadataHeaders.add(metadata, PREFIX + name, BinaryStrings.of(properties, name, decoded));
   }
 }

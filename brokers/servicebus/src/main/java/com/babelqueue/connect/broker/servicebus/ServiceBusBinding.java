@@ -9,6 +9,7 @@ import com.babelqueue.connect.broker.BrokerBinding;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.amqp.AmqpValues;
+import com.babelqueue.connect.broker.message.MetadataHeaders;
 import com.babelqueue.connect.broker.servicebus.internal.SdkInternals;
 import com.babelqueue.connect.broker.servicebus.internal.WholeBodies;
 import com.babelqueue.connect.envelope.AttemptsRule;
@@ -124,9 +125,7 @@ public final class ServiceBusBinding {
   }
 
   private static void add(List<NativeHeader> metadata, String name, @Nullable Object value) {
-    if (value != null) {
-      metadata.add(new NativeHeader(PREFIX + name, AmqpValues.plain(value)));
-    }
+    MetadataHeaders.add(metadata, PREFIX + name, AmqpValues.plain(value));
   }
 
   /** The typed value that the version gate looks at; null when absent (GATE-2, GATE-5). */

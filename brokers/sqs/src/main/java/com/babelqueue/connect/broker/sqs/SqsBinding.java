@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.LabeledValue;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.MetadataHeaders;
 import com.babelqueue.connect.broker.message.NativeFields;
 import com.babelqueue.connect.broker.message.ReservedHeader;
 import com.babelqueue.connect.envelope.AttemptsRule;
@@ -113,9 +114,7 @@ public final class SqsBinding {
    */
   public static List<NativeHeader> metadata(Message message) {
     List<NativeHeader> metadata = new ArrayList<>();
-    if (message.messageId() != null) {
-      metadata.add(new NativeHeader("sqs.message.id", message.messageId()));
-    }
+    MetadataHeaders.add(metadata, "sqs.message.id", message.messageId());
 
     for (Metadata entry : METADATA) {
       String value = system(message, entry.attribute());

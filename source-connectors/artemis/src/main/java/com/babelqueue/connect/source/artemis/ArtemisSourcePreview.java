@@ -1,5 +1,7 @@
 package com.babelqueue.connect.source.artemis;
 
+import static com.babelqueue.connect.broker.message.MetadataHeaders.add;
+
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.artemis.ArtemisBinding;
 import com.babelqueue.connect.broker.artemis.ArtemisMetadata;
@@ -13,6 +15,8 @@ import com.babelqueue.connect.source.SampleMessage;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.SourcePreview;
 import jakarta.jms.Message;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 
 /** Gives a sample the fields and metadata of a message that a JMS client has sent. Stateless. */
@@ -35,36 +39,27 @@ public final class ArtemisSourcePreview extends SourcePreview {
                     MessageProperty.BODY_KIND, Objects.requireNonNullElse(given.bodyKind(), kind)));
     String id = given.text(MessageProperty.ID);
     String jmsId = id == null || id.startsWith("ID:") ? id : "ID:AMQP_NO_PREFIX:" + id;
+    List<NativeHeader> metadata = new ArrayList<>();
+    add(metadata, ArtemisMetadata.MESSAGE_ID, jmsId);
+    add(metadata, "artemis.correlation.id", given.get(MessageProperty.CORRELATION_ID));
+    add(metadata, "artemis.type", given.get(MessageProperty.TYPE));
+    add(metadata, ArtemisMetadata.TIMESTAMP, given.timestamp());
+    add(
+        metadata,
+        "artemis.priority",
+        Objects.requireNonNullElse(given.priority(), Message.DEFAULT_PRIORITY));
+    add(metadata, "artemis.durable", sent.properties().persistent());
+    add(metadata, ArtemisMetadata.REDELIVERED, false);
+    add(metadata, AttemptsRule.ARTEMIS_JMS.countHeader(), 1);
+    add(metadata, ArtemisMetadata.GROUP_ID, given.get(MessageProperty.GROUP));
+    add(metadata, "artemis.reply.to", given.get(MessageProperty.REPLY_TO));
+    add(metadata, "artemis.content.type", given.get(MessageProperty.CONTENT_TYPE));
+    add(metadata, "artemis.content.encoding", given.get(MessageProperty.CONTENT_ENCODING));
     sent.into(reading)
         .messageId(jmsId)
         .versionField(NativeHeader.valueOf(sample.headers(), ArtemisBinding.VERSION_PROPERTY))
         .attemptsField(1)
-        .metadata(
-            SampleMessage.metadata(
-                ArtemisMetadata.MESSAGE_ID,
-                jmsId,
-                "artemis.correlation.id",
-                given.get(MessageProperty.CORRELATION_ID),
-                "artemis.type",
-                given.get(MessageProperty.TYPE),
-                ArtemisMetadata.TIMESTAMP,
-                given.timestamp(),
-                "artemis.priority",
-                Objects.requireNonNullElse(given.priority(), Message.DEFAULT_PRIORITY),
-                "artemis.durable",
-                sent.properties().persistent(),
-                ArtemisMetadata.REDELIVERED,
-                false,
-                AttemptsRule.ARTEMIS_JMS.countHeader(),
-                1,
-                ArtemisMetadata.GROUP_ID,
-                given.get(MessageProperty.GROUP),
-                "artemis.reply.to",
-                given.get(MessageProperty.REPLY_TO),
-                "artemis.content.type",
-                given.get(MessageProperty.CONTENT_TYPE),
-                "artemis.content.encoding",
-                given.get(MessageProperty.CONTENT_ENCODING)));
+        .metadata(metadata);
   }
 
   @Override

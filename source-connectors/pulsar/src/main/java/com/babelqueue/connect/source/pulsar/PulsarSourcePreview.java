@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.pulsar;
 
+import static com.babelqueue.connect.broker.message.MetadataHeaders.add;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.NativeHeader;
@@ -14,6 +15,8 @@ import com.babelqueue.connect.source.SampleMessage;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.SourcePreview;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Gives a sample the fields and metadata of a message of Pulsar. Stateless. */
 public final class PulsarSourcePreview extends SourcePreview {
@@ -26,31 +29,22 @@ public final class PulsarSourcePreview extends SourcePreview {
     Instant eventTime = own.timestamp();
     String orderingKey = own.text(MessageProperty.PARTITION_KEY);
     SampleMessage texts = sample.withTextHeaders();
+    List<NativeHeader> metadata = new ArrayList<>();
+    add(metadata, "pulsar.message.id", MESSAGE_ID);
+    add(metadata, "pulsar.topic", PulsarTopic.of(sample.queue()).fullName());
+    add(metadata, "pulsar.publish.time", Preview.TIME.toEpochMilli());
+    add(metadata, "pulsar.event.time", eventTime == null ? null : eventTime.toEpochMilli());
+    add(metadata, "pulsar.producer.name", Preview.ID);
+    add(metadata, "pulsar.sequence.id", 0L);
+    add(metadata, "pulsar.key", own.text(MessageProperty.GROUP));
+    add(metadata, "pulsar.ordering.key", orderingKey == null ? null : orderingKey.getBytes(UTF_8));
+    add(metadata, AttemptsRule.PULSAR.countHeader(), 0);
     texts
         .into(reading)
         .messageId(MESSAGE_ID)
         .versionField(NativeHeader.valueOf(texts.headers(), PulsarBinding.SCHEMA_VERSION))
         .attemptsField(0)
-        .metadata(
-            SampleMessage.metadata(
-                "pulsar.message.id",
-                MESSAGE_ID,
-                "pulsar.topic",
-                PulsarTopic.of(sample.queue()).fullName(),
-                "pulsar.publish.time",
-                Preview.TIME.toEpochMilli(),
-                "pulsar.event.time",
-                eventTime == null ? null : eventTime.toEpochMilli(),
-                "pulsar.producer.name",
-                Preview.ID,
-                "pulsar.sequence.id",
-                0L,
-                "pulsar.key",
-                own.text(MessageProperty.GROUP),
-                "pulsar.ordering.key",
-                orderingKey == null ? null : orderingKey.getBytes(UTF_8),
-                AttemptsRule.PULSAR.countHeader(),
-                0));
+        .metadata(metadata);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package com.babelqueue.connect.source.servicebus;
 
+import static com.babelqueue.connect.broker.message.MetadataHeaders.add;
+
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.Preview;
 import com.babelqueue.connect.broker.message.MessageProperties;
@@ -10,6 +12,8 @@ import com.babelqueue.connect.source.DeliveryBuilder;
 import com.babelqueue.connect.source.SampleMessage;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.SourcePreview;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Gives a sample the fields and metadata of a message of Service Bus. Stateless. */
 public final class ServiceBusSourcePreview extends SourcePreview {
@@ -20,39 +24,26 @@ public final class ServiceBusSourcePreview extends SourcePreview {
 
     String session = given.text(MessageProperty.GROUP);
     String partitionKey = given.text(MessageProperty.PARTITION_KEY);
+    List<NativeHeader> metadata = new ArrayList<>();
+    add(metadata, "servicebus.message.id", given.get(MessageProperty.ID));
+    add(metadata, "servicebus.subject", given.get(MessageProperty.TYPE));
+    add(metadata, "servicebus.correlation.id", given.get(MessageProperty.CORRELATION_ID));
+    add(metadata, "servicebus.content.type", given.get(MessageProperty.CONTENT_TYPE));
+    add(metadata, "servicebus.content.encoding", given.get(MessageProperty.CONTENT_ENCODING));
+    add(metadata, "servicebus.session.id", session);
+    add(metadata, "servicebus.partition.key", partitionKey);
+    add(metadata, "servicebus.sequence.number", 1L);
+    add(metadata, "servicebus.enqueued.time", Preview.TIME);
+    add(metadata, "servicebus.to", given.get(MessageProperty.TO));
+    add(metadata, "servicebus.reply.to", given.get(MessageProperty.REPLY_TO));
+    add(metadata, "servicebus.reply.to.session.id", given.get(MessageProperty.REPLY_TO_GROUP));
+    add(metadata, AttemptsRule.SERVICEBUS.countHeader(), 1L);
     sample
         .into(reading)
         .group(session == null ? partitionKey : session)
         .versionField(NativeHeader.valueOf(sample.headers(), ServiceBusBinding.SCHEMA_VERSION))
         .attemptsField(1)
-        .metadata(
-            SampleMessage.metadata(
-                "servicebus.message.id",
-                given.get(MessageProperty.ID),
-                "servicebus.subject",
-                given.get(MessageProperty.TYPE),
-                "servicebus.correlation.id",
-                given.get(MessageProperty.CORRELATION_ID),
-                "servicebus.content.type",
-                given.get(MessageProperty.CONTENT_TYPE),
-                "servicebus.content.encoding",
-                given.get(MessageProperty.CONTENT_ENCODING),
-                "servicebus.session.id",
-                session,
-                "servicebus.partition.key",
-                partitionKey,
-                "servicebus.sequence.number",
-                1L,
-                "servicebus.enqueued.time",
-                Preview.TIME,
-                "servicebus.to",
-                given.get(MessageProperty.TO),
-                "servicebus.reply.to",
-                given.get(MessageProperty.REPLY_TO),
-                "servicebus.reply.to.session.id",
-                given.get(MessageProperty.REPLY_TO_GROUP),
-                AttemptsRule.SERVICEBUS.countHeader(),
-                1L));
+        .metadata(metadata);
   }
 
   @Override
