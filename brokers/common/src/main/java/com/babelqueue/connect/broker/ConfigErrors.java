@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker;
 
 import com.babelqueue.connect.logging.PrintableText;
+import java.util.List;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigValue;
 
@@ -42,6 +43,11 @@ public final class ConfigErrors {
 
   /** Whether any key has been blamed, by whomever. */
   public boolean any() {
-    return config.configValues().stream().anyMatch(value -> !value.errorMessages().isEmpty());
+    return !in(config).isEmpty();
+  }
+
+  /** The entries that have an error. */
+  public static List<ConfigValue> in(Config result) {
+    return result.configValues().stream().filter(one -> !one.errorMessages().isEmpty()).toList();
   }
 }

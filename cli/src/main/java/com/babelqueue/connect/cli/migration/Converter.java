@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.migration;
 
 import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.Keys;
 import java.util.List;
 import java.util.Map;
 
@@ -13,9 +14,9 @@ enum Converter {
   /** Any other, whose bytes may depend on the schema. */
   WITH_SCHEMA;
 
-  static final String KEY = "key.converter";
-  static final String VALUE = "value.converter";
-  static final String HEADER = "header.converter";
+  static final String KEY = Keys.KEY_CONVERTER;
+  static final String VALUE = Keys.VALUE_CONVERTER;
+  static final String HEADER = Keys.HEADER_CONVERTER;
   static final String BYTES_CLASS = "org.apache.kafka.connect.converters.ByteArrayConverter";
   static final String TEXT_CLASS = "org.apache.kafka.connect.storage.StringConverter";
   static final String JSON_CLASS = "org.apache.kafka.connect.json.JsonConverter";

@@ -5,7 +5,6 @@ import com.babelqueue.connect.broker.rules.Keys;
 
 /** Makes a sink read its records as the old one did. Stateless. */
 final class SinkRecords {
-  private static final String ISOLATION = "consumer.override.isolation.level";
 
   private SinkRecords() {}
 
@@ -31,11 +30,11 @@ final class SinkRecords {
           "header.converter is replaced: headers are sent as they are in Kafka, and not parsed as numbers or JSON."
               + typesHint(conversion));
     }
-    if (!conversion.old.isFlag(ISOLATION)
-        && conversion.ours.putIfAbsent(ISOLATION, "read_committed") == null) {
+    if (!conversion.old.isFlag(Keys.ISOLATION)
+        && conversion.ours.putIfAbsent(Keys.ISOLATION, "read_committed") == null) {
       conversion.note(
           "Records of aborted transactions are not sent. For the worker's own rule, add --set "
-              + ISOLATION
+              + Keys.ISOLATION
               + "=");
     }
     Converter.nameTheRest(conversion);

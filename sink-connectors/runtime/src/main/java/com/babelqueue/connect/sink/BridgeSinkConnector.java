@@ -9,12 +9,11 @@ import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterCheck;
 import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.broker.validation.ConnectionCheck.OtherServer;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.sink.SinkConfig.Delivery;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -111,13 +110,7 @@ public abstract class BridgeSinkConnector extends SinkConnector {
 
   @Override
   public final List<Map<String, String>> taskConfigs(int maxTasks) {
-    List<Map<String, String>> configs = new ArrayList<>();
-    for (int i = 0; i < maxTasks; i++) {
-      Map<String, String> task = new HashMap<>(settings);
-      task.put(SinkConfig.TASK_ID, Integer.toString(i));
-      configs.add(task);
-    }
-    return configs;
+    return TaskSettings.numbered(settings, maxTasks);
   }
 
   @Override

@@ -44,7 +44,7 @@ final class KafkaChecks {
       String regex = ConnectorSettings.of(parsed).text(Keys.TOPICS_REGEX);
       new OwnTopics(parsed)
           .example(List.of(OwnTopics.sample(regex)))
-          .ifPresent(topic -> problems.add(OwnTopics.TOPICS_REGEX, goesRound(topic)));
+          .ifPresent(topic -> problems.add(Keys.TOPICS_REGEX, goesRound(topic)));
     } else if (parsed.retryTiers().count() > 0) {
       problems.add(
           SinkConfig.RETRY_TIERS.key(),
@@ -126,7 +126,7 @@ final class KafkaChecks {
                       : topics.factsForWriter(topic));
       Optional<String> read = new OwnTopics(parsed).example(existing);
       if (read.isPresent()) {
-        throw BrokerException.misconfigured(OwnTopics.TOPICS_REGEX, goesRound(read.get()), null);
+        throw BrokerException.misconfigured(Keys.TOPICS_REGEX, goesRound(read.get()), null);
       }
     } catch (BrokerException e) {
       throw e.isRetriable()

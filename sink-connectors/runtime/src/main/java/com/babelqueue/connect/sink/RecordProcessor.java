@@ -1,11 +1,11 @@
 package com.babelqueue.connect.sink;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.errors.ErrantRecord;
 import com.babelqueue.connect.sink.errors.ErrantRecords;
-import com.babelqueue.connect.sink.errors.OwnTopics;
 import com.babelqueue.connect.sink.mapping.MessageMapper;
 import com.babelqueue.connect.sink.mapping.MessageMappingResult;
 import com.babelqueue.connect.sink.mapping.RecordError;
@@ -182,7 +182,7 @@ final class RecordProcessor {
                 + " that topic",
             task,
             origin.partition().topic(),
-            OwnTopics.TOPICS_REGEX);
+            Keys.TOPICS_REGEX);
       }
     }
   }

@@ -13,6 +13,7 @@ import com.babelqueue.connect.broker.rules.ConverterCheck;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.SourceWarnings;
 import com.babelqueue.connect.broker.settings.PluginWarnings;
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.broker.validation.ConnectionCheck;
 import com.babelqueue.connect.broker.validation.ConnectionCheck.OtherServer;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
@@ -177,13 +178,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     if (!QueuePatterns.of(settings, listing()).any()) {
       return QueueShares.deal(config.queues(), maxTasks, config, settings);
     }
-    List<Map<String, String>> tasks = new ArrayList<>();
-    for (int i = 0; i < maxTasks; i++) {
-      Map<String, String> task = new HashMap<>(settings);
-      task.put(SourceConfig.TASK_ID, Integer.toString(i));
-      task.put(QueueReader.TASKS, Integer.toString(maxTasks));
-      tasks.add(task);
-    }
+    List<Map<String, String>> tasks = TaskSettings.numbered(settings, maxTasks);
+    tasks.forEach(task -> task.put(QueueReader.TASKS, Integer.toString(maxTasks)));
     return tasks;
   }
 
@@ -250,8 +246,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
         .forEach(value -> value.value(patterns.entries()));
     offerQueues(checked, props);
     boolean wanted = CheckKey.DEPTH.isAskedIn(props) && !patterns.any();
-    return wanted
-            && checked.configValues().stream().allMatch(value -> value.errorMessages().isEmpty())
+    return wanted && ConfigErrors.in(checked).isEmpty()
         ? withDepth(checked, configure(props))
         : checked;
   }
@@ -276,8 +271,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   /** Names the broker's queues where all that is wrong is that none is given, or a missing one. */
   private void offerQueues(Config checked, Map<String, String> props) {
     QueueListing listing = listing();
-    List<ConfigValue> wrong =
-        checked.configValues().stream().filter(value -> !value.errorMessages().isEmpty()).toList();
+    List<ConfigValue> wrong = ConfigErrors.in(checked);
     if (listing == null || wrong.size() != 1 || !wrong.get(0).name().equals(listing.setting())) {
       return;
     }

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker.validation;
 
 import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterCheck;
@@ -31,8 +32,7 @@ final class RestErrors {
 
   /** The command line shows any key and has warnings, so its answers stay as they are. */
   static void complete(Config checked, Map<String, String> props, ConfigDef def) {
-    List<ConfigValue> wrong =
-        checked.configValues().stream().filter(value -> !value.errorMessages().isEmpty()).toList();
+    List<ConfigValue> wrong = ConfigErrors.in(checked);
     if (wrong.isEmpty() || props.keySet().stream().anyMatch(CheckKey::isOne)) {
       return;
     }

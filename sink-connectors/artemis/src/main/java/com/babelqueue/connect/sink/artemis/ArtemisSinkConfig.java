@@ -11,6 +11,7 @@ import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.sink.SinkConfig;
+import com.babelqueue.connect.sink.settings.TemplateVariables;
 import jakarta.jms.Message;
 import java.util.List;
 import java.util.Map;
@@ -104,8 +105,7 @@ public final class ArtemisSinkConfig extends SinkConfig {
         props.containsKey(TIME_TO_LIVE.key())
             ? Math.min(TIME_TO_LIVE.of(this), LONGEST_TIME_TO_LIVE)
             : null;
-    String groupId = GROUP_ID.of(this);
-    this.group = groupId == null ? null : NameTemplate.parse(GROUP_ID.key(), groupId, VARIABLES);
+    this.group = TemplateVariables.in(this, GROUP_ID.key());
   }
 
   private static ConfigDef define() {

@@ -11,6 +11,8 @@ import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.settings.BridgeConfig;
 import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
@@ -40,9 +42,6 @@ final class ReinjectConfig extends RotatableConfig {
                   + " topic after their delay. redrive returns each dead letter of <topic>.dlq once,"
                   + " and stops where the topic ended when the redrive began, also after a restart."
                   + " topics or topics.regex names the topics to read.");
-
-  /** The topics that Connect reads; Connect's own key. */
-  static final String TOPICS = "topics";
 
   static final Setting<List<String>> WORK_TOPICS =
       Setting.list("work.topics", List.of())
@@ -159,9 +158,6 @@ final class ReinjectConfig extends RotatableConfig {
 
   static final ConfigDef CONFIG_DEF = define();
 
-  /** Which task of the connector this is; set by the connector, never by a user. */
-  static final String TASK_ID = "task.id";
-
   private final RetryTiers tiers;
 
   /**
@@ -224,7 +220,7 @@ final class ReinjectConfig extends RotatableConfig {
 
   /** The topics that Connect reads, as far as they are named one by one and not by a pattern. */
   List<String> topics() {
-    return ConnectorSettings.of(this).list(TOPICS);
+    return ConnectorSettings.of(this).list(Keys.TOPICS);
   }
 
   /** Every topic that records go back to. */
@@ -309,7 +305,7 @@ final class ReinjectConfig extends RotatableConfig {
 
   /** The number of the task; 0 for the connector itself. */
   int taskId() {
-    return Integer.parseInt(originalsStrings().getOrDefault(TASK_ID, "0"));
+    return Integer.parseInt(originalsStrings().getOrDefault(BridgeConfig.TASK_ID, "0"));
   }
 
   /** Which way records come back. */

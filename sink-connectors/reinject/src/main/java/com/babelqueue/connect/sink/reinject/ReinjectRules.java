@@ -9,6 +9,7 @@ import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterCheck;
 import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
@@ -66,15 +67,14 @@ final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
     for (String topic : parsed.topics()) {
       Optional<RetryTopic> retry = RetryTopic.parse(topic);
       if (retry.isEmpty()) {
-        problems.add(ReinjectConfig.TOPICS, topic + " is not named <topic>.retry.<n>");
+        problems.add(Keys.TOPICS, topic + " is not named <topic>.retry.<n>");
       } else if (retry.get().tier() > parsed.tiers().count()) {
         problems.add(
-            ReinjectConfig.TOPICS,
+            Keys.TOPICS,
             topic + " is beyond the " + parsed.tiers().count() + " of " + ReinjectConfig.TIERS);
       } else if (RetryTopic.isParked(retry.get().workTopic())) {
         problems.add(
-            ReinjectConfig.TOPICS,
-            topic + " belongs to " + retry.get().workTopic() + ", no work topic");
+            Keys.TOPICS, topic + " belongs to " + retry.get().workTopic() + ", no work topic");
       } else {
         expected.addAll(parsed.tiers().topics(retry.get().workTopic()));
       }
@@ -82,7 +82,7 @@ final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
     expected.removeAll(parsed.topics());
     if (!expected.isEmpty()) {
       problems.add(
-          ReinjectConfig.TOPICS,
+          Keys.TOPICS,
           "lacks " + String.join(", ", expected) + ": what is parked there would never come back");
     }
   }
@@ -98,15 +98,14 @@ final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
     String target = parsed.redriveTarget().topic();
     if (parsed.topics().contains(target)) {
       problems.add(
-          ReinjectConfig.REDRIVE_TOPIC.key(),
-          "is one of " + ReinjectConfig.TOPICS + ": nothing would move");
+          ReinjectConfig.REDRIVE_TOPIC.key(), "is one of " + Keys.TOPICS + ": nothing would move");
     }
     for (String topic : parsed.topics()) {
       if (target.isEmpty()
           && parsed.nameableTopics().isEmpty()
           && parsed.workTopicOf(topic).isEmpty()) {
         problems.add(
-            ReinjectConfig.TOPICS,
+            Keys.TOPICS,
             topic
                 + " is not named <topic>.dlq; set "
                 + ReinjectConfig.REDRIVE_TOPIC
@@ -123,7 +122,7 @@ final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
       boolean created = parsed.mode() == ReinjectConfig.Mode.RETRY && parsed.createsTopics();
       if (!missing.isEmpty() && !created) {
         throw BrokerException.misconfigured(
-            ReinjectConfig.TOPICS,
+            Keys.TOPICS,
             "Kafka has no topic "
                 + String.join(", ", missing)
                 + ", or does not show it to the user of "

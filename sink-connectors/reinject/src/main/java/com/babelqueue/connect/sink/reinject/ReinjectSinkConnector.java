@@ -1,9 +1,8 @@
 package com.babelqueue.connect.sink.reinject;
 
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
 import com.babelqueue.connect.config.PluginVersion;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.Config;
@@ -53,13 +52,7 @@ public final class ReinjectSinkConnector extends SinkConnector {
 
   @Override
   public List<Map<String, String>> taskConfigs(int maxTasks) {
-    List<Map<String, String>> configs = new ArrayList<>();
-    for (int i = 0; i < maxTasks; i++) {
-      Map<String, String> task = new HashMap<>(settings);
-      task.put(ReinjectConfig.TASK_ID, Integer.toString(i));
-      configs.add(task);
-    }
-    return configs;
+    return TaskSettings.numbered(settings, maxTasks);
   }
 
   @Override

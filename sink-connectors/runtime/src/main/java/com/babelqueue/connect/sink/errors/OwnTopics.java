@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * topics.regex} matches them. Their records would fail again, in an endless loop. Immutable.
  */
 public final class OwnTopics {
-  /** Connect's own setting, absent where {@code topics} stands. */
-  public static final String TOPICS_REGEX = Keys.TOPICS_REGEX;
 
   /** Stands for a topic's name in that of its dead letters; no name may hold it. */
   private static final String MARK = "\0";
@@ -30,7 +28,7 @@ public final class OwnTopics {
   private final TopicTemplate deadLetters;
 
   public OwnTopics(SinkConfig config) {
-    String regex = ConnectorSettings.of(config).text(TOPICS_REGEX);
+    String regex = ConnectorSettings.of(config).text(Keys.TOPICS_REGEX);
     boolean writes =
         config.kafka().isPresent()
             && ConverterCheck.firstDecoding(ConnectorSettings.of(config)).isEmpty();

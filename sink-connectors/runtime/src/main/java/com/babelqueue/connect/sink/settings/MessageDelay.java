@@ -30,8 +30,7 @@ public final class MessageDelay {
 
   /** Null if the setting is not set. */
   public static @Nullable NameTemplate template(AbstractConfig config) {
-    String text = config.getString(SETTING.key());
-    return text == null ? null : NameTemplate.parse(SETTING.key(), text, TemplateVariables.ALL);
+    return TemplateVariables.in(config, SETTING.key());
   }
 
   /** The delay in ms that the setting gives every message; 0 for none, and for a template. */

@@ -30,10 +30,7 @@ public final class PropertyTemplates {
   public static Map<MessageProperty, NameTemplate> of(AbstractConfig config) {
     Map<MessageProperty, NameTemplate> templates = new EnumMap<>(MessageProperty.class);
     for (MessageProperty property : SETTABLE) {
-      String text = config.getString(key(property));
-      if (text != null) {
-        templates.put(property, NameTemplate.parse(key(property), text, TemplateVariables.ALL));
-      }
+      templates.compute(property, (same, none) -> TemplateVariables.in(config, key(property)));
     }
     return templates;
   }

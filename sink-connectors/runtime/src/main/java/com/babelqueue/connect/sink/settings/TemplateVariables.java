@@ -2,7 +2,10 @@ package com.babelqueue.connect.sink.settings;
 
 import com.babelqueue.connect.broker.message.BodyPath;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.config.NameTemplate;
 import java.util.Set;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.jspecify.annotations.Nullable;
 
 /** The variables of the templates in a sink's settings. */
 public final class TemplateVariables {
@@ -36,4 +39,10 @@ public final class TemplateVariables {
           BodyPath.VARIABLE + "*");
 
   private TemplateVariables() {}
+
+  /** The template in a setting; null if it is not set. */
+  public static @Nullable NameTemplate in(AbstractConfig config, String key) {
+    String text = config.getString(key);
+    return text == null ? null : NameTemplate.parse(key, text, ALL);
+  }
 }

@@ -115,8 +115,7 @@ public final class ServiceBusSinkConfig extends SinkConfig {
 
   /** Null where it is not set. */
   @Nullable NameTemplate template(Setting<String> setting) {
-    String text = setting.of(this);
-    return text == null ? null : NameTemplate.parse(setting.key(), text, VARIABLES);
+    return TemplateVariables.in(this, setting.key());
   }
 
   private static void checkEntity(String setting, String text) {

@@ -13,6 +13,7 @@ import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.sink.SinkConfig;
+import com.babelqueue.connect.sink.settings.TemplateVariables;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,13 +110,8 @@ public final class SqsSinkConfig extends SinkConfig {
     this.settings = new SqsSettings(this);
     this.packsRawByDefault = props.get(PACK.key()) == null;
     this.destination = NameTemplate.parse(QUEUE.key(), QUEUE.of(this), VARIABLES);
-    this.groupId =
-        GROUP_ID.of(this) == null
-            ? null
-            : NameTemplate.parse(GROUP_ID.key(), GROUP_ID.of(this), VARIABLES);
-    String id = DEDUPLICATION_ID.of(this);
-    this.deduplicationId =
-        id == null ? null : NameTemplate.parse(DEDUPLICATION_ID.key(), id, VARIABLES);
+    this.groupId = TemplateVariables.in(this, GROUP_ID.key());
+    this.deduplicationId = TemplateVariables.in(this, DEDUPLICATION_ID.key());
   }
 
   private static void checkDeduplicationId(String key, String value) {

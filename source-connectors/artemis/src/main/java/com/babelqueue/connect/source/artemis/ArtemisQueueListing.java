@@ -13,12 +13,9 @@ import java.util.Set;
 
 /** Finds a broker's anycast queues through its management address. Stateless. */
 final class ArtemisQueueListing implements QueueListing {
-  static final QueueListing LISTING = new ArtemisQueueListing();
 
   /** Stands between an address and one of its queues. */
   private static final String QUALIFIER = "::";
-
-  private ArtemisQueueListing() {}
 
   @Override
   public String setting() {

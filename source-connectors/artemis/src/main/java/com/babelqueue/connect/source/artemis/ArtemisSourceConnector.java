@@ -60,7 +60,7 @@ public final class ArtemisSourceConnector extends BridgeSourceConnector {
 
   @Override
   protected QueueListing listing() {
-    return ArtemisQueueListing.LISTING;
+    return new ArtemisQueueListing();
   }
 
   @Override

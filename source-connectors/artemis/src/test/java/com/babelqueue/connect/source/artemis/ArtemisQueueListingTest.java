@@ -29,15 +29,16 @@ class ArtemisQueueListingTest {
       Session session = broker.session();
       MessageConsumer subscriber =
           session.createSharedConsumer(session.createTopic("found-topic"), "subscription");
-      List<String> found = List.copyOf(ArtemisQueueListing.LISTING.list(config, "found-*"));
+      List<String> found = List.copyOf(new ArtemisQueueListing().list(config, "found-*"));
       subscriber.close();
 
       assertThat(found)
           .contains("found-a", "found-dead", "found-expired")
           .noneMatch(queue -> queue.contains("subscription"));
       assertThat(
-              ArtemisQueueListing.LISTING.withoutDeadLetters(
-                  config, List.of("found-a", "found-dead", "found-expired", "DLQ")))
+              new ArtemisQueueListing()
+                  .withoutDeadLetters(
+                      config, List.of("found-a", "found-dead", "found-expired", "DLQ")))
           .containsExactly("found-a");
     }
   }

@@ -14,12 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the queues of a virtual host through RabbitMQ's management plugin. Stateless. */
 final class RabbitMqQueueListing implements QueueListing {
-  static final QueueListing LISTING = new RabbitMqQueueListing();
 
   /** Where a sink lets messages wait, which are to go on from there by themselves. */
   private static final Pattern DELAY_QUEUE = Pattern.compile(".+\\.delay\\.[0-9]+", Pattern.DOTALL);
-
-  private RabbitMqQueueListing() {}
 
   @Override
   public String setting() {

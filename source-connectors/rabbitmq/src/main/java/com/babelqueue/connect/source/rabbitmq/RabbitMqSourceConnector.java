@@ -75,7 +75,7 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
 
   @Override
   protected QueueListing listing() {
-    return RabbitMqQueueListing.LISTING;
+    return new RabbitMqQueueListing();
   }
 
   @Override

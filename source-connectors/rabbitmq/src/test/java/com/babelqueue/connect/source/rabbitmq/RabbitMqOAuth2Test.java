@@ -46,8 +46,8 @@ class RabbitMqOAuth2Test {
     assertThat(ConfigErrors.of(new RabbitMqSourceConnector(), settings)).isEmpty();
     settings.put("rabbitmq.management.url", management);
     assertThat(
-            RabbitMqQueueListing.LISTING.list(
-                new RabbitMqSourceConfig(ClientTimeouts.generous(settings)), "ord*"))
+            new RabbitMqQueueListing()
+                .list(new RabbitMqSourceConfig(ClientTimeouts.generous(settings)), "ord*"))
         .containsExactly("orders");
 
     settings.put(key, value);

@@ -49,11 +49,11 @@ class RabbitMqQueueListingTest {
     broker.createQueue("found-c.delay.5000");
     channel.queueDeclare("found-for-a-while", false, false, true, null);
 
-    List<String> found = List.copyOf(RabbitMqQueueListing.LISTING.list(config(), "found*"));
+    List<String> found = List.copyOf(new RabbitMqQueueListing().list(config(), "found*"));
 
     assertThat(found)
         .containsExactlyInAnyOrder("found a&b", "found-c", "found-dead", "found-rejected");
-    assertThat(RabbitMqQueueListing.LISTING.withoutDeadLetters(config(), found))
+    assertThat(new RabbitMqQueueListing().withoutDeadLetters(config(), found))
         .containsExactlyInAnyOrder("found a&b", "found-c");
   }
 
@@ -63,7 +63,7 @@ class RabbitMqQueueListingTest {
       broker.channel().queueDeclare("paged-" + i, false, false, false, null);
     }
 
-    assertThat(RabbitMqQueueListing.LISTING.list(config(), "paged-*")).hasSize(600);
+    assertThat(new RabbitMqQueueListing().list(config(), "paged-*")).hasSize(600);
   }
 
   @Test
@@ -74,7 +74,7 @@ class RabbitMqQueueListingTest {
   }
 
   private static void assertFault(String blamed, String key, String value) {
-    assertThatThrownBy(() -> RabbitMqQueueListing.LISTING.list(config(key, value), "*"))
+    assertThatThrownBy(() -> new RabbitMqQueueListing().list(config(key, value), "*"))
         .isInstanceOfSatisfying(
             BrokerException.class, e -> assertThat(e.setting()).isEqualTo(blamed));
   }

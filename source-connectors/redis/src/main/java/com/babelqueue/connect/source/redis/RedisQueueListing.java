@@ -17,7 +17,6 @@ import java.util.stream.Stream;
  * has messages, or while this connector has received some that it did not settle. Stateless.
  */
 final class RedisQueueListing implements QueueListing {
-  static final QueueListing LISTING = new RedisQueueListing();
 
   /** What others have in hand or gave up, and what wakes up Laravel's workers (RED-2, 9, 10). */
   private static final Pattern SIDE_LISTS =
@@ -25,8 +24,6 @@ final class RedisQueueListing implements QueueListing {
 
   private static final String ANY = "*";
   private static final String NUMBER = "[0-9]+";
-
-  private RedisQueueListing() {}
 
   @Override
   public String setting() {

@@ -135,7 +135,7 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
 
   @Override
   protected QueueListing listing() {
-    return RedisQueueListing.LISTING;
+    return new RedisQueueListing();
   }
 
   @Override

@@ -72,7 +72,7 @@ class RedisQueueListingTest {
       throws Exception {
     Map<String, String> settings = ConnectFixture.sourceSettings(broker, "any", "any", pairs);
     settings.put("name", "bridge");
-    return RedisQueueListing.LISTING.list(
-        new RedisSourceConfig(ClientTimeouts.generous(settings)), pattern);
+    return new RedisQueueListing()
+        .list(new RedisSourceConfig(ClientTimeouts.generous(settings)), pattern);
   }
 }

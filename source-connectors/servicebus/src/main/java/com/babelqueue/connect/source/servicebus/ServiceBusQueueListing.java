@@ -19,12 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Stateless.
  */
 final class ServiceBusQueueListing implements QueueListing {
-  static final QueueListing LISTING = new ServiceBusQueueListing();
 
   private static final Set<EntityStatus> READABLE =
       Set.of(EntityStatus.ACTIVE, EntityStatus.SEND_DISABLED);
-
-  private ServiceBusQueueListing() {}
 
   @Override
   public String setting() {

@@ -106,7 +106,7 @@ public final class ServiceBusSourceConnector extends BridgeSourceConnector {
 
   @Override
   protected QueueListing listing() {
-    return ServiceBusQueueListing.LISTING;
+    return new ServiceBusQueueListing();
   }
 
   @Override

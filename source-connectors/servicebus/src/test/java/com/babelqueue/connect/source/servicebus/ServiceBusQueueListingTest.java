@@ -57,8 +57,8 @@ class ServiceBusQueueListingTest {
   }
 
   private static Iterable<String> list(Map<String, String> settings) throws Exception {
-    return ServiceBusQueueListing.LISTING.list(
-        new ServiceBusSourceConfig(ClientTimeouts.generous(settings)), "*");
+    return new ServiceBusQueueListing()
+        .list(new ServiceBusSourceConfig(ClientTimeouts.generous(settings)), "*");
   }
 
   @Test

@@ -17,14 +17,11 @@ import software.amazon.awssdk.services.sqs.model.ListQueuesRequest;
  * still shows a deleted one, for up to a minute. Stateless.
  */
 final class SqsQueueListing implements QueueListing {
-  static final QueueListing LISTING = new SqsQueueListing();
 
   /** The most that one call returns. */
   private static final int PAGE = 1_000;
 
   private static final EscapingLogger LOG = EscapingLogger.of(SqsQueueListing.class);
-
-  private SqsQueueListing() {}
 
   @Override
   public String setting() {

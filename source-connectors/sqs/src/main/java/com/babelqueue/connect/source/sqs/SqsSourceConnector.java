@@ -172,7 +172,7 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
 
   @Override
   protected QueueListing listing() {
-    return SqsQueueListing.LISTING;
+    return new SqsQueueListing();
   }
 
   @Override

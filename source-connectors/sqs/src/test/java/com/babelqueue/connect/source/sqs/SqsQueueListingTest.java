@@ -25,11 +25,11 @@ class SqsQueueListingTest {
           new SqsSourceConfig(
               ClientTimeouts.generous(ConnectFixture.sourceSettings(broker, "any", "any")));
 
-      List<String> found = List.copyOf(SqsQueueListing.LISTING.list(config, "found-*"));
+      List<String> found = List.copyOf(new SqsQueueListing().list(config, "found-*"));
       assertThat(found).containsExactlyInAnyOrder("found-dead", "found-a", "found-b.fifo");
-      assertThat(SqsQueueListing.LISTING.withoutDeadLetters(config, found))
+      assertThat(new SqsQueueListing().withoutDeadLetters(config, found))
           .containsExactlyInAnyOrder("found-a", "found-b.fifo");
-      assertThat(SqsQueueListing.LISTING.list(config, "*")).contains("other");
+      assertThat(new SqsQueueListing().list(config, "*")).contains("other");
     }
   }
 

@@ -307,8 +307,9 @@ class SqsRefusalsTest {
     gateway.refuseAll("ListDeadLetterSourceQueues", "listed-denied", "AccessDeniedException");
 
     assertThat(
-            SqsQueueListing.LISTING.withoutDeadLetters(
-                config("any"), List.of("listed-denied", "listed-gone", "listed-good")))
+            new SqsQueueListing()
+                .withoutDeadLetters(
+                    config("any"), List.of("listed-denied", "listed-gone", "listed-good")))
         .containsExactly("listed-good");
   }
 
