@@ -6,8 +6,8 @@ import com.babelqueue.connect.broker.LogContext;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.validation.ConnectionCheck;
-import com.babelqueue.connect.cli.connector.ClusterMismatch;
 import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.connector.ValidationFindings;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.worker.Worker;
 import java.time.Clock;
@@ -86,7 +86,7 @@ final class Validations implements AutoCloseable {
    *
    * @param flow stalled, unknown, or idle if nothing is wrong
    * @param setting the key at fault; empty without one
-   * @param otherCluster a {@link ClusterMismatch}
+   * @param otherCluster see {@link ValidationFindings#otherCluster}
    */
   record Result(Flow flow, String setting, long depth, Optional<Finding> otherCluster) {
     Result(Flow flow, String setting) {
@@ -220,7 +220,7 @@ final class Validations implements AutoCloseable {
     Optional<ConfigValue> problem = firstProblem(result);
     if (problem.isEmpty()) {
       long depth = CheckKey.DEPTH.firstLineIn(result).map(Long::valueOf).orElse(-1L);
-      return new Result(Flow.IDLE, "", depth, ClusterMismatch.in(result, connector));
+      return new Result(Flow.IDLE, "", depth, ValidationFindings.otherCluster(result, connector));
     }
     String message = problem.get().errorMessages().get(0);
     String code = CheckKey.CONNECTION.firstLineIn(result).orElse("");

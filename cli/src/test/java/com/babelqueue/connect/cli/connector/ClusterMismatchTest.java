@@ -33,7 +33,7 @@ class ClusterMismatchTest {
                 "consumer.override.bootstrap.servers",
                 override));
 
-    Finding found = ClusterMismatch.in(result, connector).orElseThrow();
+    Finding found = ValidationFindings.otherCluster(result, connector).orElseThrow();
 
     assertThat(!found.isProblem()).isEqualTo(warning);
     assertThat(found.remedy()).contains(remedy);

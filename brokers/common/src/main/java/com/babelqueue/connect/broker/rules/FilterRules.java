@@ -17,6 +17,8 @@ import java.util.regex.PatternSyntaxException;
 final class FilterRules {
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*)}");
 
+  private static final String NO_ENVELOPE = " every message that is not an envelope";
+
   private FilterRules() {}
 
   static List<Finding> of(ConnectorSettings settings) {
@@ -54,7 +56,7 @@ final class FilterRules {
                       "A Filter that negates ContentMatches would drop dead letters too",
                       "remove %snegate, and set predicates.%s.invert=true to keep only the records that match"
                           .formatted(filter.prefix(), alias)))
-              : ofContent(alias, predicate, parts).or(() -> ofOrdinary(alias, predicate, parts));
+              : ofContent(alias, predicate, parts);
       case "HasHeaderKey" ->
           parts.whyNoHeader(predicate.get("name", "")).map(why -> drops(negated, alias, why));
       case "TopicNameMatches" -> ofTopics(filter, before);
@@ -63,24 +65,33 @@ final class FilterRules {
   }
 
   private static Optional<Finding> ofContent(String alias, Step predicate, RecordParts parts) {
+    List<String> variables =
+        VARIABLE.matcher(predicate.get("content", "")).results().map(one -> one.group(1)).toList();
+    boolean fails = predicate.is("missing", "", "fail");
+    boolean drops = predicate.is("missing", "", "match") != predicate.is("invert", "", "true");
+    // Only a warning, since an envelope has the value in its body and can pass.
+    Optional<Finding> ofOrdinary =
+        variables.stream()
+            .flatMap(variable -> parts.whyOnlyInEnvelopes(variable).stream())
+            .findFirst()
+            .filter(why -> fails || drops)
+            .map(
+                why ->
+                    outcome((fails ? "fail on" : "drop") + NO_ENVELOPE, alias, why)
+                        .warningIf(true));
+    return variables.stream()
+        .flatMap(variable -> parts.whyNoValue(variable).stream())
+        .findFirst()
+        .map(why -> fails ? outcome("fail on every message", alias, why) : drops(drops, alias, why))
+        .or(() -> ofValues(alias, predicate, fails))
+        .or(() -> ofOrdinary);
+  }
+
+  private static Optional<Finding> ofValues(String alias, Step predicate, boolean missingFails) {
     String content = predicate.get("content", "");
     List<String> values = ConnectorSettings.entries(predicate.get("values", ""));
     boolean inverted = predicate.is("invert", "", "true");
     boolean missingMatches = predicate.is("missing", "", "match");
-    boolean missingFails = predicate.is("missing", "", "fail");
-    Optional<Finding> absent =
-        VARIABLE
-            .matcher(content)
-            .results()
-            .flatMap(variable -> parts.whyNoValue(variable.group(1)).stream())
-            .findFirst();
-    if (absent.isPresent()) {
-      return absent.map(
-          why ->
-              missingFails
-                  ? outcome("fail on every message", alias, why)
-                  : drops(missingMatches != inverted, alias, why));
-    }
     // A record that lacks the value may still get the other outcome.
     String setting = predicate.prefix() + "values";
     if (values.contains("*") && (missingMatches || missingFails)) {
@@ -107,20 +118,6 @@ final class FilterRules {
                 "write that text in the values too, or remove it from "
                     + predicate.prefix()
                     + "content")));
-  }
-
-  /** Only a warning, since an envelope has the value in its body and can pass. */
-  private static Optional<Finding> ofOrdinary(String alias, Step predicate, RecordParts parts) {
-    boolean fails = predicate.is("missing", "", "fail");
-    boolean drops = predicate.is("missing", "", "match") != predicate.is("invert", "", "true");
-    String effect = (fails ? "fail on" : "drop") + " every message that is not an envelope";
-    return VARIABLE
-        .matcher(predicate.get("content", ""))
-        .results()
-        .flatMap(variable -> parts.whyOnlyInEnvelopes(variable.group(1)).stream())
-        .filter(why -> fails || drops)
-        .findFirst()
-        .map(why -> outcome(effect, alias, why).warningIf(true));
   }
 
   /** Whether some text matches both wildcard patterns, of which the first has a star. */

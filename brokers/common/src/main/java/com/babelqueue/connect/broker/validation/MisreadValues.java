@@ -1,5 +1,6 @@
 package com.babelqueue.connect.broker.validation;
 
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,8 +10,8 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigValue;
 
 /**
- * Finds values that are written for a shell or another file format, and that a worker takes
- * literally. Each may be meant so, and none is refused. No message quotes a value. Stateless.
+ * Finds values that a worker takes literally, although they are written for a shell, another file
+ * format or a config provider. No message quotes a value. Stateless.
  */
 public final class MisreadValues {
   /** The variables of our own templates are in lower case. */
@@ -37,7 +38,7 @@ public final class MisreadValues {
     return COMMENT.matcher(value).find();
   }
 
-  /** A message for each such key of ours, and for any key with a shell variable. */
+  /** A warning for each such key of ours, and for any key with a shell variable. */
   static Map<String, String> in(Map<String, String> props, ConfigDef def, List<String> prefixes) {
     Map<String, String> found = new TreeMap<>();
     props.forEach(
@@ -49,6 +50,28 @@ public final class MisreadValues {
             mistake(key, value.strip()).ifPresent(text -> found.put(key, key + " " + text));
           }
         });
+    return found;
+  }
+
+  /**
+   * A message for each placeholder that the worker left as it is, which it does in silence when it
+   * lacks the provider or the provider lacks the key. Validation refuses these.
+   */
+  static Map<String, String> unresolved(
+      ConnectorSettings settings, ConfigDef def, List<String> prefixes) {
+    Map<String, String> found = new TreeMap<>();
+    for (String key : settings.asMap().keySet()) {
+      if (def.names().contains(key) || prefixes.stream().anyMatch(key::startsWith)) {
+        settings
+            .provider(key)
+            .ifPresent(
+                provider ->
+                    found.put(
+                        key,
+                        "%s has a placeholder ${%s:...} that the worker did not resolve; add %2$s to config.providers of every worker, and check the placeholder's path and key"
+                            .formatted(key, provider)));
+      }
+    }
     return found;
   }
 

@@ -76,7 +76,7 @@ public final class SettingsValidation {
     ConnectorSettings settings = new ConnectorSettings(props);
 
     Config byKey = new Config(def.validate(props));
-    Map<String, String> unresolved = Placeholders.unresolved(settings, def, prefixes(rules));
+    Map<String, String> unresolved = MisreadValues.unresolved(settings, def, prefixes(rules));
     // What a validator says of a placeholder's own text would only mislead.
     byKey.configValues().stream()
         .filter(value -> unresolved.containsKey(value.name()))
@@ -172,7 +172,7 @@ public final class SettingsValidation {
   static List<String> warnings(Map<String, String> props, ConfigDef def, List<String> prefixes) {
     ConnectorSettings settings = new ConnectorSettings(props);
     List<String> warnings =
-        new ArrayList<>(Placeholders.unresolved(settings, def, prefixes).values());
+        new ArrayList<>(MisreadValues.unresolved(settings, def, prefixes).values());
     UnknownSettings.in(props, def, prefixes).forEach(unknown -> warnings.add(unknown.message()));
     IntendedValues.check(def, props, (key, message) -> warnings.add(message));
     warnings.addAll(MisreadValues.in(props, def, prefixes).values());
