@@ -46,6 +46,7 @@ public final class ApplyCommand implements Callable<Integer> {
   private static final Set<String> ROUTES = Set.of("pulsar.topics.pattern", "rabbitmq.routing.key");
 
   private final Context context;
+  private final Terminal terminal;
 
   @Parameters(
       index = "0",
@@ -76,11 +77,11 @@ public final class ApplyCommand implements Callable<Integer> {
 
   public ApplyCommand(Context context) {
     this.context = context;
+    this.terminal = context.terminal();
   }
 
   @Override
   public Integer call() throws InterruptedException {
-    Terminal terminal = context.terminal();
     FileSet files = new FileSet(terminal, file, more);
     for (FileCheck one : files.files()) {
       if (one.entries().stream().anyMatch(entry -> entry.form() == ConnectorFile.Form.RESOURCE)) {
@@ -119,8 +120,8 @@ public final class ApplyCommand implements Callable<Integer> {
         changes.put(name, put(inspection.worker(), entry, files.isSingle() ? "" : name + ": "));
       } catch (CommandFailure e) {
         if (!files.isSingle() && !dryRun) {
-          changes.forEach((done, change) -> context.terminal().note(done + ": " + change));
-          context.terminal().note(name + " and the connectors after it were not applied.");
+          changes.forEach((done, change) -> terminal.note(done + ": " + change));
+          terminal.note(name + " and the connectors after it were not applied.");
         }
         throw e;
       }
@@ -128,9 +129,7 @@ public final class ApplyCommand implements Callable<Integer> {
     int exit = 0;
     if (!dryRun) {
       for (Map.Entry<String, String> done : changes.entrySet()) {
-        exit |=
-            health.report(
-                context.terminal(), inspection, done.getKey(), done.getValue(), servers.json());
+        exit |= health.report(terminal, inspection, done.getKey(), done.getValue(), servers.json());
       }
     }
     return exit;
@@ -152,7 +151,7 @@ public final class ApplyCommand implements Callable<Integer> {
     List<SettingChange> changed =
         before == null
             ? List.of()
-            : SettingChange.between(before.config(), config, context.terminal().secrets());
+            : SettingChange.between(before.config(), config, terminal.secrets());
     if (dryRun && before == null && present.status() != 404) {
       throw worker.failed(present);
     } else if (dryRun) {
@@ -166,7 +165,7 @@ public final class ApplyCommand implements Callable<Integer> {
     if (before != null) {
       for (SettingChange change : changed) {
         if (!dryRun) {
-          context.terminal().note(prefix + change.line());
+          terminal.note(prefix + change.line());
         }
         warnOfLostQueues(change.key(), before, entry.connector());
       }
@@ -186,7 +185,6 @@ public final class ApplyCommand implements Callable<Integer> {
   }
 
   private void printPlan(String name, String change, List<SettingChange> changed) {
-    Terminal terminal = context.terminal();
     if (servers.json()) {
       ObjectNode result =
           JsonNodeFactory.instance
@@ -214,16 +212,13 @@ public final class ApplyCommand implements Callable<Integer> {
     String path = Worker.connector(name);
     if (ConnectorState.stateOf(worker.find(path + "/status").body().path("connector"))
         .equals("PAUSED")) {
-      context
-          .terminal()
-          .note(
-              "warning: %s is paused, and its tasks would resume with the old settings. Stop it first (PUT %s/stop), then resume it."
-                  .formatted(name, path));
+      terminal.note(
+          "warning: %s is paused, and its tasks would resume with the old settings. Stop it first (PUT %s/stop), then resume it."
+              .formatted(name, path));
     }
   }
 
   private void warnOfLostQueues(String key, ConnectorState before, ConnectorState after) {
-    Terminal terminal = context.terminal();
     if (key.equals(before.view().broker().queueKey(before.isSource()))
         || key.matches("(?!redrive|work)\\w+\\.(queues?|entity|exchange)")) {
       before.list(key).stream()

@@ -13,6 +13,7 @@ import com.babelqueue.connect.config.WildcardPattern;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,7 +62,7 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
   }
 
   public static Map<String, String> settings(JsonNode config) {
-    Map<String, String> settings = new HashMap<>();
+    Map<String, String> settings = new LinkedHashMap<>();
     config.properties().forEach(entry -> settings.put(entry.getKey(), entry.getValue().asText("")));
     return settings;
   }

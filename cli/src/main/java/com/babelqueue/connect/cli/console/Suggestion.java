@@ -32,6 +32,12 @@ public final class Suggestion {
         : null;
   }
 
+  /** The question whether a similar name was meant, or else other advice. */
+  public static String question(String word, Set<String> known, String otherwise) {
+    String nearest = of(word, known);
+    return nearest == null ? otherwise : "Did you mean " + nearest + "?";
+  }
+
   /** The dashes of options would make any two of them look alike. */
   private static String plain(String name) {
     return name.replaceFirst("^-+", "").toLowerCase(Locale.ROOT);

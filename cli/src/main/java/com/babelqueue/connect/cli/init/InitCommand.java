@@ -8,6 +8,7 @@ import com.babelqueue.connect.broker.rules.GroupRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.SourceWarnings;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
+import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Secrets;
@@ -93,6 +94,7 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   private final Context context;
+  private final Terminal terminal;
 
   @Spec CommandSpec spec = CommandSpec.create();
 
@@ -197,6 +199,7 @@ public final class InitCommand implements Callable<Integer> {
 
   public InitCommand(Context context) {
     this.context = context;
+    this.terminal = context.terminal();
   }
 
   @Override
@@ -204,25 +207,26 @@ public final class InitCommand implements Callable<Integer> {
     int words = spec.commandLine().getParseResult().matchedPositionals().size();
     if (from != null) {
       if (words > 0 || exactlyOnce || address != null || region != null) {
-        throw new ParameterException(
-            spec.commandLine(), "With --from, change settings by --queue, --topic and --set only");
+        throw usage("With --from, change settings by --queue, --topic and --set only");
       }
       if ((queue != null && (queue.isBlank() || queue.matches(".*[*,].*")))
           || (topic != null && !TopicTemplate.isLegal(topic))) {
-        throw new ParameterException(
-            spec.commandLine(),
+        throw usage(
             "With --from, --queue and --topic take one name each; for lists, wildcards and templates use --set");
       }
       return convert(from);
     }
     if (workerConfig != null || !accepted.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "--worker-config and --accept need --from");
+      throw usage("--worker-config and --accept need --from");
     }
     if (words < 2) {
-      throw new ParameterException(
-          spec.commandLine(), "Missing required parameters: 'source|sink' and 'BROKER', or --from");
+      throw usage("Missing required parameters: 'source|sink' and 'BROKER', or --from");
     }
     return create();
+  }
+
+  private ParameterException usage(String message) {
+    return new ParameterException(spec.commandLine(), message);
   }
 
   private int create() throws IOException, InterruptedException {
@@ -233,28 +237,22 @@ public final class InitCommand implements Callable<Integer> {
         topic == null ? TopicTemplate.legalized(shortName(queueName).replace("*", "all")) : topic;
     if (queueName.isBlank()
         || !(TopicTemplate.isLegal(first(topicName)) || topicName.contains("${"))) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "The queue needs a name, and the topic one of letters, digits, '.', '_' and '-'");
+      throw usage("The queue needs a name, and the topic one of letters, digits, '.', '_' and '-'");
     }
     if (region != null && broker != Broker.sqs) {
-      throw new ParameterException(spec.commandLine(), "--region is for sqs only; use --address");
+      throw usage("--region is for sqs only; use --address");
     }
     if (exactlyOnce && direction == Direction.sink) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--exactly-once is for sources; for a sink use --set delivery.guarantee=...");
+      throw usage("--exactly-once is for sources; for a sink use --set delivery.guarantee=...");
     }
     Map<String, String> config =
         config(queue == null && topic == null ? exampleQueue() : queueName, topicName);
     warnOfLoop(config, queueName, topicName);
-    SourceWarnings.forReaders(new ConnectorSettings(config)).ifPresent(context.terminal()::note);
+    SourceWarnings.forReaders(new ConnectorSettings(config)).ifPresent(terminal::note);
     String subject = topicName.contains("${") ? shortName(queueName) : topicName;
     if (name == null && queue != null && topic != null && !queue.equals(topic)) {
-      context
-          .terminal()
-          .note(
-              "The connector is named after its topic. Give a second one for that topic its own --name.");
+      terminal.note(
+          "The connector is named after its topic. Give a second one for that topic its own --name.");
     }
     String connector =
         name != null
@@ -271,22 +269,18 @@ public final class InitCommand implements Callable<Integer> {
         shown -> chosenFormat().write(connector, shown, cluster, ""));
     noteDefaults(config, topicName);
     // Unwrapped, so that a flag can be copied.
-    context
-        .terminal()
-        .note(
-            Assumptions.of(
-                new ConnectorSettings(config),
-                topic != null || settings.containsKey(Keys.KAFKA_TOPIC)));
+    terminal.note(
+        Assumptions.of(
+            new ConnectorSettings(config),
+            topic != null || settings.containsKey(Keys.KAFKA_TOPIC)));
     config.forEach(
         (key, value) -> {
           if (Secrets.isPlaceholder(value)
               && !settings.containsKey(key)
               && !value.equals(address)) {
-            context
-                .terminal()
-                .note(
-                    "%s is %s, which needs that config provider on the worker. To write the value itself, use --set %s=..."
-                        .formatted(key, value, key));
+            terminal.note(
+                "%s is %s, which needs that config provider on the worker. To write the value itself, use --set %s=..."
+                    .formatted(key, value, key));
           }
         });
     return 0;
@@ -300,8 +294,7 @@ public final class InitCommand implements Callable<Integer> {
           if (!value.isEmpty()
               && !ours.startsWith(own + ".")
               && Stream.of(Broker.values()).anyMatch(other -> ours.startsWith(other + "."))) {
-            throw new ParameterException(
-                spec.commandLine(),
+            throw usage(
                 "--set %s is for another broker, and has no effect on %s. Remove it; --queue names the queue on every broker"
                     .formatted(key, own));
           }
@@ -342,7 +335,7 @@ public final class InitCommand implements Callable<Integer> {
       }
     }
     if (!taken.isEmpty()) {
-      context.terminal().note(List.of("The file uses these defaults: " + String.join(" ", taken)));
+      terminal.note(List.of("The file uses these defaults: " + String.join(" ", taken)));
     }
   }
 
@@ -352,11 +345,9 @@ public final class InitCommand implements Callable<Integer> {
         config.keySet().stream()
             .anyMatch(key -> key.startsWith(broker + ".") && queueName.equals(config.get(key)));
     if (direction == Direction.sink && (queue == null || topic == null) && writesIt) {
-      context
-          .terminal()
-          .note(
-              "The sink sends topic %s to queue %s. If a source reads that queue into that topic, messages loop: give both --topic and --queue."
-                  .formatted(topicName, queueName));
+      terminal.note(
+          "The sink sends topic %s to queue %s. If a source reads that queue into that topic, messages loop: give both --topic and --queue."
+              .formatted(topicName, queueName));
     }
   }
 
@@ -414,10 +405,8 @@ public final class InitCommand implements Callable<Integer> {
     }
     config.put(Keys.IDENTICAL_MESSAGES, uniqueIds == Answer.yes ? "may-lose" : "may-duplicate");
     if (uniqueIds == null) {
-      context
-          .terminal()
-          .note(
-              "Does every message have an id of its own? Then add --unique-ids yes. Without that, a crash can duplicate messages, and loses none.");
+      terminal.note(
+          "Does every message have an id of its own? Then add --unique-ids yes. Without that, a crash can duplicate messages, and loses none.");
     }
   }
 
@@ -425,13 +414,7 @@ public final class InitCommand implements Callable<Integer> {
     String resource = "/config-examples/" + broker + "-" + direction + ".json";
     try (InputStream in =
         Objects.requireNonNull(InitCommand.class.getResourceAsStream(resource), resource)) {
-      Map<String, String> config = new LinkedHashMap<>();
-      new ObjectMapper()
-          .readTree(in)
-          .path("config")
-          .properties()
-          .forEach(setting -> config.put(setting.getKey(), setting.getValue().asText()));
-      return config;
+      return ConnectorState.settings(new ObjectMapper().readTree(in).path("config"));
     }
   }
 
@@ -440,7 +423,6 @@ public final class InitCommand implements Callable<Integer> {
    */
   private void write(Map<String, String> config, boolean confidential, Layout layout)
       throws IOException {
-    Terminal terminal = context.terminal();
     terminal.secrets().addSettings(config);
     Map<String, String> masked = new LinkedHashMap<>();
     config.forEach(
@@ -502,7 +484,6 @@ public final class InitCommand implements Callable<Integer> {
                 worker(),
                 accepted));
     refuseSettingsOfOtherBrokers(migration.broker());
-    Terminal terminal = context.terminal();
     if (!migration.obstacles().isEmpty()) {
       migration.obstacles().forEach(terminal::error);
       return 1;
@@ -537,12 +518,10 @@ public final class InitCommand implements Callable<Integer> {
       // Deleting the trial with kubectl delete -f would also delete the real topics and secrets.
       return resource.connectorIn(text);
     }
-    if (output != null || !context.terminal().isInteractive()) {
+    if (output != null || !terminal.isInteractive()) {
       return text;
     }
-    context
-        .terminal()
-        .note("A terminal shows only the KafkaConnector. Write the whole file with --output.");
+    terminal.note("A terminal shows only the KafkaConnector. Write the whole file with --output.");
     return resource.connectorIn(text);
   }
 

@@ -125,15 +125,10 @@ public final class KafkaSession implements AutoCloseable {
   public TopicRange range(String topic) throws BrokerException, InterruptedException {
     Optional<TopicRange> range = TopicRange.of(admin(), topic);
     if (range.isEmpty()) {
-      String nearest = Suggestion.of(topic, topics());
+      String advice = "babelqueue-connect status names the dead-letter topics.";
       throw new CommandFailure(
           "Kafka at %s has no topic %s. %s"
-              .formatted(
-                  address,
-                  topic,
-                  nearest == null
-                      ? "babelqueue-connect status names the dead-letter topics."
-                      : "Did you mean " + nearest + "?"));
+              .formatted(address, topic, Suggestion.question(topic, topics(), advice)));
     }
     return range.get();
   }

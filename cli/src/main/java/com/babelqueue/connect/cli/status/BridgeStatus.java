@@ -90,15 +90,10 @@ public final class BridgeStatus {
     }
     ConnectorState named = all.get(name);
     if (named == null) {
-      String nearest = Suggestion.of(name, all.keySet());
+      String advice =
+          Suggestion.question(name, all.keySet(), "Run status without a name to list them.");
       throw new CommandFailure(
-          "The worker at %s has no connector %s. %s"
-              .formatted(
-                  worker.address(),
-                  name,
-                  nearest == null
-                      ? "Run status without a name to list them."
-                      : "Did you mean " + nearest + "?"));
+          "The worker at %s has no connector %s. %s".formatted(worker.address(), name, advice));
     }
     return new BridgeStatus(List.of(named), all.values());
   }

@@ -47,6 +47,7 @@ public final class StatusCommand implements Callable<Integer> {
   private static final Duration REUSE = Duration.ofSeconds(30);
 
   private final Context context;
+  private final Terminal terminal;
 
   @Parameters(
       arity = "0..1",
@@ -69,11 +70,11 @@ public final class StatusCommand implements Callable<Integer> {
 
   public StatusCommand(Context context) {
     this.context = context;
+    this.terminal = context.terminal();
   }
 
   @Override
   public Integer call() throws InterruptedException {
-    Terminal terminal = context.terminal();
     try (Inspection inspection = servers.open(context, REUSE)) {
       boolean healthy = show(inspection);
       while (watch && terminal.flush()) {
@@ -91,7 +92,6 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private boolean show(Inspection inspection) throws InterruptedException {
-    Terminal terminal = context.terminal();
     BridgeStatus status = inspection.status(name);
     if (servers.json()) {
       terminal.json(json(status), watch);
@@ -117,19 +117,12 @@ public final class StatusCommand implements Callable<Integer> {
 
   private void printConnectors(BridgeStatus status) {
     if (status.connectors().isEmpty()) {
-      context.terminal().say("The worker has no connectors. babelqueue-connect init writes one.");
+      terminal.say("The worker has no connectors. babelqueue-connect init writes one.");
       return;
     }
     Table table =
         new Table(
-            context.terminal(),
-            "CONNECTOR",
-            "TYPE",
-            "STATE",
-            ">TASKS",
-            ">LAG",
-            ">DEAD LETTERS",
-            "FLOW");
+            terminal, "CONNECTOR", "TYPE", "STATE", ">TASKS", ">LAG", ">DEAD LETTERS", "FLOW");
     String uncounted = status.hasKafkaResponded() ? "unknown" : "-";
     for (ConnectorState connector : status.connectors()) {
       Long lag = status.lag(connector);
@@ -183,7 +176,6 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private void print(ConnectorState source, ProducerTip tip) {
-    Terminal terminal = context.terminal();
     terminal.blank();
     terminal.say(
         source.name()
@@ -205,7 +197,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   /** With the cause of a failure before its remedy. */
   private String detail(ConnectorState connector, Flow flow) {
-    Secrets secrets = context.terminal().secrets();
+    Secrets secrets = terminal.secrets();
     String cause =
         connector
             .trace()
@@ -217,7 +209,7 @@ public final class StatusCommand implements Callable<Integer> {
   private @Nullable String cause(JsonNode state) {
 
     return state.hasNonNull("trace")
-        ? ConnectorState.cause(state.path("trace").asText(), context.terminal().secrets())
+        ? ConnectorState.cause(state.path("trace").asText(), terminal.secrets())
         : null;
   }
 
@@ -227,7 +219,6 @@ public final class StatusCommand implements Callable<Integer> {
     if (waiting.isEmpty()) {
       return;
     }
-    Terminal terminal = context.terminal();
     Table table = new Table(terminal, "DEAD-LETTER TOPIC", ">WAITING", ">OLDEST", ">NEWEST");
     for (DeadLetterBacklog backlog : waiting) {
       table.row(
@@ -261,10 +252,9 @@ public final class StatusCommand implements Callable<Integer> {
               .put("flow_detail", flow.detail().isEmpty() ? null : detail(connector, flow));
       entry.set(
           "producer_advice",
-          status.tip(connector).map(tip -> tip.json(context.terminal().secrets())).orElse(null));
+          status.tip(connector).map(tip -> tip.json(terminal.secrets())).orElse(null));
       ArrayNode warnings = entry.putArray("warnings");
-      findings(connector)
-          .forEach(found -> warnings.add(FindingJson.of(found, context.terminal().secrets())));
+      findings(connector).forEach(found -> warnings.add(FindingJson.of(found, terminal.secrets())));
       ArrayNode tasks = entry.putArray("tasks");
       for (JsonNode task : connector.tasks()) {
         tasks
