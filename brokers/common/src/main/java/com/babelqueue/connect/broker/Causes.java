@@ -39,6 +39,12 @@ public final class Causes {
     return all;
   }
 
+  /** The last in the order of {@link #of}, which is the root cause if nothing was suppressed. */
+  public static Throwable last(Throwable failure) {
+    List<Throwable> all = of(failure);
+    return all.get(all.size() - 1);
+  }
+
   /** The first of a type. */
   public static <T extends Throwable> Optional<T> find(@Nullable Throwable failure, Class<T> type) {
     return of(failure).stream().filter(type::isInstance).map(type::cast).findFirst();

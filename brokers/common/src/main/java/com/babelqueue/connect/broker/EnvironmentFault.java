@@ -1,7 +1,6 @@
 package com.babelqueue.connect.broker;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +37,7 @@ public final class EnvironmentFault {
     if (!snappy && !(cause instanceof LinkageError || cause instanceof ServiceConfigurationError)) {
       return Optional.empty();
     }
-    List<Throwable> causes = Causes.of(cause);
-    String root = causes.get(causes.size() - 1).toString().lines().findFirst().orElse("");
+    String root = Causes.last(cause).toString().lines().findFirst().orElse("");
     // By text, since after a failed initializer the JVM keeps only the text of the first error.
     return Optional.of(
         snappy || root.matches(".*(UnsatisfiedLinkError|Cannot unpack).*")

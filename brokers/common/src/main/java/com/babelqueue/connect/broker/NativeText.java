@@ -58,7 +58,6 @@ public final class NativeText {
     return value instanceof Number number ? PlainNumbers.text(number) : value.toString();
   }
 
-  /** Null when the bytes are not UTF-8. */
   private static void appendJson(StringBuilder json, @Nullable Object value) {
     if (value instanceof List<?> list) {
       json.append('[');

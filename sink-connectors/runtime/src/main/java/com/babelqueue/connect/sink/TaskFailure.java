@@ -34,11 +34,6 @@ final class TaskFailure {
     return cause != null;
   }
 
-  /** What to throw; the other one while all is well. */
-  RuntimeException or(RuntimeException other) {
-    return cause == null ? other : cause;
-  }
-
   /**
    * Throws what there is.
    *

@@ -539,10 +539,6 @@ public abstract class SourceConfig extends BridgeConfig {
     return HeaderFormat.AUTO.resolve(originalsStrings().get(Keys.KEY_CONVERTER));
   }
 
-  final Duration millis(String setting) {
-    return Duration.ofMillis(getLong(setting));
-  }
-
   /** What becomes the record timestamp. */
   public enum TimestampSource {
     CREATED_AT,

@@ -61,8 +61,7 @@ public final class ArtemisProperties {
   private static final NativeFields CORE_FIELDS =
       withFields().headers(ArtemisProperties::isOfCore).build();
 
-  private static final NativeFields JMS_FIELDS =
-      withFields().headers(ArtemisProperties::isOfJms).build();
+  private static final NativeFields JMS_FIELDS = withFields().headers(AmqpValues::isOfJms).build();
 
   private ArtemisProperties() {}
 
@@ -111,17 +110,6 @@ public final class ArtemisProperties {
     return time == null || time.toInstant().equals(Instant.EPOCH) ? null : time.toInstant();
   }
 
-  private static boolean isOfJms(@Nullable Object value) {
-    return value instanceof String
-        || value instanceof Boolean
-        || value instanceof Byte
-        || value instanceof Short
-        || value instanceof Integer
-        || value instanceof Long
-        || value instanceof Float
-        || value instanceof Double;
-  }
-
   private static boolean isOfCore(@Nullable Object value) {
     boolean changed =
         value instanceof LabeledValue labeled
@@ -137,7 +125,7 @@ public final class ArtemisProperties {
    * @param fitted as {@link #FIELDS} has made it
    */
   public static MessageHead forClassic(MessageHead fitted) {
-    return narrowed(fitted, ArtemisProperties::isOfJms, JMS_FIELDS);
+    return narrowed(fitted, AmqpValues::isOfJms, JMS_FIELDS);
   }
 
   /**

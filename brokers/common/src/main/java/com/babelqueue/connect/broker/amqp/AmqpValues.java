@@ -70,7 +70,8 @@ public enum AmqpValues {
   /** The same with a label on each value whose type Java lacks. */
   public @Nullable Object typed(@Nullable Object value) {
     if (value == null
-        || isPlain(value)
+        || isOfJms(value)
+        || value instanceof UUID
         || value instanceof byte[]
         || value instanceof LabeledValue) {
       return value;
@@ -256,7 +257,7 @@ public enum AmqpValues {
 
   /** Whether an application property, which has no lists and maps, holds a value exactly. */
   public boolean isProperty(@Nullable Object value) {
-    if (value == null || isPlain(value)) {
+    if (value == null || isOfJms(value) || value instanceof UUID) {
       return true;
     }
     if (value instanceof List || value instanceof Map) {
@@ -308,7 +309,8 @@ public enum AmqpValues {
     return text.chars().allMatch(unit -> unit < 0x80);
   }
 
-  private static boolean isPlain(Object value) {
+  /** Whether JMS takes it as the value of a property. */
+  public static boolean isOfJms(@Nullable Object value) {
     return value instanceof String
         || value instanceof Boolean
         || value instanceof Byte
@@ -316,7 +318,6 @@ public enum AmqpValues {
         || value instanceof Integer
         || value instanceof Long
         || value instanceof Float
-        || value instanceof Double
-        || value instanceof UUID;
+        || value instanceof Double;
   }
 }

@@ -138,23 +138,6 @@ public final class CarriedRecord {
     return new ProducerRecord<>(topic, null, null, key, value, headers);
   }
 
-  private static final class Carried implements Header {
-    private final String name;
-    private final byte @Nullable [] value;
-
-    Carried(String name, byte @Nullable [] value) {
-      this.name = name;
-      this.value = value;
-    }
-
-    @Override
-    public String key() {
-      return name;
-    }
-
-    @Override
-    public byte @Nullable [] value() {
-      return value;
-    }
-  }
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record Carried(String key, byte @Nullable [] value) implements Header {}
 }

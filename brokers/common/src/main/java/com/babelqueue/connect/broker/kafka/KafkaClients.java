@@ -148,16 +148,11 @@ final class KafkaClients {
       setting = "ssl.*";
       advice = "a trust store or key store cannot be loaded; check its location, type and password";
     } else {
-      advice = "check them (" + rootType(failure) + ")";
+      advice = "check them (" + Causes.last(failure).getClass().getSimpleName() + ")";
     }
     return BrokerException.misconfigured(
         KafkaSettings.CLIENT_PREFIX + setting,
         "Kafka's client rejects its settings (" + KafkaSettings.CLIENT_PREFIX + "*): " + advice,
         new RejectedSettingsException(advice, failure));
-  }
-
-  private static String rootType(Throwable failure) {
-    List<Throwable> causes = Causes.of(failure);
-    return causes.get(causes.size() - 1).getClass().getSimpleName();
   }
 }

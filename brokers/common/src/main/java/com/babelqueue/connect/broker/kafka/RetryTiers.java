@@ -57,10 +57,7 @@ public final class RetryTiers {
   }
 
   private static long millis(String setting, String text) {
-    int digits = 0;
-    while (digits < text.length() && isDigit(text.charAt(digits))) {
-      digits++;
-    }
+    int digits = (int) text.chars().takeWhile(c -> c >= '0' && c <= '9').count();
     String unit = text.substring(digits).strip().toLowerCase(Locale.ROOT);
     Long factor = unit.isEmpty() ? Long.valueOf(1) : UNIT_MILLIS.get(unit);
     if (digits == 0 || factor == null) {
@@ -77,10 +74,6 @@ public final class RetryTiers {
       throw new ConfigException(setting, text, "must be between 1 ms and 365 d");
     }
     return millis.longValueExact();
-  }
-
-  private static boolean isDigit(char c) {
-    return c >= '0' && c <= '9';
   }
 
   /** How many there are; 0 when retries are not configured. */

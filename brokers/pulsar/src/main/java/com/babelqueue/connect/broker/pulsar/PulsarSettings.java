@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker.pulsar;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.Causes;
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.ProtocolCheck;
 import com.babelqueue.connect.broker.WireProtocol;
@@ -296,16 +297,9 @@ public final class PulsarSettings {
       return AuthenticationFactory.create(plugin, params == null ? "" : params);
     } catch (UnsupportedAuthenticationException | RuntimeException e) {
       // The client's own text may quote the parameters.
+      String cause = Causes.last(e).getClass().getSimpleName();
       throw new ConfigException(
-          AUTH_PLUGIN + ": the class or its parameters are refused (" + rootName(e) + ")");
+          AUTH_PLUGIN + ": the class or its parameters are refused (" + cause + ")");
     }
-  }
-
-  private static String rootName(Throwable failure) {
-    Throwable root = failure;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
-    return root.getClass().getSimpleName();
   }
 }

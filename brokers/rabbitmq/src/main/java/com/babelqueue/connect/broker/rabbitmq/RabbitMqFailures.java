@@ -4,11 +4,14 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.AuthenticationFailureException;
+import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ChannelContinuationTimeoutException;
+import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.MalformedFrameException;
 import com.rabbitmq.client.Method;
 import com.rabbitmq.client.PossibleAuthenticationFailureException;
 import com.rabbitmq.client.ShutdownSignalException;
+import java.io.IOException;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
@@ -404,5 +407,14 @@ public final class RabbitMqFailures {
           ? OptionalLong.empty()
           : OptionalLong.of(Long.parseLong(text.substring(from, to)));
     }
+  }
+
+  /** Opens a channel. The client returns null at the broker's limit, which is an outage here. */
+  public Channel channelOf(Connection connection) throws IOException, BrokerException {
+    Channel channel = connection.createChannel();
+    if (channel == null) {
+      throw inUse("the broker allows no further channel", null);
+    }
+    return channel;
   }
 }

@@ -1,7 +1,5 @@
 package com.babelqueue.connect.broker.servicebus;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.azure.core.amqp.AmqpTransportType;
 import com.azure.core.amqp.ProxyAuthenticationType;
 import com.azure.core.amqp.ProxyOptions;
@@ -16,12 +14,12 @@ import com.azure.core.util.HttpClientOptions;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.HttpAddress;
+import com.babelqueue.connect.broker.OAuth2Login;
 import com.babelqueue.connect.config.Setting;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
-import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -115,10 +113,7 @@ final class HttpProxy {
   /** The value of Proxy-Authorization; empty without a user. */
   Optional<String> authorization() {
     return Optional.ofNullable(username)
-        .map(
-            user ->
-                "Basic "
-                    + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(UTF_8)));
+        .map(user -> OAuth2Login.basic(user, String.valueOf(password)));
   }
 
   /** Whether the SDK takes a proxy of the worker's for web sockets to this address. */

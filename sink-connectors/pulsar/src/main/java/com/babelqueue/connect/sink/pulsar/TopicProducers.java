@@ -72,9 +72,4 @@ final class TopicProducers {
           }
         });
   }
-
-  /** How many there are. */
-  int size() {
-    return producers.size();
-  }
 }

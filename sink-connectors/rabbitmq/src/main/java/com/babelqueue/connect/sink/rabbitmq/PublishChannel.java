@@ -27,10 +27,7 @@ final class PublishChannel {
   static PublishChannel open(Connection connection, RabbitMqFailures failures)
       throws BrokerException {
     try {
-      Channel channel = connection.createChannel();
-      if (channel == null) {
-        throw failures.inUse("the broker allows no further channel", null);
-      }
+      Channel channel = failures.channelOf(connection);
       channel.confirmSelect();
       return new PublishChannel(channel);
     } catch (IOException | ShutdownSignalException e) {

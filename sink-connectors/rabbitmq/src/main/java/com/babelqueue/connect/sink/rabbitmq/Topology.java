@@ -180,7 +180,8 @@ final class Topology {
               queues,
               name,
               wasDeleted,
-              new DelayQueueDeclaration(this::channel, failures, queue, delayMs));
+              new DelayQueueDeclaration(
+                  () -> failures.channelOf(connection), failures, queue, delayMs));
     } catch (BrokerException e) {
       throw ofRecord(
           ofRecord(e, RabbitMqSinkConfig.QUEUE.key(), Routing.DELAY),
@@ -225,7 +226,7 @@ final class Topology {
     if (!isNew("binding " + queue)) {
       return;
     }
-    try (Channel channel = channel()) {
+    try (Channel channel = failures.channelOf(connection)) {
       channel.queueBind(queue, config.delayExchange(), queue);
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
       BrokerException failure =
@@ -269,7 +270,7 @@ final class Topology {
   }
 
   private void applyDeclaration(String queue) throws BrokerException {
-    try (Channel channel = channel()) {
+    try (Channel channel = failures.channelOf(connection)) {
       config.declaration().apply(channel, queue, RabbitMqSinkConfig.QUEUE.key(), failures);
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
       throw failures.inUse("cannot look for queue " + queue, e);
@@ -277,7 +278,7 @@ final class Topology {
   }
 
   private void lookForExchange(String exchange, String setting) throws BrokerException {
-    try (Channel channel = channel()) {
+    try (Channel channel = failures.channelOf(connection)) {
       channel.exchangeDeclarePassive(exchange);
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
       throw failures.exchange(exchange, setting, e);
@@ -290,21 +291,13 @@ final class Topology {
    * any other difference means that the type is right.
    */
   private void requireDelayed(String exchange) throws BrokerException {
-    try (Channel channel = channel()) {
+    try (Channel channel = failures.channelOf(connection)) {
       channel.exchangeDeclare(exchange, DELAYED_TYPE, true);
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
       if (!RabbitMqFailures.differsElsewhere(e, "type")) {
         throw failures.exchange(exchange, RabbitMqSinkConfig.DELAY_EXCHANGE.key(), e);
       }
     }
-  }
-
-  private Channel channel() throws IOException, BrokerException {
-    Channel channel = connection.createChannel();
-    if (channel == null) {
-      throw failures.inUse("the broker allows no further channel", null);
-    }
-    return channel;
   }
 
   private boolean isNew(String name) {

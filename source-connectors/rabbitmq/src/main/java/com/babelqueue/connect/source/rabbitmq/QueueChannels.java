@@ -86,11 +86,7 @@ final class QueueChannels {
   private static Channel open(Connection connection, RabbitMqFailures failures)
       throws BrokerException {
     try {
-      Channel channel = connection.createChannel();
-      if (channel == null) {
-        throw failures.inUse("the broker allows no further channel", null);
-      }
-      return channel;
+      return failures.channelOf(connection);
     } catch (IOException | ShutdownSignalException e) {
       throw failures.inUse("cannot open a channel", e);
     }
