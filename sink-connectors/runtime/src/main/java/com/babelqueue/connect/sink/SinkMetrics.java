@@ -7,7 +7,6 @@ import com.babelqueue.connect.broker.metrics.TopicCounters;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
@@ -24,16 +23,10 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   public final LongAdder unrouted = new LongAdder();
   public final LongAdder faults = new LongAdder();
   public final LongAdder skippedNullValues = new LongAdder();
-  public final LongAdder gateRefusals = new LongAdder();
   public final LongAdder poison = new LongAdder();
   public final TopicCounters gateRefused = new TopicCounters();
   public final TopicCounters retriedToTier = new TopicCounters();
   public final TopicCounters deadLettered = new TopicCounters();
-  public final TopicCounters deduplicated = new TopicCounters();
-  public final LongAdder idempotencyStoreFailures = new LongAdder();
-  public final AtomicLong idempotencyEvictions = new AtomicLong();
-  public final AtomicLong inFlightMessages = new AtomicLong();
-  public final AtomicLong inFlightBytes = new AtomicLong();
 
   volatile long buffered;
 
@@ -97,11 +90,6 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   }
 
   @Override
-  public long getGateRefusals() {
-    return gateRefusals.sum();
-  }
-
-  @Override
   public long getPoison() {
     return poison.sum();
   }
@@ -119,31 +107,6 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   @Override
   public Map<String, Long> getDeadLettered() {
     return deadLettered.snapshot();
-  }
-
-  @Override
-  public Map<String, Long> getDeduplicated() {
-    return deduplicated.snapshot();
-  }
-
-  @Override
-  public long getIdempotencyStoreFailures() {
-    return idempotencyStoreFailures.sum();
-  }
-
-  @Override
-  public long getIdempotencyEvictions() {
-    return idempotencyEvictions.get();
-  }
-
-  @Override
-  public long getInFlightMessages() {
-    return inFlightMessages.get();
-  }
-
-  @Override
-  public long getInFlightBytes() {
-    return inFlightBytes.get();
   }
 
   @Override

@@ -4,6 +4,8 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.TaskReport.Code;
 import com.babelqueue.connect.logging.PrintableText;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,14 @@ public class TaskState implements TaskStateMXBean {
 
   /** After so long without another one, the task is idle. */
   private static final Duration UNDELIVERED_MEMORY = Duration.ofMinutes(15);
+
+  // The counters that both a source and a sink show.
+  public final LongAdder gateRefusals = new LongAdder();
+  public final TopicCounters deduplicated = new TopicCounters();
+  public final LongAdder idempotencyStoreFailures = new LongAdder();
+  public final AtomicLong idempotencyEvictions = new AtomicLong();
+  public final AtomicLong inFlightMessages = new AtomicLong();
+  public final AtomicLong inFlightBytes = new AtomicLong();
 
   private final LongSupplier ticker;
   private final FilterWatch filter = new FilterWatch();
@@ -116,6 +126,30 @@ public class TaskState implements TaskStateMXBean {
     if (outageFrom == null) {
       outageFrom = ticker.getAsLong();
     }
+  }
+
+  public final long getGateRefusals() {
+    return gateRefusals.sum();
+  }
+
+  public final Map<String, Long> getDeduplicated() {
+    return deduplicated.snapshot();
+  }
+
+  public final long getIdempotencyStoreFailures() {
+    return idempotencyStoreFailures.sum();
+  }
+
+  public final long getIdempotencyEvictions() {
+    return idempotencyEvictions.get();
+  }
+
+  public final long getInFlightMessages() {
+    return inFlightMessages.get();
+  }
+
+  public final long getInFlightBytes() {
+    return inFlightBytes.get();
   }
 
   /** How many open connections have failed. */

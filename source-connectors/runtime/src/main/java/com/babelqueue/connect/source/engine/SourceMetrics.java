@@ -3,7 +3,6 @@ package com.babelqueue.connect.source.engine;
 import com.babelqueue.connect.broker.metrics.Intake;
 import com.babelqueue.connect.broker.metrics.Stall;
 import com.babelqueue.connect.broker.metrics.TaskState;
-import com.babelqueue.connect.broker.metrics.TopicCounters;
 import com.babelqueue.connect.logging.PrintableText;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceMetricsMXBean;
@@ -31,13 +30,9 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   final LongAdder dropped = new LongAdder();
   final LongAdder held = new LongAdder();
   final LongAdder deadLettered = new LongAdder();
-  final LongAdder gateRefusals = new LongAdder();
   final LongAdder locksRenewed = new LongAdder();
   final LongAdder locksLost = new LongAdder();
 
-  final TopicCounters deduplicated = new TopicCounters();
-  final LongAdder idempotencyStoreFailures = new LongAdder();
-  final AtomicLong idempotencyEvictions = new AtomicLong();
   final LongAdder redeliveriesSkipped = new LongAdder();
   final LongAdder redeliveriesAssumed = new LongAdder();
   private final LongAdder forgottenMessages = new LongAdder();
@@ -119,12 +114,6 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
    * @param due when the last of these messages is tried again
    */
   private record Drops(long first, long last, long due) {}
-
-  /** Written by the engine's thread. */
-  final AtomicLong inFlightMessages = new AtomicLong();
-
-  /** Written by the engine's thread. */
-  final AtomicLong inFlightBytes = new AtomicLong();
 
   /**
    * Counts nothing yet.
@@ -223,11 +212,6 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   }
 
   @Override
-  public long getGateRefusals() {
-    return gateRefusals.sum();
-  }
-
-  @Override
   public long getLocksRenewed() {
     return locksRenewed.sum();
   }
@@ -235,21 +219,6 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   @Override
   public long getLocksLost() {
     return locksLost.sum();
-  }
-
-  @Override
-  public Map<String, Long> getDeduplicated() {
-    return deduplicated.snapshot();
-  }
-
-  @Override
-  public long getIdempotencyStoreFailures() {
-    return idempotencyStoreFailures.sum();
-  }
-
-  @Override
-  public long getIdempotencyEvictions() {
-    return idempotencyEvictions.get();
   }
 
   @Override
@@ -405,16 +374,6 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   @Override
   public long getMessagesInDoubt() {
     return inDoubt.getAsLong();
-  }
-
-  @Override
-  public long getInFlightMessages() {
-    return inFlightMessages.get();
-  }
-
-  @Override
-  public long getInFlightBytes() {
-    return inFlightBytes.get();
   }
 
   /** Sets the supplier of the skipped queues and their causes. */
