@@ -108,16 +108,25 @@ public final class Main {
   }
 
   static CommandLine commands(Context context) {
-    return new CommandLine(new Main())
-        .addSubcommand(new InitCommand(context))
-        .addSubcommand(new CheckCommand(context))
-        .addSubcommand(new PreviewCommand(context))
-        .addSubcommand(new ApplyCommand(context))
-        .addSubcommand(new StatusCommand(context))
-        .addSubcommand(new RestartCommand(context))
-        .addSubcommand(DlqCommand.with(context))
-        .addSubcommand("completion", completion())
+    CommandLine all =
+        new CommandLine(new Main())
+            .addSubcommand(new InitCommand(context))
+            .addSubcommand(new CheckCommand(context))
+            .addSubcommand(new PreviewCommand(context))
+            .addSubcommand(new ApplyCommand(context))
+            .addSubcommand(new StatusCommand(context))
+            .addSubcommand(new RestartCommand(context))
+            .addSubcommand(DlqCommand.with(context));
+    styleHelp(all);
+    return all.addSubcommand("completion", completion())
         .setDefaultValueProvider(argument -> fromEnvironment(context, argument));
+  }
+
+  private static void styleHelp(CommandLine command) {
+    if (command.getSubcommands().isEmpty()) {
+      command.getCommandSpec().usageMessage().sortOptions(false).abbreviateSynopsis(true);
+    }
+    command.getSubcommands().values().forEach(Main::styleHelp);
   }
 
   private static @Nullable String fromEnvironment(Context context, ArgSpec argument) {

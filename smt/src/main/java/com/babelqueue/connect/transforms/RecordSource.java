@@ -74,25 +74,15 @@ record RecordSource(String kind, String name) {
   }
 
   /** Checks sources as a setting, one or a list. */
-  static final class Validator implements ConfigDef.Validator {
-    private final Set<String> words;
-
-    Validator(Set<String> words) {
-      this.words = words;
-    }
-
-    @Override
-    public void ensureValid(String setting, @Nullable Object value) {
-      if (value instanceof List<?> texts) {
-        texts.forEach(text -> parse(setting, String.valueOf(text), words));
-      } else if (value != null) {
-        parse(setting, value.toString(), words);
-      }
-    }
-
-    @Override
-    public String toString() {
-      return form(words);
-    }
+  static ConfigDef.Validator validator(Set<String> words) {
+    return ConfigDef.LambdaValidator.with(
+        (setting, value) -> {
+          if (value instanceof List<?> texts) {
+            texts.forEach(text -> parse(setting, String.valueOf(text), words));
+          } else if (value != null) {
+            parse(setting, value.toString(), words);
+          }
+        },
+        () -> form(words));
   }
 }

@@ -106,7 +106,7 @@ final class RefusedRecords {
     return ChangedRecord.putAside(record, topic, code, "The record " + reason);
   }
 
-  private static DataException failure(ConnectRecord<?> record, String reason) {
+  static DataException failure(ConnectRecord<?> record, String reason) {
     return ConnectErrors.data("The record at " + RecordLocation.of(record) + " " + reason);
   }
 }

@@ -5,15 +5,12 @@ import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.RecordBody;
-import com.babelqueue.connect.envelope.RecordLocation;
-import com.babelqueue.connect.logging.ConnectErrors;
 import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.connector.ConnectRecord;
-import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +40,10 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
   }
 
   private static final Setting<List<String>> ROUTES =
-      Setting.list("routes", ConfigDef.NO_DEFAULT_VALUE, new UrnRoute.Validator())
+      Setting.list(
+              "routes",
+              ConfigDef.NO_DEFAULT_VALUE,
+              ConfigDef.LambdaValidator.with(UrnRoute::check, () -> "pattern=topic, ..."))
           .high(
               "URN patterns and the topics of their messages, each written pattern=topic; the first"
                   + " that matches wins. In a pattern * stands for any text. A topic may hold"
@@ -156,7 +156,7 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
     }
     return switch (noMatch) {
       case PASS -> record;
-      case FAIL -> throw failure(record, "has a URN that no route matches");
+      case FAIL -> throw RefusedRecords.failure(record, "has a URN that no route matches");
       case DEFAULT ->
           routed(record, defaultTopic, UrnRoute.render(defaultTopic, record.topic(), envelope));
     };
@@ -173,7 +173,7 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
     if (!TopicTemplate.isLegal(legal)) {
       String fault = "gets no topic name that Kafka takes, see illegal.topic";
       if (!legalizes) {
-        throw failure(record, fault);
+        throw RefusedRecords.failure(record, fault);
       }
       return refused(record, "illegal_topic", fault);
     }
@@ -192,17 +192,14 @@ public final class RouteByUrn<R extends ConnectRecord<R>> extends EnvelopeTransf
   /** Connect has an errors.* way out for the records of sinks only. */
   private R refused(R record, String reason, String fault) {
     if (record instanceof SinkRecord) {
-      throw failure(record, fault);
+      throw RefusedRecords.failure(record, fault);
     }
     String topic = TopicTemplate.legalized(deadLetterTopic.render(record.topic()));
     if (topic.equals(record.topic())) {
-      throw failure(record, fault + "; " + DEAD_LETTER_TOPIC + " names the topic it is on");
+      throw RefusedRecords.failure(
+          record, fault + "; " + DEAD_LETTER_TOPIC + " names the topic it is on");
     }
     return ChangedRecord.putAside(record, topic, reason, "The message " + fault);
-  }
-
-  private static DataException failure(ConnectRecord<?> record, String fault) {
-    return ConnectErrors.data("The record at " + RecordLocation.of(record) + " " + fault);
   }
 
   @Override

@@ -5,7 +5,6 @@ import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.envelope.Envelope;
 import java.util.List;
 import java.util.Set;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
@@ -72,20 +71,12 @@ record UrnRoute(WildcardPattern urns, TopicTemplate topic) {
   }
 
   /** Checks routes as a setting. */
-  static final class Validator implements ConfigDef.Validator {
-    @Override
-    @SuppressWarnings("unchecked") // The type of the setting is LIST.
-    public void ensureValid(String setting, @Nullable Object value) {
-      List<String> texts = (List<String>) value;
-      if (texts == null || texts.isEmpty()) {
-        throw new ConfigException(setting, value, "must name at least one route");
-      }
-      parse(setting, texts);
+  @SuppressWarnings("unchecked") // The type of the setting is LIST.
+  static void check(String setting, @Nullable Object value) {
+    List<String> texts = (List<String>) value;
+    if (texts == null || texts.isEmpty()) {
+      throw new ConfigException(setting, value, "must name at least one route");
     }
-
-    @Override
-    public String toString() {
-      return "pattern=topic, ...";
-    }
+    parse(setting, texts);
   }
 }

@@ -53,11 +53,11 @@ final class WrapSettings {
                   + " of the record. One of the two must be set.");
 
   private static final Setting<List<String>> URN_FROM =
-      Setting.list("urn.from", List.of(), new RecordSource.Validator(Set.of()))
+      Setting.list("urn.from", List.of(), RecordSource.validator(Set.of()))
           .high("Where in the record the URN is taken from." + SOURCES);
 
   private static final Setting<List<String>> ID_FROM =
-      Setting.list("id.from", List.of(COORDINATES), new RecordSource.Validator(ID_WORDS))
+      Setting.list("id.from", List.of(COORDINATES), RecordSource.validator(ID_WORDS))
           .high(
               "Where meta.id is taken from."
                   + SOURCES
@@ -73,7 +73,7 @@ final class WrapSettings {
                   + " clusters feed one consumer.");
 
   private static final Setting<List<String>> TRACE_FROM =
-      Setting.list("trace.from", List.of(TRACEPARENT), new RecordSource.Validator(TRACE_WORDS))
+      Setting.list("trace.from", List.of(TRACEPARENT), RecordSource.validator(TRACE_WORDS))
           .medium(
               "Where trace_id is taken from."
                   + SOURCES
@@ -81,7 +81,7 @@ final class WrapSettings {
                   + " UUID. When none gives a text, a UUID is made from meta.id.");
 
   private static final Setting<String> DATA_FROM =
-      Setting.text("data.from", VALUE, new RecordSource.Validator(DATA_WORDS))
+      Setting.text("data.from", VALUE, RecordSource.validator(DATA_WORDS))
           .medium(
               "What becomes data: value, or a part of the record as in urn.from. A Map or Struct is"
                   + " encoded; text or bytes that hold a JSON object are taken over byte for byte.");

@@ -30,8 +30,6 @@ import picocli.CommandLine.Parameters;
 /** The command {@code apply}. */
 @Command(
     name = "apply",
-    sortOptions = false,
-    abbreviateSynopsis = true,
     description = "Check files, create or update their connectors, and wait for them.",
     footer = {
       "",

@@ -25,8 +25,6 @@ import picocli.CommandLine.Parameters;
 /** The command {@code check}: the problems of a saved file, or the ACLs that it needs. */
 @Command(
     name = "check",
-    sortOptions = false,
-    abbreviateSynopsis = true,
     description = "Check connector files with a worker and Kafka; print the problems.",
     footer = {
       "",

@@ -36,8 +36,6 @@ import picocli.CommandLine.Option;
 /** The command {@code dlq list}. */
 @Command(
     name = "list",
-    sortOptions = false,
-    abbreviateSynopsis = true,
     description = "Count dead letters by reason, origin and age, and list the newest.",
     footer = {
       "",

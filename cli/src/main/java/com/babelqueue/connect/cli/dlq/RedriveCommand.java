@@ -38,8 +38,6 @@ import picocli.CommandLine.Option;
 /** The command {@code dlq redrive}: runs the connector's redrive over a topic, in this process. */
 @Command(
     name = "redrive",
-    sortOptions = false,
-    abbreviateSynopsis = true,
     description = "Return dead letters to their topic, each once. A dry run unless --yes.",
     footer = {
       "",

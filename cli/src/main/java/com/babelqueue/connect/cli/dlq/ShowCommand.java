@@ -21,8 +21,6 @@ import picocli.CommandLine.Parameters;
 /** The command {@code dlq show}: finds one dead letter, with all its parts. */
 @Command(
     name = "show",
-    sortOptions = false,
-    abbreviateSynopsis = true,
     description = "Show one dead letter: its reason explained, its properties and its body.",
     footer = {
       "",

@@ -46,8 +46,6 @@ import picocli.CommandLine.Spec;
 /** The command {@code init}: an example with the user's names in it. */
 @Command(
     name = "init",
-    sortOptions = false,
-    abbreviateSynopsis = true,
     description = "Write the complete configuration of a source or a sink.",
     footer = {
       "",

@@ -42,8 +42,6 @@ import picocli.CommandLine.Spec;
 /** The command {@code preview}. */
 @Command(
     name = "preview",
-    sortOptions = false,
-    abbreviateSynopsis = true,
     description = "Show what a connector does with sample messages, without any server.",
     footer = {
       "",

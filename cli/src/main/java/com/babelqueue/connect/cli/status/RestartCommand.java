@@ -12,8 +12,6 @@ import picocli.CommandLine.Parameters;
 /** The command {@code restart}. */
 @Command(
     name = "restart",
-    sortOptions = false,
-    abbreviateSynopsis = true,
     description = "Restart a connector and its tasks; wait until it is healthy.",
     footer = {
       "",

@@ -30,8 +30,6 @@ import picocli.CommandLine.Parameters;
 /** The command {@code status}. */
 @Command(
     name = "status",
-    sortOptions = false,
-    abbreviateSynopsis = true,
     description = "Show whether messages flow, why not, lag and dead letters.",
     footer = {
       "",

@@ -86,7 +86,8 @@ public final class ConnectionCheck {
    * @return what to report; empty when the attempt succeeded
    */
   public static Optional<Failure> run(Attempt attempt, String addressSetting, Duration limit) {
-    return new ConnectionCheck(addressSetting, limit, () -> 0, System::nanoTime).check(attempt);
+    return new ConnectionCheck(addressSetting, limit, () -> 0, System::nanoTime)
+        .check(attempt, List.of());
   }
 
   /**
@@ -104,11 +105,7 @@ public final class ConnectionCheck {
         .check(attempt, others);
   }
 
-  Optional<Failure> check(Attempt attempt) {
-    return check(attempt, List.of());
-  }
-
-  private Optional<Failure> check(Attempt attempt, List<OtherServer> others) {
+  Optional<Failure> check(Attempt attempt, List<OtherServer> others) {
     try {
       Optional<Throwable> failure;
       boolean inDoubt;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.validation.ConnectionCheck.Failure;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -121,7 +122,8 @@ class ConnectionCheckTest {
                 throw first;
               }
               later.run();
-            });
+            },
+            List.of());
   }
 
   @Test
@@ -143,7 +145,8 @@ class ConnectionCheckTest {
                 () -> {
                   attempts.incrementAndGet();
                   readings.await();
-                }))
+                },
+                List.of()))
         .isEmpty();
     assertThat(attempts).hasValue(1);
   }
@@ -160,7 +163,7 @@ class ConnectionCheckTest {
             },
             nanos::get);
 
-    assertThat(check.check(() -> new CountDownLatch(1).await()).orElseThrow().message())
+    assertThat(check.check(() -> new CountDownLatch(1).await(), List.of()).orElseThrow().message())
         .contains("60 s", "more CPU")
         .doesNotContain("broker");
     assertThat(Duration.ofNanos(nanos.get()).toSeconds()).isEqualTo(60);

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
@@ -152,14 +153,14 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
   protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
     RedisSourceConfig config = (RedisSourceConfig) parsed;
     Map<String, Long> depths = new HashMap<>();
-    RedisConnections connections = new RedisConnections(config.redis(), "babelqueue-depth");
-    for (List<String> ofNode : connections.byNode(config.queues())) {
-      try (BoundedConnection connection = connections.open(ofNode.get(0), Duration.ZERO)) {
-        Jedis redis = new Jedis(connection);
-        for (String queue : ofNode) {
+    forEachQueue(
+        config,
+        "babelqueue-depth",
+        "counting messages",
+        (redis, queue) -> {
           if (!config.readsStreams()) {
             depths.put(queue, redis.llen(queue));
-            continue;
+            return;
           }
           for (StreamGroupInfo group : redis.xinfoGroups(queue)) {
             if (group.getName().equals(config.streamGroup())
@@ -167,12 +168,21 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
               depths.put(queue, lag);
             }
           }
-        }
+        });
+    return depths;
+  }
+
+  private static void forEachQueue(
+      RedisSourceConfig config, String client, String doing, BiConsumer<Jedis, String> ask)
+      throws BrokerException {
+    RedisConnections connections = new RedisConnections(config.redis(), client);
+    for (List<String> ofNode : connections.byNode(config.queues())) {
+      try (BoundedConnection connection = connections.open(ofNode.get(0), Duration.ZERO)) {
+        ofNode.forEach(queue -> ask.accept(new Jedis(connection), queue));
       } catch (JedisException e) {
-        throw connections.failures().inUse("counting messages", RedisSourceConfig.QUEUES.key(), e);
+        throw connections.failures().inUse(doing, RedisSourceConfig.QUEUES.key(), e);
       }
     }
-    return depths;
   }
 
   /** Redis knows no consumers of a list, and keeps those of a stream after they have gone. */
@@ -180,22 +190,14 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
   protected Map<String, Integer> countConsumers(SourceConfig parsed) throws BrokerException {
     RedisSourceConfig config = (RedisSourceConfig) parsed;
     Map<String, Integer> counts = new HashMap<>();
-    if (!config.readsStreams()) {
-      return counts;
-    }
-    RedisConnections connections =
-        new RedisConnections(config.redis(), config.clientName() + "-validation");
     String own = Pattern.quote(config.connectorName()) + "-\\d+";
-    for (List<String> ofNode : connections.byNode(config.queues())) {
-      try (BoundedConnection connection = connections.open(ofNode.get(0), Duration.ZERO)) {
-        for (String queue : ofNode) {
-          consumersOf(new Jedis(connection), queue, config.streamGroup()).stream()
-              .filter(one -> one.getIdle() < ACTIVE.toMillis() && !one.getName().matches(own))
-              .forEach(one -> counts.merge(queue, 1, Integer::sum));
-        }
-      } catch (JedisException e) {
-        throw connections.failures().inUse("counting consumers", RedisSourceConfig.QUEUES.key(), e);
-      }
+    BiConsumer<Jedis, String> count =
+        (redis, queue) ->
+            consumersOf(redis, queue, config.streamGroup()).stream()
+                .filter(one -> one.getIdle() < ACTIVE.toMillis() && !one.getName().matches(own))
+                .forEach(one -> counts.merge(queue, 1, Integer::sum));
+    if (config.readsStreams()) {
+      forEachQueue(config, config.clientName() + "-validation", "counting consumers", count);
     }
     return counts;
   }

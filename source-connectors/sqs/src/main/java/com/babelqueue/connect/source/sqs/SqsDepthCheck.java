@@ -18,7 +18,7 @@ final class SqsDepthCheck implements DepthCheck {
 
   SqsDepthCheck(SqsSourceConfig config) throws BrokerException {
     queues = config.references();
-    clients = SqsClients.open(config.settings(), SqsSourceConfig.QUEUES.key(), queues);
+    clients = config.open();
   }
 
   @Override

@@ -35,7 +35,7 @@ final class SqsQueueListing implements QueueListing {
             .queueNamePrefix(pattern.substring(0, pattern.indexOf('*')))
             .maxResults(PAGE)
             .build();
-    try (SqsClients clients = open(config)) {
+    try (SqsClients clients = ((SqsSourceConfig) config).open()) {
       try {
         return clients.sqs().listQueuesPaginator(request).queueUrls().stream()
             .map(url -> url.substring(url.lastIndexOf('/') + 1))
@@ -50,7 +50,7 @@ final class SqsQueueListing implements QueueListing {
   @Override
   public List<String> withoutDeadLetters(SourceConfig config, List<String> found)
       throws BrokerException {
-    try (SqsClients clients = open(config)) {
+    try (SqsClients clients = ((SqsSourceConfig) config).open()) {
       return SideBySide.ask(
               found,
               "sqs-queue-search",
@@ -82,10 +82,5 @@ final class SqsQueueListing implements QueueListing {
       }
       return true;
     }
-  }
-
-  private static SqsClients open(SourceConfig config) throws BrokerException {
-    SqsSourceConfig sqs = (SqsSourceConfig) config;
-    return SqsClients.open(sqs.settings(), SqsSourceConfig.QUEUES.key(), sqs.references());
   }
 }

@@ -85,8 +85,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
 
   @Override
   protected void connect() throws BrokerException {
-    SqsClients clients =
-        SqsClients.open(config.settings(), SqsSourceConfig.QUEUES.key(), config.references());
+    SqsClients clients = config.open();
     try {
       List<ResolvedQueue> found =
           SideBySide.ask(config.references(), "sqs-look-up", clients::resolve);

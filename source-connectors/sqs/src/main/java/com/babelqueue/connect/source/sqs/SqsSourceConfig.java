@@ -5,6 +5,7 @@ import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
+import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsQueue;
 import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.config.Setting;
@@ -116,6 +117,10 @@ public final class SqsSourceConfig extends SourceConfig {
   /** {@link #queues()} as references, in the same order. */
   List<SqsQueue> references() {
     return references;
+  }
+
+  SqsClients open() throws BrokerException {
+    return SqsClients.open(settings(), QUEUES.key(), references());
   }
 
   SqsSettings settings() {

@@ -66,8 +66,7 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
   @Override
   protected void tryConnection(SourceConfig parsed) throws BrokerException {
     SqsSourceConfig config = (SqsSourceConfig) parsed;
-    try (SqsClients clients =
-        SqsClients.open(config.settings(), SqsSourceConfig.QUEUES.key(), config.references())) {
+    try (SqsClients clients = config.open()) {
       SideBySide.ask(
           config.references(),
           "sqs-look-up",
@@ -132,8 +131,7 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
     if (limit == 0) {
       return;
     }
-    try (SqsClients clients =
-        SqsClients.open(config.settings(), SqsSourceConfig.QUEUES.key(), config.references())) {
+    try (SqsClients clients = config.open()) {
       for (SqsQueue queue : config.references()) {
         if (getsDeadLettersAbove(limit, clients, clients.resolve(queue))) {
           SourceWarnings.ofDeadLetterQueue(ConnectorSettings.of(config), queue.name())
