@@ -133,11 +133,8 @@ public final class Worker {
 
   public Response validate(String connectorClass, Map<String, String> config)
       throws InterruptedException {
-    return send(
-        request("/connector-plugins/" + segment(connectorClass) + "/config/validate")
-            .header("Content-Type", "application/json")
-            .PUT(HttpRequest.BodyPublishers.ofString(JSON.valueToTree(config).toString())),
-        VALIDATION.plus(timeout));
+    String path = "/connector-plugins/" + segment(connectorClass) + "/config/validate";
+    return send(request("PUT", path, config), VALIDATION.plus(timeout));
   }
 
   /**
@@ -147,13 +144,7 @@ public final class Worker {
    */
   public Response change(String method, String path, @Nullable Object body)
       throws InterruptedException {
-    HttpRequest.Builder request =
-        request(path)
-            .header("Content-Type", "application/json")
-            .method(
-                method,
-                HttpRequest.BodyPublishers.ofString(
-                    body == null ? "" : JSON.valueToTree(body).toString()));
+    HttpRequest.Builder request = request(method, path, body);
     Response response = send(request, VALIDATION.plus(timeout));
     for (int i = 0; i < CONFLICT_RETRIES && response.status() == 409; i++) {
       Thread.sleep(CONFLICT_PAUSE.toMillis());
@@ -178,6 +169,13 @@ public final class Worker {
         "The worker at %s failed: %s. See its log."
             .formatted(
                 base, response.message().lines().findFirst().orElse("").replaceFirst("\\.$", "")));
+  }
+
+  private HttpRequest.Builder request(String method, String path, @Nullable Object body) {
+    String json = body == null ? "" : JSON.valueToTree(body).toString();
+    return request(path)
+        .header("Content-Type", "application/json")
+        .method(method, HttpRequest.BodyPublishers.ofString(json));
   }
 
   private HttpRequest.Builder request(String path) {

@@ -28,11 +28,6 @@ public record SampleMessage(
     return body == null ? new byte[0] : body;
   }
 
-  /** The same with other properties. */
-  public SampleMessage with(MessageProperties.Builder changed) {
-    return new SampleMessage(queue, body, key, changed.build(), headers);
-  }
-
   /** The same for a broker whose headers are text or bytes. */
   public SampleMessage withTextHeaders() {
     List<NativeHeader> texts =

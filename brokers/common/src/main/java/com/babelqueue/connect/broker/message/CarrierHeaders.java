@@ -76,9 +76,14 @@ public final class CarrierHeaders {
 
   /** The types that the last {@link #TYPES} header names; null where there is none to read. */
   static @Nullable Map<?, ?> typesIn(List<NativeHeader> headers) {
+    return types(last(headers, TYPES));
+  }
+
+  /** The value of the last header of a name; null without one. */
+  public static @Nullable Object last(List<NativeHeader> headers, String name) {
     for (int i = headers.size() - 1; i >= 0; i--) {
-      if (headers.get(i).name().equals(TYPES)) {
-        return types(headers.get(i).value());
+      if (headers.get(i).name().equals(name)) {
+        return headers.get(i).value();
       }
     }
     return null;

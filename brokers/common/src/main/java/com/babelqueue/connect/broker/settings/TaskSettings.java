@@ -6,12 +6,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
-/** What a connector gives its tasks where all have the same settings. Stateless. */
+/** The number that a connector gives each task. Stateless. */
 @NullMarked
 public final class TaskSettings {
   private TaskSettings() {}
 
-  /** A copy for each task, with its number. */
+  /** How a broker shows the connections of a task, such as {@code orders-0}. */
+  public static String name(BridgeConfig task) {
+    return task.connectorName() + "-" + task.taskId();
+  }
+
+  /** A copy of the settings for each task, with its number. */
   public static List<Map<String, String>> numbered(Map<String, String> settings, int tasks) {
     List<Map<String, String>> all = new ArrayList<>();
     for (int i = 0; i < tasks; i++) {

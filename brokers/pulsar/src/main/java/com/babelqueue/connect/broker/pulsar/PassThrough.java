@@ -6,8 +6,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.pulsar.client.api.PulsarClient;
+import org.apache.pulsar.client.api.PulsarClientException;
 
 /**
  * The client's own settings that pass through to its own loader under a prefix: those that have no
@@ -118,13 +119,10 @@ public final class PassThrough {
   /**
    * Reports the keys that do not pass or that the loader does not take.
    *
-   * @param loader a loader of a builder that is thrown away
    * @param problems takes the key at fault and a message
    */
-  public void check(
-      AbstractConfig config,
-      Consumer<Map<String, Object>> loader,
-      BiConsumer<String, String> problems) {
+  public void check(AbstractConfig config, BiConsumer<String, String> problems) {
+
     of(config)
         .forEach(
             (name, value) -> {
@@ -136,11 +134,28 @@ public final class PassThrough {
                 return;
               }
               try {
-                loader.accept(Map.of(name, value));
+                load(Map.of(name, value));
               } catch (RuntimeException e) {
                 // The client's own text quotes the value.
                 problems.accept(key, key + " is not a value that the client takes");
               }
             });
+  }
+
+  private void load(Map<String, Object> passed) {
+    if (equals(CLIENT)) {
+      PulsarClient.builder().loadConf(passed);
+      return;
+    }
+    // A client that never connects, since only a client hands out the other builders.
+    try (PulsarClient client = PulsarClient.builder().serviceUrl("pulsar://127.0.0.1:1").build()) {
+      if (equals(PRODUCER)) {
+        client.newProducer().loadConf(passed);
+      } else {
+        client.newConsumer().loadConf(passed);
+      }
+    } catch (PulsarClientException e) {
+      throw new IllegalStateException("a client could not be made", e);
+    }
   }
 }

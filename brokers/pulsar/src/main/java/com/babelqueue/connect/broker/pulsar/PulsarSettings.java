@@ -144,7 +144,7 @@ public final class PulsarSettings {
           "Pulsar's client takes no PEM here beside " + tls.keyStore().locationKey());
     }
     tls.checkNeeded(PassThrough.CLIENT.given(config, "tls"), problems);
-    PassThrough.CLIENT.check(config, passed -> PulsarClient.builder().loadConf(passed), problems);
+    PassThrough.CLIENT.check(config, problems);
   }
 
   /** The key of the credential in use, to blame when the cluster refuses it. */
@@ -255,15 +255,12 @@ public final class PulsarSettings {
   private void applyTls(ClientBuilder builder) {
     TlsStore trustStore = tls.trustStore();
     TlsStore keyStore = tls.keyStore();
+    builder.enableTlsHostnameVerification(tls.verifiesHostname());
     if (trustStore.isPem()) {
-      builder
-          .enableTlsHostnameVerification(tls.verifiesHostname())
-          .tlsTrustCertsFilePath(trustStore.location());
+      builder.tlsTrustCertsFilePath(trustStore.location());
       return;
     }
-    builder
-        .enableTlsHostnameVerification(tls.verifiesHostname())
-        .useKeyStoreTls(trustStore.location() != null || keyStore.location() != null);
+    builder.useKeyStoreTls(trustStore.location() != null || keyStore.location() != null);
     if (trustStore.location() != null) {
       builder
           .tlsTrustStoreType(trustStore.type())

@@ -26,7 +26,6 @@ import org.apache.pulsar.client.api.MessageRouter;
 import org.apache.pulsar.client.api.MessageRoutingMode;
 import org.apache.pulsar.client.api.ProducerBuilder;
 import org.apache.pulsar.client.api.PulsarClient;
-import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.TopicMetadata;
 
@@ -145,7 +144,7 @@ public final class PulsarSinkConfig extends SinkConfig {
     }
     checkRouting(problems);
     settings.check(problems);
-    PassThrough.PRODUCER.check(this, this::tryProducerSettings, problems);
+    PassThrough.PRODUCER.check(this, problems);
   }
 
   /** The client would refuse to create any producer. */
@@ -160,15 +159,6 @@ public final class PulsarSinkConfig extends SinkConfig {
                   + DELIVERY
                   + "=exactly-once, which sends each Kafka partition to one Pulsar partition; remove it"
               : "CustomPartition needs a router class, which cannot be configured; use RoundRobinPartition or SinglePartition");
-    }
-  }
-
-  /** A client that never connects, since only a client hands out builders. */
-  private void tryProducerSettings(Map<String, Object> passed) {
-    try (PulsarClient client = PulsarClient.builder().serviceUrl("pulsar://127.0.0.1:1").build()) {
-      client.newProducer().loadConf(passed);
-    } catch (PulsarClientException e) {
-      throw new IllegalStateException("a client could not be made", e);
     }
   }
 

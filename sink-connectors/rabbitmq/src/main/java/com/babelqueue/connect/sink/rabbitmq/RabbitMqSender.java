@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink.rabbitmq;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqConnections;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.sink.Send;
 import com.babelqueue.connect.sink.Sender;
 import com.babelqueue.connect.sink.SinkConfig;
@@ -39,7 +40,7 @@ final class RabbitMqSender implements Sender {
 
   RabbitMqSender(RabbitMqSinkConfig config) {
     this.config = config;
-    this.connections = new RabbitMqConnections(config.broker(), config.connectionName());
+    this.connections = new RabbitMqConnections(config.broker(), TaskSettings.name(config));
     this.sizes = new SizeLimit(config.maxMessageBytes());
     this.forbidden = new ForbiddenRoutes(connections.failures());
     this.delayQueues =
@@ -51,7 +52,7 @@ final class RabbitMqSender implements Sender {
 
   @Override
   public void open(Consumer<BrokerException> lost) throws BrokerException {
-    deadline = new WriteDeadline("rabbitmq-" + config.connectionName() + "-deadline");
+    deadline = new WriteDeadline("rabbitmq-" + TaskSettings.name(config) + "-deadline");
     boolean opened = false;
     try {
       connection = connections.open(deadline::watch);

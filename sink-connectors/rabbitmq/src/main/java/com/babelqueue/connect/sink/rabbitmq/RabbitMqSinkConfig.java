@@ -321,11 +321,6 @@ public final class RabbitMqSinkConfig extends SinkConfig {
     return MAX_MESSAGE_BYTES.of(this);
   }
 
-  /** What the broker shows as the connection's name. */
-  String connectionName() {
-    return connectorName() + "-" + taskId();
-  }
-
   /** How a delay is kept (DLY-3). */
   enum DelayMode {
     /** Not at all: a record with a delay is rejected (DLY-2). */

@@ -15,6 +15,7 @@ import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.mapping.HeaderTypes;
+import com.babelqueue.connect.sink.settings.TemplateVariables;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,8 +110,8 @@ public final class ServiceBusSinkConfig extends SinkConfig {
     super(CONFIG_DEF, props);
     this.settings = new ServiceBusSettings(this);
     this.destination = NameTemplate.parse(ENTITY.key(), ENTITY.of(this), VARIABLES);
-    this.sessionId = template(SESSION_ID);
-    this.partitionKey = template(PARTITION_KEY);
+    this.sessionId = TemplateVariables.in(this, SESSION_ID.key());
+    this.partitionKey = TemplateVariables.in(this, PARTITION_KEY.key());
   }
 
   /** Null where it is not set. */

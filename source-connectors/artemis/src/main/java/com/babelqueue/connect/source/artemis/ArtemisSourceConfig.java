@@ -83,9 +83,4 @@ public final class ArtemisSourceConfig extends SourceConfig {
     String subscription = SUBSCRIPTION.of(this);
     return new Attachment(subscription != null, subscription, SELECTOR.of(this));
   }
-
-  /** What the broker shows as the connection's name. */
-  String connectionName() {
-    return connectorName() + "-" + taskId();
-  }
 }

@@ -29,14 +29,11 @@ public final class ArtemisSourcePreview extends SourcePreview {
         sample.body() == null
             ? BodyKind.NULL
             : HeaderText.of(sample.body()) == null ? BodyKind.BYTES : BodyKind.TEXT;
-    SampleMessage sent =
-        sample.with(
-            given.toBuilder()
-                .set(
-                    MessageProperty.PERSISTENT,
-                    Objects.requireNonNullElse(given.persistent(), true))
-                .set(
-                    MessageProperty.BODY_KIND, Objects.requireNonNullElse(given.bodyKind(), kind)));
+    MessageProperties sent =
+        given.toBuilder()
+            .set(MessageProperty.PERSISTENT, Objects.requireNonNullElse(given.persistent(), true))
+            .set(MessageProperty.BODY_KIND, Objects.requireNonNullElse(given.bodyKind(), kind))
+            .build();
     String id = given.text(MessageProperty.ID);
     String jmsId = id == null || id.startsWith("ID:") ? id : "ID:AMQP_NO_PREFIX:" + id;
     List<NativeHeader> metadata = new ArrayList<>();
@@ -48,14 +45,16 @@ public final class ArtemisSourcePreview extends SourcePreview {
         metadata,
         "artemis.priority",
         Objects.requireNonNullElse(given.priority(), Message.DEFAULT_PRIORITY));
-    add(metadata, "artemis.durable", sent.properties().persistent());
+    add(metadata, "artemis.durable", sent.persistent());
     add(metadata, ArtemisMetadata.REDELIVERED, false);
     add(metadata, AttemptsRule.ARTEMIS_JMS.countHeader(), 1);
     add(metadata, ArtemisMetadata.GROUP_ID, given.get(MessageProperty.GROUP));
     add(metadata, "artemis.reply.to", given.get(MessageProperty.REPLY_TO));
     add(metadata, "artemis.content.type", given.get(MessageProperty.CONTENT_TYPE));
     add(metadata, "artemis.content.encoding", given.get(MessageProperty.CONTENT_ENCODING));
-    sent.into(reading)
+    sample
+        .into(reading)
+        .properties(sent)
         .messageId(jmsId)
         .versionField(NativeHeader.valueOf(sample.headers(), ArtemisBinding.VERSION_PROPERTY))
         .attemptsField(1)

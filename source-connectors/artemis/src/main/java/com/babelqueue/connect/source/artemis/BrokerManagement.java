@@ -105,11 +105,7 @@ final class BrokerManagement implements AutoCloseable {
     for (String name : names) {
       request("listQueues", filter("name", name), FIRST_PAGE, 1);
     }
-    List<JsonNode> queues = new ArrayList<>(names.size());
-    for (int i = 0; i < names.size(); i++) {
-      queues.add(answer().path("data").path(0));
-    }
-    return queues;
+    return answers(names.size()).stream().map(page -> page.path("data").path(0)).toList();
   }
 
   private JsonNode queues(String filter) throws JMSException {
@@ -122,11 +118,15 @@ final class BrokerManagement implements AutoCloseable {
     for (String address : addresses) {
       request("getAddressSettingsAsJSON", address);
     }
-    List<JsonNode> settings = new ArrayList<>(addresses.size());
-    for (int i = 0; i < addresses.size(); i++) {
-      settings.add(answer());
+    return answers(addresses.size());
+  }
+
+  private List<JsonNode> answers(int count) throws JMSException {
+    List<JsonNode> all = new ArrayList<>(count);
+    while (all.size() < count) {
+      all.add(answer());
     }
-    return settings;
+    return all;
   }
 
   private void request(String operation, Object... arguments) throws JMSException {

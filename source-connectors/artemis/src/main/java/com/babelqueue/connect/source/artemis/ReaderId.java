@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.artemis;
 
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +29,7 @@ final class ReaderId extends IdGenerator {
   private @Nullable Long refusedSince;
 
   ReaderId(ArtemisSourceConfig config) {
-    this.name = config.connectionName();
+    this.name = TaskSettings.name(config);
     String reads =
         List.of(
                 config.queues(),

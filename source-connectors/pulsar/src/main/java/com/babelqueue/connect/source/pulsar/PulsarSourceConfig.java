@@ -25,8 +25,6 @@ import java.util.regex.PatternSyntaxException;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigException;
-import org.apache.pulsar.client.api.PulsarClient;
-import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.SubscriptionInitialPosition;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.jspecify.annotations.Nullable;
@@ -188,7 +186,7 @@ public final class PulsarSourceConfig extends SourceConfig {
     }
     deadLetters().check(queueNames(), problems);
     settings.check(problems);
-    PassThrough.CONSUMER.check(this, this::tryConsumerSettings, problems);
+    PassThrough.CONSUMER.check(this, problems);
   }
 
   private void checkExactlyOnce(SubscriptionType type, BiConsumer<String, String> problems) {
@@ -203,15 +201,6 @@ public final class PulsarSourceConfig extends SourceConfig {
           TOPICS_PATTERN.key(),
           "cannot be used with exactly.once.support=required: offsets are kept by topic, so name them in "
               + TOPICS);
-    }
-  }
-
-  /** A client that never connects, since only a client hands out builders. */
-  private void tryConsumerSettings(Map<String, Object> passed) {
-    try (PulsarClient client = PulsarClient.builder().serviceUrl("pulsar://127.0.0.1:1").build()) {
-      client.newConsumer().loadConf(passed);
-    } catch (PulsarClientException e) {
-      throw new IllegalStateException("a client could not be made", e);
     }
   }
 

@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqConnections;
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.PushReceiver;
 import com.babelqueue.connect.source.Receiver;
@@ -48,7 +49,7 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
 
   RabbitMqReceiver(RabbitMqSourceConfig config) {
     super(config, CreditTerms.refilledOnSettlement());
-    this.connections = new RabbitMqConnections(config.broker(), config.connectionName());
+    this.connections = new RabbitMqConnections(config.broker(), TaskSettings.name(config));
   }
 
   @Override

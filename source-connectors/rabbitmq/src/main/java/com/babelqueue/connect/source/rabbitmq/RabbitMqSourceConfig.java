@@ -141,9 +141,4 @@ public final class RabbitMqSourceConfig extends SourceConfig {
         .findFirst()
         .orElseThrow();
   }
-
-  /** What the broker shows as the connection's name. */
-  String connectionName() {
-    return connectorName() + "-" + taskId();
-  }
 }

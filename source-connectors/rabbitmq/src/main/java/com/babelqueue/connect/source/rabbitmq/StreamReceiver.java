@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.rabbitmq;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqConnections;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.QueueReceiver;
 import com.babelqueue.connect.source.Receiver;
@@ -79,7 +80,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     super(config);
     this.stored = stored;
     this.ticker = ticker;
-    this.connections = new RabbitMqConnections(config.broker(), config.connectionName());
+    this.connections = new RabbitMqConnections(config.broker(), TaskSettings.name(config));
     this.allocator = CreditAllocator.of(config, CreditTerms.refilledOnSettlement());
     this.buffer = new PrefetchBuffer<>(allocator.budget());
     read(config);

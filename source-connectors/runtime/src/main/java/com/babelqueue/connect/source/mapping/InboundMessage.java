@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.mapping;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.BodyKind;
+import com.babelqueue.connect.broker.message.CarrierHeaders;
 import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
@@ -10,7 +10,6 @@ import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.source.Delivery;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -80,9 +79,9 @@ final class InboundMessage {
 
   /** The message's own header, or else the one that its record may get under that name. */
   @Nullable Object header(String name) {
-    Object value = last(raw ? head().headers() : delivery.headers(), name);
+    Object value = CarrierHeaders.last(raw ? head().headers() : delivery.headers(), name);
     if (value == null) {
-      value = last(delivery.metadata(), name);
+      value = CarrierHeaders.last(delivery.metadata(), name);
     }
     MessageProperty property = MessageProperty.withHeader(name);
     if (value == null && property != null) {
@@ -94,14 +93,5 @@ final class InboundMessage {
       return projected.get(name);
     }
     return value;
-  }
-
-  private static @Nullable Object last(List<NativeHeader> headers, String name) {
-    for (int i = headers.size() - 1; i >= 0; i--) {
-      if (headers.get(i).name().equals(name)) {
-        return headers.get(i).value();
-      }
-    }
-    return null;
   }
 }
