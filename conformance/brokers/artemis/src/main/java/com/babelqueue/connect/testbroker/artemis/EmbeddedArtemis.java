@@ -77,7 +77,14 @@ final class EmbeddedArtemis {
   }
 
   private static String acceptor(int port) {
-    return "tcp://" + HOST + ":" + port + "?protocols=AMQP,CORE";
+    // Benchmarks lift the fixed socket buffers of Artemis with this.
+    String options = System.getProperty("babelqueue.artemis.acceptor", "");
+    return "tcp://"
+        + HOST
+        + ":"
+        + port
+        + "?protocols=AMQP,CORE"
+        + (options.isEmpty() ? "" : ";" + options);
   }
 
   private static String tlsOptions(TlsMaterial material, TlsListener listener) {
