@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Lists and redrives many dead letters on a heap of 128 MiB. No part of the test suite:
- * docs/command-line.md has the command.
+ * docs/development/testing.md has the command.
  */
 class RedriveBenchmark {
   private static final int PARTITIONS = 4;

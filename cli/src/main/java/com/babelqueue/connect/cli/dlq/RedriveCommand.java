@@ -227,7 +227,7 @@ final class RedriveCommand extends TopicCommand {
         if (id.startsWith("connect-") && !ledger.offsetsWithoutLedger(id).isEmpty()) {
 
           terminal.note(
-              "Connector %1$s has read %2$s before. If it was a redrive without a ledger, as in the first 1.0.0, add --after-connector %1$s, or its dead letters return again."
+              "Connector %1$s has read %2$s before. If it was a redrive that kept no ledger, add --after-connector %1$s, or its dead letters return again."
                   .formatted(id.substring("connect-".length()), topic));
         }
       }
