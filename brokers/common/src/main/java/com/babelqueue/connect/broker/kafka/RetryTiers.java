@@ -130,11 +130,9 @@ public final class RetryTiers {
   public static final class Validator implements StrictValidator {
     @Override
     public void ensureValid(String setting, Object value) {
-      List<String> texts = new ArrayList<>();
       if (value instanceof List<?> list) {
-        list.forEach(text -> texts.add(String.valueOf(text)));
+        parse(setting, list.stream().map(String::valueOf).toList());
       }
-      parse(setting, texts);
     }
 
     @Override

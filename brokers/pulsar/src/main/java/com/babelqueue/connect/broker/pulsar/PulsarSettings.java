@@ -275,23 +275,18 @@ public final class PulsarSettings {
     }
   }
 
-  private @Nullable String text(Setting<Password> setting) {
-    Password password = setting.of(config);
-    return password == null ? null : password.value();
-  }
-
   /** Null when nobody logs in. */
   @Nullable Authentication authentication() {
     if (AUTH_TOKEN.of(config) != null) {
-      return AuthenticationFactory.token(text(AUTH_TOKEN));
+      return AuthenticationFactory.token(AUTH_TOKEN.of(config).value());
     }
     String plugin = AUTH_PLUGIN.of(config);
     if (plugin == null) {
       return null;
     }
     try {
-      String params = text(AUTH_PARAMS);
-      return AuthenticationFactory.create(plugin, params == null ? "" : params);
+      Password params = AUTH_PARAMS.of(config);
+      return AuthenticationFactory.create(plugin, params == null ? "" : params.value());
     } catch (UnsupportedAuthenticationException | RuntimeException e) {
       // The client's own text may quote the parameters.
       String cause = Causes.last(e).getClass().getSimpleName();

@@ -108,9 +108,8 @@ public final class ServiceBusBinding {
     add(metadata, "reply.to", message.getReplyTo());
     add(metadata, "reply.to.session.id", message.getReplyToSessionId());
     add(metadata, "dead.letter.source", message.getDeadLetterSource());
-    metadata.add(
-        new NativeHeader(
-            BINDING.attemptsRule().countHeader(), Long.valueOf(deliveryCount(message))));
+    MetadataHeaders.add(
+        metadata, BINDING.attemptsRule().countHeader(), (long) deliveryCount(message));
     return metadata;
   }
 

@@ -11,6 +11,7 @@ import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.Send;
 import com.babelqueue.connect.sink.SinkConfig;
+import com.babelqueue.connect.sink.settings.TemplateVariables;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -44,9 +45,9 @@ final class OutgoingFactory {
   OutgoingFactory(ServiceBusSinkConfig config, Clock clock) {
     this.config = config;
     this.clock = clock;
-    this.to = config.template(ServiceBusSinkConfig.TO);
-    this.replyTo = config.template(ServiceBusSinkConfig.REPLY_TO);
-    this.timeToLive = config.template(ServiceBusSinkConfig.TIME_TO_LIVE);
+    this.to = TemplateVariables.in(config, ServiceBusSinkConfig.TO.key());
+    this.replyTo = TemplateVariables.in(config, ServiceBusSinkConfig.REPLY_TO.key());
+    this.timeToLive = TemplateVariables.in(config, ServiceBusSinkConfig.TIME_TO_LIVE.key());
   }
 
   /**

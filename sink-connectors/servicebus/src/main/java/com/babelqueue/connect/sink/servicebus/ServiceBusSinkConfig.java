@@ -114,11 +114,6 @@ public final class ServiceBusSinkConfig extends SinkConfig {
     this.partitionKey = TemplateVariables.in(this, PARTITION_KEY.key());
   }
 
-  /** Null where it is not set. */
-  @Nullable NameTemplate template(Setting<String> setting) {
-    return TemplateVariables.in(this, setting.key());
-  }
-
   private static void checkEntity(String setting, String text) {
     if (NameTemplate.parse(setting, text, VARIABLES).isFixed()) {
       EntityPath entity = EntityPath.parse(setting, text);

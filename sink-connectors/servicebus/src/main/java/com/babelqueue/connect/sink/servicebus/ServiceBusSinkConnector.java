@@ -11,6 +11,7 @@ import com.babelqueue.connect.broker.settings.PluginWarnings;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.sink.BridgeSinkConnector;
 import com.babelqueue.connect.sink.SinkConfig;
+import com.babelqueue.connect.sink.settings.TemplateVariables;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
@@ -55,7 +56,7 @@ public final class ServiceBusSinkConnector extends BridgeSinkConnector {
           ServiceBusSinkConfig.ENTITY.key(),
           "is a template, but the connection string has an EntityPath; use a connection string of the namespace");
     }
-    NameTemplate life = config.template(ServiceBusSinkConfig.TIME_TO_LIVE);
+    NameTemplate life = TemplateVariables.in(config, ServiceBusSinkConfig.TIME_TO_LIVE.key());
     if (life != null && !OutgoingFactory.isTimeToLive(life.render("1"))) {
       problems.add(ServiceBusSinkConfig.TIME_TO_LIVE.key(), OutgoingFactory.TIME_TO_LIVE_RULE);
     }
