@@ -49,10 +49,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.text("rabbitmq.routing.key", null, new NameTemplate.Validator(VARIABLES))
           .medium(
               "Routing key",
-              "The routing key for "
-                  + EXCHANGE
-                  + "; without one, or where a record has no value for a variable, the empty one. A "
-                  + "message that no queue is bound for is refused with no_route.");
+              "The routing key for rabbitmq.exchange. The key is empty if this is not set, or if a record has no value for one of its variables. A message that no binding matches is refused with the reason no_route.");
 
   /** What happens to a message that an exchange routes nowhere. */
   enum Unroutable {
@@ -71,11 +68,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.list(ROUTING_KEY + AllowedNames.SUFFIX, List.of(), new AllowedNames.Validator())
           .medium(
               "Routing keys a record may choose",
-              "The routing keys that records may choose where "
-                  + ROUTING_KEY
-                  + " takes a part from them: keys, or patterns such as urn:babel:orders:*. Empty: any, and "
-                  + "the exchange's bindings decide how far a record gets; name them where others bind "
-                  + "queues to the exchange that are not meant for these records.");
+              "If rabbitmq.routing.key takes a part of the key from each record, this lists the allowed keys, or patterns such as urn:babel:orders:*. If it is empty, a record can reach every queue that is bound to the exchange. So set it if some of those queues are not meant for these records.");
 
   static final Setting<DelayMode> DELAY =
       Setting.oneOf("rabbitmq.delay", DelayMode.NONE)
@@ -91,9 +84,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
       Setting.text("rabbitmq.delay.exchange", null, new ConfigDef.NonEmptyString())
           .medium(
               "Delayed-message exchange",
-              "The exchange of type x-delayed-message that delayed messages go to, with the routing "
-                  + "key they have without a delay; its owner binds the queues. It cannot say whether "
-                  + "a message will have a route, so those without one are lost there.");
+              "The exchange of type x-delayed-message for delayed messages, which keep their usual routing key. You must bind the queues to it. Such an exchange cannot report a message that no binding matches, so that message is lost.");
 
   static final Setting<Integer> DELAY_QUEUES_MAX =
       Setting.integer("rabbitmq.delay.queues.max", 100, Range.between(1, 10_000))

@@ -98,9 +98,7 @@ public final class RedisSourceConfig extends SourceConfig {
       Setting.flag(LaravelQueue.SETTING, false)
           .medium(
               "Laravel",
-              "Whether the queues are those of Laravel's own Redis driver. Its queue orders is then"
-                  + " queues:orders, with the application's prefix before it. Delayed jobs come when"
-                  + " they are due, and workers of Laravel may read the same queue.");
+              "Whether the queues belong to Laravel's Redis driver. The key of Laravel's queue orders is queues:orders, after the application's prefix. The source reads a delayed job when it is due, and Laravel's workers may read the same queue.");
 
   /** Each keeps its slot for two round trips and more, and one pull may have a third of them. */
   private static final int IN_FLIGHT = 10_000;
