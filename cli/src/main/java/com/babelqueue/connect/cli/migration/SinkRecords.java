@@ -5,7 +5,6 @@ import com.babelqueue.connect.broker.rules.Keys;
 
 /** Makes a sink read its records as the old one did. Stateless. */
 final class SinkRecords {
-
   private SinkRecords() {}
 
   /** For an old sink that sent nothing but bytes. */

@@ -4,10 +4,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.NullMarked;
 
-/** The number that a connector gives each task. Stateless. */
-@NullMarked
+/** The number and the name of each task. Stateless. */
 public final class TaskSettings {
   private TaskSettings() {}
 

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.kafka.common.config.types.Password;
-import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param description what the value looks like, for the reference
  */
-@NullMarked
 public record ValueCheck<T>(
     String description,
     Function<@Nullable Object, @Nullable T> reader,

@@ -1,6 +1,6 @@
 /**
- * What the configurations of sources and sinks share: {@link
- * com.babelqueue.connect.broker.settings.BridgeConfig}.
+ * What the settings of all connectors share: the common keys, the form of a validator, and what a
+ * task is given.
  */
 @NullMarked
 package com.babelqueue.connect.broker.settings;

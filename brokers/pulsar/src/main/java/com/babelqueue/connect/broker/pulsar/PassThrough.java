@@ -122,7 +122,6 @@ public final class PassThrough {
    * @param problems takes the key at fault and a message
    */
   public void check(AbstractConfig config, BiConsumer<String, String> problems) {
-
     of(config)
         .forEach(
             (name, value) -> {

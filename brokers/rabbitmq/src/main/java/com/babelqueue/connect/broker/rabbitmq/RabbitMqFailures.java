@@ -332,6 +332,15 @@ public final class RabbitMqFailures {
     return outage(doing, failure);
   }
 
+  /** Opens a channel. The client returns null at the broker's limit, which is an outage here. */
+  public Channel channelOf(Connection connection) throws IOException, BrokerException {
+    Channel channel = connection.createChannel();
+    if (channel == null) {
+      throw inUse("the broker allows no further channel", null);
+    }
+    return channel;
+  }
+
   private static BrokerException outage(String doing, @Nullable Throwable failure) {
     String said = Refusal.in(failure).map(r -> ": " + r.text()).orElseGet(() -> name(failure));
     return BrokerException.outage(doing + said, failure);
@@ -407,14 +416,5 @@ public final class RabbitMqFailures {
           ? OptionalLong.empty()
           : OptionalLong.of(Long.parseLong(text.substring(from, to)));
     }
-  }
-
-  /** Opens a channel. The client returns null at the broker's limit, which is an outage here. */
-  public Channel channelOf(Connection connection) throws IOException, BrokerException {
-    Channel channel = connection.createChannel();
-    if (channel == null) {
-      throw inUse("the broker allows no further channel", null);
-    }
-    return channel;
   }
 }

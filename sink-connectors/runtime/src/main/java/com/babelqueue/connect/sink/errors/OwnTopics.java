@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * topics.regex} matches them. Their records would fail again, in an endless loop. Immutable.
  */
 public final class OwnTopics {
-
   /** Stands for a topic's name in that of its dead letters; no name may hold it. */
   private static final String MARK = "\0";
 

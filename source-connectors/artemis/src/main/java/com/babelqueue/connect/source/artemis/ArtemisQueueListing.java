@@ -13,7 +13,6 @@ import java.util.Set;
 
 /** Finds a broker's anycast queues through its management address. Stateless. */
 final class ArtemisQueueListing implements QueueListing {
-
   /** Stands between an address and one of its queues. */
   private static final String QUALIFIER = "::";
 

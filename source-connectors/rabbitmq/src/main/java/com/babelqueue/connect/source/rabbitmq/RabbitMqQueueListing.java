@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the queues of a virtual host through RabbitMQ's management plugin. Stateless. */
 final class RabbitMqQueueListing implements QueueListing {
-
   /** Where a sink lets messages wait, which are to go on from there by themselves. */
   private static final Pattern DELAY_QUEUE = Pattern.compile(".+\\.delay\\.[0-9]+", Pattern.DOTALL);
 

@@ -17,7 +17,6 @@ import java.util.stream.Stream;
  * has messages, or while this connector has received some that it did not settle. Stateless.
  */
 final class RedisQueueListing implements QueueListing {
-
   /** What others have in hand or gave up, and what wakes up Laravel's workers (RED-2, 9, 10). */
   private static final Pattern SIDE_LISTS =
       Pattern.compile(".+(:processing|:notify|\\.dlq)", Pattern.DOTALL);

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * Stateless.
  */
 final class ServiceBusQueueListing implements QueueListing {
-
   private static final Set<EntityStatus> READABLE =
       Set.of(EntityStatus.ACTIVE, EntityStatus.SEND_DISABLED);
 

@@ -17,7 +17,6 @@ import software.amazon.awssdk.services.sqs.model.ListQueuesRequest;
  * still shows a deleted one, for up to a minute. Stateless.
  */
 final class SqsQueueListing implements QueueListing {
-
   /** The most that one call returns. */
   private static final int PAGE = 1_000;
 
