@@ -9,6 +9,7 @@ import com.babelqueue.connect.broker.validation.UnknownSettings;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.Secrets;
+import com.babelqueue.connect.cli.offline.TransformSteps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,9 @@ final class FileMistakes {
         checkSyntax(connector, setting.getKey(), setting.getValue().strip(), problems);
       }
       checkMeaning(connector, setting.getKey(), setting.getValue(), problems);
+    }
+    for (String transform : connector.list(Keys.TRANSFORMS)) {
+      TransformSteps.unlistedPredicate(connector.view(), transform).ifPresent(problems::add);
     }
     if (connector.isOurs()) {
       problems.addAll(JobIdLists.of(connector.view()));

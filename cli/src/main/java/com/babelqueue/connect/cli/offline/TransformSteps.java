@@ -45,11 +45,7 @@ public final class TransformSteps {
     for (String alias : settings.list(Keys.TRANSFORMS)) {
       String prefix = Keys.TRANSFORMS + "." + alias + ".";
       String predicate = settings.text(prefix + "predicate");
-      if (!predicate.isEmpty() && !predicates.containsKey(predicate)) {
-        problems.add(
-            Finding.problem(
-                prefix + "predicate", predicate + " is not listed in predicates", "Add it there."));
-      }
+      unlistedPredicate(settings, alias).ifPresent(problems::add);
       Transformation<?> transform = make(prefix, Transformation.class);
       if (transform != null) {
         steps.add(
@@ -60,6 +56,19 @@ public final class TransformSteps {
                 settings.is(prefix + "negate", "true")));
       }
     }
+  }
+
+  /** A worker accepts a transform whose predicate is not listed, and then cannot start its task. */
+  public static Optional<Finding> unlistedPredicate(ConnectorSettings settings, String transform) {
+    String key = Keys.TRANSFORMS + "." + transform + ".predicate";
+    String predicate = settings.text(key);
+    return predicate.isEmpty()
+            || settings.list("predicates").contains(predicate)
+            || settings.isUnknown(key)
+            || settings.isUnknown("predicates")
+        ? Optional.empty()
+        : Optional.of(
+            Finding.problem(key, predicate + " is not listed in predicates", "Add it there."));
   }
 
   /** Null if that fails, which is then one of the {@link #problems}. */
