@@ -70,7 +70,7 @@ final class BrokerPage {
       String settings =
           SettingsReference.page(
               "Settings",
-              "The connectors also have the common [source](../reference/source.md) or [sink](../reference/sink.md) settings. The main ones are bold.",
+              "The connectors also have the common [source](../reference/source.md) or [sink](../reference/sink.md) settings. In the tables, the most important settings are bold.",
               sections);
       Files.writeString(
           path(),

@@ -65,7 +65,7 @@ public final class ReferencePages {
             "Common " + direction + " settings",
             "Every "
                 + direction
-                + " connector has these, beside its broker's own. The main ones are bold.",
+                + " connector has these settings, in addition to those on its broker's page. In the tables, the most important settings are bold.",
             sections));
   }
 
