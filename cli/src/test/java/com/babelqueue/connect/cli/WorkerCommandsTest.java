@@ -8,7 +8,7 @@ import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.SettingRules;
-import com.babelqueue.connect.broker.settings.PluginWarnings;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.FreePorts;
 import com.babelqueue.connect.harness.TempDirectory;
@@ -459,7 +459,7 @@ class WorkerCommandsTest {
         "{\"configs\":[{\"value\":{\"name\":\"cli.check.warnings\",\"value\":%s}}]}"
             .formatted(
                 new ObjectMapper()
-                    .writeValueAsString(PluginWarnings.answer(List.of(ofQueue, ofFormat)).value()));
+                    .writeValueAsString(PluginFindings.answer(List.of(ofQueue, ofFormat)).value()));
 
     assertThat(check("a.properties", file.getBytes(UTF_8)).exits(0).out())
         .contains(

@@ -3,7 +3,7 @@ package com.babelqueue.connect.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.settings.PluginWarnings;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigValue;
 import org.junit.jupiter.api.Test;
@@ -38,9 +38,9 @@ class CheckKeyTest {
 
   @Test
   void aWarningWithATabOrALineBreakStaysOneFinding() {
-    ConfigValue answer = PluginWarnings.answer(List.of(Finding.warning("q", "a\tb\nPROBLEM", "")));
+    ConfigValue answer = PluginFindings.answer(List.of(Finding.warning("q", "a\tb\nPROBLEM", "")));
 
-    assertThat(PluginWarnings.in(List.of(answer)))
+    assertThat(PluginFindings.in(List.of(answer)))
         .containsExactly(Finding.warning("q", "a\\u0009b\\u000aPROBLEM", ""));
   }
 }

@@ -81,7 +81,7 @@ public final class ApplyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     FileSet files = new FileSet(terminal, file, more);
-    for (FileCheck one : files.files()) {
+    for (FileFindings one : files.files()) {
       if (one.entries().stream().anyMatch(entry -> entry.form() == ConnectorFile.Form.RESOURCE)) {
         throw new CommandFailure(
             one.path()

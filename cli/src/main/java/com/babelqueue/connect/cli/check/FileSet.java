@@ -32,7 +32,7 @@ final class FileSet {
       Pattern.compile("connector\\.class|KafkaConnector\\b|(Source|Sink)Connector|tasks\\.max");
 
   private final Terminal terminal;
-  private final List<FileCheck> files = new ArrayList<>();
+  private final List<FileFindings> files = new ArrayList<>();
 
   /** Whether one file was named, for which output and errors are those of earlier releases. */
   private final boolean single;
@@ -45,9 +45,9 @@ final class FileSet {
     Stream.concat(Stream.of(first), more.stream())
         .flatMap(path -> Files.isDirectory(path) ? inFolder(path).stream() : Stream.of(path))
         .filter(file -> seen.add(file.toAbsolutePath().normalize()))
-        .forEach(file -> files.add(new FileCheck(terminal, file, single)));
+        .forEach(file -> files.add(new FileFindings(terminal, file, single)));
     Map<String, Path> owners = new HashMap<>();
-    for (FileCheck file : files) {
+    for (FileFindings file : files) {
       for (ConnectorState connector : file.connectors()) {
         Path owner = owners.putIfAbsent(connector.name(), file.path());
         if (owner != null && !owner.equals(file.path())) {
@@ -106,7 +106,7 @@ final class FileSet {
     return single;
   }
 
-  List<FileCheck> files() {
+  List<FileFindings> files() {
     return files;
   }
 
@@ -133,14 +133,14 @@ final class FileSet {
     }
     List<ConnectorState> planned = planned();
     Topology topology = new Topology(Objects.requireNonNullElse(deployed, List.of()), planned);
-    for (FileCheck file : files) {
+    for (FileFindings file : files) {
       file.run(servers, topology, planned, deployed);
     }
   }
 
   void checkOffline(PluginPath plugins) throws InterruptedException {
     Topology topology = new Topology(List.of(), planned());
-    for (FileCheck file : files) {
+    for (FileFindings file : files) {
       file.runOffline(plugins, topology);
     }
   }

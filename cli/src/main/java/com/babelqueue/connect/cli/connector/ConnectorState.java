@@ -4,7 +4,7 @@ import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.SourceTopics;
 import com.babelqueue.connect.cli.console.Secrets;
@@ -281,7 +281,7 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
     if (isSource()) {
       return List.copyOf(new SourceTopics(view).deadLetterTemplates(view.queues()));
     }
-    return hasOwnClients() && ConverterCheck.firstDecoding(view).isEmpty()
+    return hasOwnClients() && ConverterRules.firstDecoding(view).isEmpty()
         ? topicsRead(existing).stream()
             .map(
                 topic ->

@@ -4,7 +4,7 @@ import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
-import com.babelqueue.connect.broker.settings.PluginWarnings;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.validation.ClusterCheck;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +50,7 @@ public final class ValidationFindings {
         .firstLineIn(result)
         .ifPresent(text -> found.add(Finding.warning(Keys.TOLERANCE, text, "")));
     otherCluster(result, connector).ifPresent(found::add);
-    found.addAll(PluginWarnings.in(result));
+    found.addAll(PluginFindings.in(result));
     return found;
   }
 

@@ -6,7 +6,7 @@ import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.GroupRules;
 import com.babelqueue.connect.broker.rules.Keys;
-import com.babelqueue.connect.broker.rules.SourceWarnings;
+import com.babelqueue.connect.broker.rules.SourceSettingRules;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.CommandFailure;
@@ -246,7 +246,7 @@ public final class InitCommand implements Callable<Integer> {
     Map<String, String> config =
         config(queue == null && topic == null ? exampleQueue() : queueName, topicName);
     warnOfLoop(config, queueName, topicName);
-    SourceWarnings.forReaders(new ConnectorSettings(config)).ifPresent(terminal::note);
+    SourceSettingRules.forReaders(new ConnectorSettings(config)).ifPresent(terminal::note);
     String subject = topicName.contains("${") ? shortName(queueName) : topicName;
     if (name == null && queue != null && topic != null && !queue.equals(topic)) {
       terminal.note(

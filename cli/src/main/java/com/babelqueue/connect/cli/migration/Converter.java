@@ -1,6 +1,6 @@
 package com.babelqueue.connect.cli.migration;
 
-import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import java.util.List;
 import java.util.Map;
@@ -66,13 +66,13 @@ enum Converter {
       conversion.askFor(
           setting + ".schema.registry.url", "URL", setting + " needs the schema registry.");
     }
-    if (ConverterCheck.isOne(type, "ByteArrayConverter")) {
+    if (ConverterRules.isOne(type, "ByteArrayConverter")) {
       return BYTES;
     }
-    if (ConverterCheck.isOne(type, "StringConverter")) {
+    if (ConverterRules.isOne(type, "StringConverter")) {
       return TEXT;
     }
-    return ConverterCheck.isOne(type, "JsonConverter")
+    return ConverterRules.isOne(type, "JsonConverter")
             && conversion.get(setting + ".schemas.enable").equalsIgnoreCase("false")
         ? JSON
         : WITH_SCHEMA;

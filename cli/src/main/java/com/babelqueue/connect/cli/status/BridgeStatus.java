@@ -4,9 +4,9 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.cli.connector.ClusterTopicRules;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.connector.ProducerTip;
-import com.babelqueue.connect.cli.connector.TopicProblems;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Suggestion;
 import com.babelqueue.connect.cli.kafka.DeadLetterBacklog;
@@ -161,7 +161,7 @@ public final class BridgeStatus {
     }
     after.failures().forEach(failure -> errors.add(kafka.explain(failure)));
     Movement movement = new Movement(before, after, clock);
-    TopicProblems rules = new TopicProblems(kafka, existing, after, all);
+    ClusterTopicRules rules = new ClusterTopicRules(kafka, existing, after, all);
     for (var entry : topicsOf.entrySet()) {
       ConnectorState connector = entry.getKey();
       String name = connector.name();

@@ -7,7 +7,7 @@ import com.babelqueue.connect.broker.idempotency.IdempotencySettings;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.broker.validation.ConnectionCheck.OtherServer;
@@ -99,7 +99,7 @@ public abstract class BridgeSinkConnector extends SinkConnector {
     // Configurations from before this rule were accepted without it.
     SinkConfig config = configure(props);
     config.checkDestination(SettingsValidation.failing());
-    KafkaChecks.warnOfTopics(config);
+    SinkKafkaRules.warnOfTopics(config);
     settings = Map.copyOf(props);
   }
 
@@ -123,7 +123,7 @@ public abstract class BridgeSinkConnector extends SinkConnector {
   @Override
   public boolean alterOffsets(
       Map<String, String> props, Map<TopicPartition, @Nullable Long> offsets) {
-    DeliveryCheck.replay(configure(props), offsets);
+    DeliveryRules.replay(configure(props), offsets);
     return true;
   }
 
@@ -135,7 +135,7 @@ public abstract class BridgeSinkConnector extends SinkConnector {
 
     @Override
     public List<Finding> checkRaw(ConnectorSettings settings) {
-      return ConverterCheck.sink(settings);
+      return ConverterRules.sink(settings);
     }
 
     @Override
@@ -145,9 +145,9 @@ public abstract class BridgeSinkConnector extends SinkConnector {
 
     @Override
     public void checkTogether(SinkConfig parsed, ConfigErrors problems) {
-      KafkaChecks.checkTogether(parsed, problems);
+      SinkKafkaRules.checkTogether(parsed, problems);
       parsed.idempotency().check(problems::add);
-      DeliveryCheck.run(parsed, strongestDelivery(), problems);
+      DeliveryRules.run(parsed, strongestDelivery(), problems);
       parsed.messageFormat().checkTemplates(parsed, problems::add);
       crossCheck(parsed, problems);
       if (!problems.any()) {
@@ -170,7 +170,8 @@ public abstract class BridgeSinkConnector extends SinkConnector {
     @Override
     public List<OtherServer> otherServers(SinkConfig parsed) {
       return List.of(
-          new OtherServer(KafkaSettings.BOOTSTRAP_SERVERS, () -> KafkaChecks.tryConnection(parsed)),
+          new OtherServer(
+              KafkaSettings.BOOTSTRAP_SERVERS, () -> SinkKafkaRules.tryConnection(parsed)),
           new OtherServer(IdempotencySettings.STORE.key(), parsed.idempotency()::tryConnection));
     }
 

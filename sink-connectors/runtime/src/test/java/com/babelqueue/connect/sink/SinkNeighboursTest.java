@@ -136,10 +136,10 @@ class SinkNeighboursTest {
   @Test
   void aResetThatWouldReplayNothingIsRefused() {
     Map<TopicPartition, Long> reset = Collections.singletonMap(Records.ORDERS_0, null);
-    DeliveryCheck.replay(new TestSinkConfig(TestSinkConfig.settings()), reset);
+    DeliveryRules.replay(new TestSinkConfig(TestSinkConfig.settings()), reset);
     assertThatThrownBy(
             () ->
-                DeliveryCheck.replay(
+                DeliveryRules.replay(
                     new TestSinkConfig(
                         TestSinkConfig.settings("delivery.guarantee", "exactly-once")),
                     reset))

@@ -9,10 +9,10 @@ import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.rules.SourceWarnings;
-import com.babelqueue.connect.broker.settings.PluginWarnings;
+import com.babelqueue.connect.broker.rules.SourceSettingRules;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.broker.validation.ConnectionCheck;
 import com.babelqueue.connect.broker.validation.ConnectionCheck.OtherServer;
@@ -24,7 +24,7 @@ import com.babelqueue.connect.source.assignment.QueueShares;
 import com.babelqueue.connect.source.engine.QueueDepths;
 import com.babelqueue.connect.source.engine.SourceMetrics;
 import com.babelqueue.connect.source.engine.TaskStalls;
-import com.babelqueue.connect.source.mapping.TopicCheck;
+import com.babelqueue.connect.source.mapping.SourceTopicRules;
 import com.babelqueue.connect.source.offsets.ExactlyOnce;
 import com.babelqueue.connect.source.offsets.StoredOffset;
 import java.time.Duration;
@@ -138,7 +138,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   }
 
   /**
-   * Reports as {@link PluginWarnings} what takes requests that a validation does not need. Called
+   * Reports as {@link PluginFindings} what takes requests that a validation does not need. Called
    * like {@link #countConsumers}; does nothing by default.
    */
   protected void surveyQueues(SourceConfig parsed) throws BrokerException {}
@@ -159,7 +159,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     settings = Map.copyOf(props);
     config = configure(QueuePatterns.of(props, listing()).withExamples(props));
     // Configurations from before this rule were accepted without it.
-    TopicCheck.settings(config, SettingsValidation.failing());
+    SourceTopicRules.settings(config, SettingsValidation.failing());
   }
 
   @Override
@@ -230,7 +230,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   /** Only the worker knows its reporters, so {@code check} asks for this warning. */
   private static Config withJmxWarning(Config checked, Map<String, String> props) {
     if (CheckKey.JMX.isAskedIn(props) && !ErrorCounter.workerHasJmx()) {
-      SourceWarnings.withoutJmx(new ConnectorSettings(props))
+      SourceSettingRules.withoutJmx(new ConnectorSettings(props))
           .ifPresent(
               warning -> checked.configValues().add(CheckKey.JMX.answer(List.of(warning.line()))));
     }
@@ -314,7 +314,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
 
     @Override
     public List<Finding> checkRaw(ConnectorSettings settings) {
-      return ConverterCheck.source(settings);
+      return ConverterRules.source(settings);
     }
 
     @Override
@@ -325,11 +325,11 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     @Override
     public void checkTogether(SourceConfig parsed, ConfigErrors problems) {
       crossCheck(parsed, problems);
-      TopicCheck.settings(parsed, problems::add);
+      SourceTopicRules.settings(parsed, problems::add);
       if (!patterns.any()) {
-        TopicCheck.queueNames(parsed, problems::add);
+        SourceTopicRules.queueNames(parsed, problems::add);
       }
-      TopicCheck.producer(parsed, problems::add);
+      SourceTopicRules.producer(parsed, problems::add);
       if (patterns.boundNothing() && parsed.topic().takesMoreThan(Set.of())) {
         problems.add(
             patterns.setting(),
@@ -355,7 +355,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     @Override
     public List<OtherServer> otherServers(SourceConfig parsed) {
       return List.of(
-          new OtherServer(KafkaSettings.BOOTSTRAP_SERVERS, () -> TopicCheck.run(parsed)),
+          new OtherServer(KafkaSettings.BOOTSTRAP_SERVERS, () -> SourceTopicRules.run(parsed)),
           new OtherServer(IdempotencySettings.STORE.key(), parsed.idempotency()::tryConnection));
     }
 
@@ -376,7 +376,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
         real = configure(patterns.with(parsed.originalsStrings(), queues));
       }
       surveyQueues(real);
-      PluginWarnings.of(parsed).addAll(PluginWarnings.of(real));
+      PluginFindings.of(parsed).addAll(PluginFindings.of(real));
       return countConsumers(real).entrySet().stream()
           .filter(queue -> queue.getValue() > 0)
           .map(queue -> CheckKey.CONSUMERS.answerOn(queue.getKey(), queue.getValue().toString()))
@@ -389,7 +389,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
       if (!patterns.names().isEmpty()) {
         SourceConfig named = configure(patterns.with(parsed.originalsStrings(), patterns.names()));
         tryConnection(named);
-        PluginWarnings.of(parsed).addAll(PluginWarnings.of(named));
+        PluginFindings.of(parsed).addAll(PluginFindings.of(named));
       }
     }
 

@@ -13,7 +13,7 @@ import com.babelqueue.connect.source.engine.RecordHandoff;
 import com.babelqueue.connect.source.engine.SourceEngine;
 import com.babelqueue.connect.source.engine.SourceMetrics;
 import com.babelqueue.connect.source.engine.Transactions;
-import com.babelqueue.connect.source.mapping.StartWarnings;
+import com.babelqueue.connect.source.mapping.StartFindings;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import com.babelqueue.connect.source.settings.ExactlyOnceSettings;
 import com.babelqueue.connect.source.watch.RecordWatch;
@@ -111,8 +111,8 @@ public abstract class BridgeSourceTask extends SourceTask {
     QueuePatterns patterns = QueuePatterns.of(props, connector.listing());
     SourceConfig config = connector.configure(patterns.withExamples(props));
     config.rotateCredentialsFrom(props, () -> context.configs());
-    StartWarnings warnings =
-        new StartWarnings(config, patterns.any() ? List.of() : config.deliveryQueues());
+    StartFindings warnings =
+        new StartFindings(config, patterns.any() ? List.of() : config.deliveryQueues());
     warnings.ofSettings();
     maxBatch = SourceConfig.MAX_BATCH_RECORDS.of(config);
 

@@ -36,6 +36,6 @@ public final class DeadLetterAge {
   }
 
   private static boolean canWriteItsOwn(ConnectorSettings sink) {
-    return ConverterCheck.firstDecoding(sink).isEmpty();
+    return ConverterRules.firstDecoding(sink).isEmpty();
   }
 }

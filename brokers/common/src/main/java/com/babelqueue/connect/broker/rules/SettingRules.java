@@ -22,7 +22,7 @@ public final class SettingRules {
   public static List<Finding> of(ConnectorSettings settings, boolean oldWorker) {
     List<Finding> found = ofConnector(settings, oldWorker);
     if (settings.isSource()) {
-      found.addAll(SourceWarnings.of(settings));
+      found.addAll(SourceSettingRules.of(settings));
     }
     return found;
   }
@@ -34,7 +34,7 @@ public final class SettingRules {
       RequestsInFlight.warning(settings, oldWorker).ifPresent(found::add);
       unusedTasks(settings).ifPresent(found::add);
     }
-    if (ConverterCheck.lackingFormat(settings).isPresent()) {
+    if (ConverterRules.lackingFormat(settings).isPresent()) {
       found.add(
           Finding.warning(
               MessageFormat.SETTING.key(),
@@ -50,7 +50,7 @@ public final class SettingRules {
               "Set exactly-once; docs/exactly-once.md says what that needs"));
     }
     illegalDeadLetterTopic(settings).ifPresent(found::add);
-    found.addAll(ConverterCheck.warnings(settings));
+    found.addAll(ConverterRules.warnings(settings));
     return found;
   }
 

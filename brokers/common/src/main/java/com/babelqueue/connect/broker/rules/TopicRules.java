@@ -84,7 +84,7 @@ public final class TopicRules {
 
   private static List<Written> besides(ConnectorSettings sink, String topic) {
     List<Written> written = new ArrayList<>();
-    if (sink.has(KafkaSettings.BOOTSTRAP_SERVERS) && ConverterCheck.firstDecoding(sink).isEmpty()) {
+    if (sink.has(KafkaSettings.BOOTSTRAP_SERVERS) && ConverterRules.firstDecoding(sink).isEmpty()) {
       String work = RetryTopic.workTopicOf(topic);
       String usual = sink.deadLetterTopic(Keys.DEAD_LETTER_TOPIC, work);
       // A sink never writes a dead letter to the topic that it came from.

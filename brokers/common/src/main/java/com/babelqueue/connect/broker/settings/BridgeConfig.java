@@ -38,7 +38,7 @@ public abstract class BridgeConfig extends RotatableConfig {
   /** Senders ask for it with each message, and {@link #originals} copies all settings. */
   private final String connectorName;
 
-  /** See {@link PluginWarnings}. Any thread of a validation adds to them. */
+  /** See {@link PluginFindings}. Any thread of a validation adds to them. */
   final Set<Finding> warnings = new CopyOnWriteArraySet<>();
 
   protected BridgeConfig(ConfigDef definition, Map<String, String> props) {

@@ -4,7 +4,7 @@ import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ final class RestErrors {
     if (wrong.stream()
         .noneMatch(value -> value.errorMessages().toString().contains("message.format"))) {
       List<String> errors = wrong.get(0).errorMessages();
-      ConverterCheck.lackingFormat(new ConnectorSettings(props))
+      ConverterRules.lackingFormat(new ConnectorSettings(props))
           .ifPresent(
               json ->
                   errors.set(

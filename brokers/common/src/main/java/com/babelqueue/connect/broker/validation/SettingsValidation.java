@@ -10,7 +10,7 @@ import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.SettingRules;
-import com.babelqueue.connect.broker.settings.PluginWarnings;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,7 +59,7 @@ public final class SettingsValidation {
     if (CheckKey.WARNINGS.isAskedIn(props)) {
       findings.addAll(ignored(def, props));
       findings.removeIf(finding -> finding.severity() == Finding.Severity.REFUSAL);
-      checked.configValues().add(PluginWarnings.answer(findings));
+      checked.configValues().add(PluginFindings.answer(findings));
     }
     return checked;
   }
@@ -92,7 +92,7 @@ public final class SettingsValidation {
         .filter(UnknownSettings.Unknown::isMistake)
         .forEach(unknown -> problems.add(unknown.key(), unknown.message()));
     Finding.refuse(findings, problems);
-    TransformCheck.check(settings, problems);
+    TransformRules.check(settings, problems);
     if (settings.is(AUTO_COMMIT, "true")) {
       problems.add(
           AUTO_COMMIT, "would commit offsets of records that are still in flight; set it to false");
@@ -137,7 +137,7 @@ public final class SettingsValidation {
         byKey.configValues().addAll(survey(rules, parsed));
       }
     }
-    findings.addAll(PluginWarnings.of(parsed));
+    findings.addAll(PluginFindings.of(parsed));
     return byKey;
   }
 
@@ -145,7 +145,7 @@ public final class SettingsValidation {
   private static <T extends AbstractConfig> List<ConfigValue> survey(Rules<T> rules, T parsed) {
     // Filled by the check's thread, which may outlive this call.
     List<ConfigValue> answers = new CopyOnWriteArrayList<>();
-    if (PluginWarnings.areWanted(parsed)) {
+    if (PluginFindings.areWanted(parsed)) {
       ConnectionCheck.runWithWarmUp(
           () -> {
             try {
@@ -253,7 +253,7 @@ public final class SettingsValidation {
 
     /**
      * Asks the broker what only {@code check} wants to know, after {@link #connect} has succeeded
-     * and on such a thread. It may also report {@link PluginWarnings}.
+     * and on such a thread. It may also report {@link PluginFindings}.
      *
      * @return answers of {@link CheckKey}
      */

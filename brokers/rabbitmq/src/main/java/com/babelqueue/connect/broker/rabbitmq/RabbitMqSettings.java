@@ -7,7 +7,7 @@ import com.babelqueue.connect.broker.OAuth2Settings;
 import com.babelqueue.connect.broker.rabbitmq.internal.InboundFrames;
 import com.babelqueue.connect.broker.rabbitmq.internal.OversizeBodies;
 import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.settings.PluginWarnings;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.tls.TlsClient;
 import com.babelqueue.connect.broker.tls.TlsSettings;
 import com.babelqueue.connect.config.Setting;
@@ -182,7 +182,7 @@ public final class RabbitMqSettings {
    */
   public void warnOfUnsupportedStreams(String setting) {
     if (isOn(ManagedService.AMAZON_MQ)) {
-      PluginWarnings.report(
+      PluginFindings.report(
           config,
           Finding.warning(
               setting,

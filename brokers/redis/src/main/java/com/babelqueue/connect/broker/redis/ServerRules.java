@@ -6,7 +6,7 @@ import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.settings.BridgeConfig;
-import com.babelqueue.connect.broker.settings.PluginWarnings;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +64,7 @@ public final class ServerRules {
         .filter(policy -> policy.startsWith("allkeys"))
         .ifPresent(
             policy ->
-                PluginWarnings.report(
+                PluginFindings.report(
                     config,
                     Finding.warning(
                         BrokerFacts.named("redis")

@@ -154,7 +154,7 @@ public final class SqsSettings {
    */
   public void check(
       Collection<SqsQueue> queues, String queueSetting, BiConsumer<String, String> problems) {
-    CredentialCheck.check(this, problems);
+    CredentialRules.check(this, problems);
     QueuePlaces.check(this, queues, queueSetting, problems);
   }
 

@@ -9,7 +9,7 @@ import com.babelqueue.connect.broker.rabbitmq.RabbitMqProjection;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqProperties;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqSettings;
 import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.settings.PluginWarnings;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.config.AllowedNames;
 import com.babelqueue.connect.config.EnumSetting;
 import com.babelqueue.connect.config.NameTemplate;
@@ -232,7 +232,7 @@ public final class RabbitMqSinkConfig extends SinkConfig {
           "is longer than RabbitMQ can delay a message; set at most 49 days");
     }
     if (delayMode.usesQueues() && broker.isOn(ManagedService.CLOUDAMQP)) {
-      PluginWarnings.report(
+      PluginFindings.report(
           this,
           Finding.warning(
               DELAY.key(),

@@ -6,7 +6,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.redis.LaravelQueue;
 import com.babelqueue.connect.broker.redis.ListEnd;
 import com.babelqueue.connect.broker.rules.JobIdLists;
-import com.babelqueue.connect.broker.settings.PluginWarnings;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
 import com.babelqueue.connect.sink.OutboundMessage;
@@ -34,7 +34,7 @@ final class LaravelPush extends ListPush {
   static void warnOfKey(RedisSinkConfig config) {
     if (config.isLaravel() && config.destination().isFixed()) {
       JobIdLists.warningOfLaravelKey(RedisSinkConfig.QUEUE.key(), RedisSinkConfig.QUEUE.of(config))
-          .ifPresent(warning -> PluginWarnings.report(config, warning));
+          .ifPresent(warning -> PluginFindings.report(config, warning));
     }
   }
 

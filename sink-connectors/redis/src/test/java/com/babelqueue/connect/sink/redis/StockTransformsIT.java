@@ -158,7 +158,7 @@ ValueToKey ReplaceField$Key HeaderFrom$Key MaskField$Key TimestampConverter$Key 
     Class<?> view = plugin.loadClass("com.babelqueue.connect.broker.rules.ConnectorSettings");
     Object warnings =
         plugin
-            .loadClass("com.babelqueue.connect.broker.rules.ConverterCheck")
+            .loadClass("com.babelqueue.connect.broker.rules.ConverterRules")
             .getMethod("warnings", view)
             .invoke(null, view.getConstructor(Map.class).newInstance(settings));
     for (Object finding : (List<?>) warnings) {

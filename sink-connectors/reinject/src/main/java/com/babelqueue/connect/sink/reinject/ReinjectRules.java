@@ -7,7 +7,7 @@ import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.TopicRules;
@@ -24,7 +24,7 @@ final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
 
   @Override
   public List<Finding> checkRaw(ConnectorSettings settings) {
-    return ConverterCheck.carried(settings);
+    return ConverterRules.carried(settings);
   }
 
   @Override

@@ -3,7 +3,7 @@ package com.babelqueue.connect.sink.errors;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.retry.RepeatedWarnings;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.OffsetTracker;
@@ -105,7 +105,7 @@ public final class ErrantRecords {
 
   /** Only Connect still has the bytes of a record that a converter has decoded. */
   private static boolean decodes(SinkConfig config) {
-    return ConverterCheck.firstDecoding(ConnectorSettings.of(config)).isPresent();
+    return ConverterRules.firstDecoding(ConnectorSettings.of(config)).isPresent();
   }
 
   /** Where the sink itself would write a record's dead letter; null if that is left to Connect. */

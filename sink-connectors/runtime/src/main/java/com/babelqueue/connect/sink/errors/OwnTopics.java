@@ -2,7 +2,7 @@ package com.babelqueue.connect.sink.errors;
 
 import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.sink.SinkConfig;
@@ -30,7 +30,7 @@ public final class OwnTopics {
     String regex = ConnectorSettings.of(config).text(Keys.TOPICS_REGEX);
     boolean writes =
         config.kafka().isPresent()
-            && ConverterCheck.firstDecoding(ConnectorSettings.of(config)).isEmpty();
+            && ConverterRules.firstDecoding(ConnectorSettings.of(config)).isEmpty();
     this.read = regex.isBlank() || !writes ? null : pattern(regex);
     this.deadLetters = config.deadLetterTopic();
   }

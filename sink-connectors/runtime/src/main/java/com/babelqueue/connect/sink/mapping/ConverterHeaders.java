@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink.mapping;
 
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.sink.SinkConfig;
 import java.util.List;
@@ -26,8 +26,8 @@ final class ConverterHeaders {
   private static boolean decodes(SinkConfig config, String setting) {
     String converter = ConnectorSettings.of(config).text(setting);
     return !converter.isEmpty()
-        && !ConverterCheck.isOne(converter, "ByteArrayConverter")
-        && !ConverterCheck.isOne(converter, "StringConverter");
+        && !ConverterRules.isOne(converter, "ByteArrayConverter")
+        && !ConverterRules.isOne(converter, "StringConverter");
   }
 
   /** The worker's own converter shows only in what it made of the record (CONNECT-11). */

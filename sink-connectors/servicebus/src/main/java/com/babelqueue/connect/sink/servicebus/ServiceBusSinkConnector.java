@@ -7,7 +7,7 @@ import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
 import com.babelqueue.connect.broker.servicebus.ServiceBusSettings;
-import com.babelqueue.connect.broker.settings.PluginWarnings;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.sink.BridgeSinkConnector;
 import com.babelqueue.connect.sink.SinkConfig;
@@ -105,7 +105,7 @@ public final class ServiceBusSinkConnector extends BridgeSinkConnector {
                 entity -> ServiceBusClients.detectsDuplicates(config.settings(), entity, limit));
     String entity = ServiceBusSinkConfig.ENTITY.of(config);
     if (detects.isEmpty()) {
-      PluginWarnings.report(
+      PluginFindings.report(
           config,
           Finding.warning(
               SinkConfig.DELIVERY.key(),

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.settings.PluginWarnings;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusServer;
@@ -157,7 +157,7 @@ class ServiceBusSinkConnectorTest {
       checked.put(part + ".converter", "org.apache.kafka.connect.converters.ByteArrayConverter");
     }
     checked.put(CheckKey.WARNINGS.key(), "true");
-    assertThat(PluginWarnings.in(connector.validate(checked).configValues()))
+    assertThat(PluginFindings.in(connector.validate(checked).configValues()))
         .map(Finding::cause)
         .contains(
             "Cannot check whether forgetful has duplicate detection, which delivery.guarantee needs");

@@ -4,7 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
-import com.babelqueue.connect.broker.settings.PluginWarnings;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.SourceConfig;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -50,7 +50,7 @@ final class DeadLetterAddresses {
         }
       }
     } catch (JMSException e) {
-      PluginWarnings.report(
+      PluginFindings.report(
           config,
           Finding.warning(
               Keys.POISON_POLICY,

@@ -7,7 +7,7 @@ import com.babelqueue.connect.broker.SideBySide;
 import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
 import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.settings.PluginWarnings;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.flow.ByteBudget;
@@ -85,7 +85,7 @@ final class QueueInspection {
     }
     warnOfDrops(limits);
     if (!untold.isEmpty()) {
-      PluginWarnings.report(
+      PluginFindings.report(
           config,
           Finding.warning(
               config.rejectingSetting(),
@@ -124,7 +124,7 @@ final class QueueInspection {
     }
     int named = Math.min(dropping.size(), NAMED_IN_WARNING);
     String more = named < dropping.size() ? " and " + (dropping.size() - named) + " more" : "";
-    PluginWarnings.report(
+    PluginFindings.report(
         config,
         Finding.warning(
             RabbitMqSourceConfig.QUEUES.key(),

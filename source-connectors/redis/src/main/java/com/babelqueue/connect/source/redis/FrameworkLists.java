@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.babelqueue.connect.broker.redis.ListEnd;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.JobIdLists;
-import com.babelqueue.connect.broker.settings.PluginWarnings;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -64,7 +64,7 @@ final class FrameworkLists {
   }
 
   private void warn(Finding warning) {
-    PluginWarnings.report(config, warning);
+    PluginFindings.report(config, warning);
   }
 
   private Optional<Finding> ofKey(String queue) {

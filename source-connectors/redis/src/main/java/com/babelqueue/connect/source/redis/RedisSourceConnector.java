@@ -62,7 +62,7 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
   protected void crossCheck(SourceConfig parsed, ConfigErrors problems) {
     RedisSourceConfig config = (RedisSourceConfig) parsed;
     config.redis().check(problems::add);
-    ListChecks.check(config, problems::add);
+    ListRules.check(config, problems::add);
     if (!config.readsStreams()) {
       new FrameworkLists(config).checkSettings();
     }
@@ -102,7 +102,7 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
               processing.requireRights();
             }
             if (connections.reachesAllKeys()) {
-              ListChecks.probeSlots(connection, config, some);
+              ListRules.probeSlots(connection, config, some);
             }
             if (some.contains(all.get(0))) {
               ServerRules.warnOfEvictedQueues(connection, config);

@@ -27,7 +27,7 @@ class FrameworkListsTest {
   }
 
   private static List<String> said(LogWarnings warnings) {
-    return warnings.lines().stream().filter(line -> line.contains("PluginWarnings")).toList();
+    return warnings.lines().stream().filter(line -> line.contains("PluginFindings")).toList();
   }
 
   @ParameterizedTest

@@ -11,8 +11,8 @@ import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.assignment.QueueSearch;
 import com.babelqueue.connect.source.mapping.RecordMapper;
-import com.babelqueue.connect.source.mapping.StartWarnings;
-import com.babelqueue.connect.source.mapping.TopicCheck;
+import com.babelqueue.connect.source.mapping.SourceTopicRules;
+import com.babelqueue.connect.source.mapping.StartFindings;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import java.time.Clock;
 import java.time.Duration;
@@ -34,7 +34,7 @@ public final class EngineThread implements Runnable {
 
   private static final EscapingLogger LOG = EscapingLogger.of(EngineThread.class);
 
-  private final StartWarnings warnings;
+  private final StartFindings warnings;
   private final SourceEngine engine;
   private final Receiver receiver;
 
@@ -52,7 +52,7 @@ public final class EngineThread implements Runnable {
   private volatile boolean stopping;
 
   private EngineThread(
-      StartWarnings warnings,
+      StartFindings warnings,
       SourceEngine engine,
       Receiver receiver,
       @Nullable TopicStates topics,
@@ -78,7 +78,7 @@ public final class EngineThread implements Runnable {
       RecordHandoff handoff,
       DeliveryTracking tracking,
       SourceMetrics metrics,
-      StartWarnings warnings,
+      StartFindings warnings,
       Clock clock) {
     metrics.waiting(receiver::waiting);
     metrics.unreadable(
@@ -98,7 +98,8 @@ public final class EngineThread implements Runnable {
             config,
             search,
             receiver,
-            new RecordMapper(config, binding, TopicCheck.canAsk(config) ? topics : null, clock),
+            new RecordMapper(
+                config, binding, SourceTopicRules.canAsk(config) ? topics : null, clock),
             handoff,
             tracking,
             config.idempotency().deduplicator(System::nanoTime),

@@ -3,7 +3,7 @@ package com.babelqueue.connect.source.mapping;
 import com.babelqueue.connect.broker.ExactText;
 import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.LabeledValue;
-import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.ConverterRules;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Date;
@@ -40,13 +40,13 @@ public enum HeaderFormat {
       return this;
     }
     String name = converter == null ? "" : converter.strip();
-    if (ConverterCheck.isOne(name, "ByteArrayConverter")) {
+    if (ConverterRules.isOne(name, "ByteArrayConverter")) {
       return BYTES;
     }
     boolean text =
         name.isEmpty()
-            || ConverterCheck.isOne(name, "StringConverter")
-            || ConverterCheck.isOne(name, "SimpleHeaderConverter");
+            || ConverterRules.isOne(name, "StringConverter")
+            || ConverterRules.isOne(name, "SimpleHeaderConverter");
     return text ? TEXT : TYPED;
   }
 

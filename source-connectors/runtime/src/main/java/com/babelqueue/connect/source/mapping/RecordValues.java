@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.mapping;
 
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.Refusal;
@@ -55,11 +55,11 @@ final class RecordValues {
 
   RecordValues(SourceConfig config) {
     ConnectorSettings settings = ConnectorSettings.of(config);
-    this.textLetters = ConverterCheck.isOne(settings.text(Keys.VALUE_CONVERTER), "StringConverter");
+    this.textLetters = ConverterRules.isOne(settings.text(Keys.VALUE_CONVERTER), "StringConverter");
     this.textRecords = textLetters && !settings.transforms().changesBody();
-    this.mayWriteToString = ConverterCheck.mayWriteAddresses(settings);
-    this.wrapsLetters = ConverterCheck.isGlue(settings);
-    this.typed = ConverterCheck.isTyped(settings);
+    this.mayWriteToString = ConverterRules.mayWriteAddresses(settings);
+    this.wrapsLetters = ConverterRules.isGlue(settings);
+    this.typed = ConverterRules.isTyped(settings);
   }
 
   /** Whether the converter puts a dead letter's body into a format of its own, such as Avro. */

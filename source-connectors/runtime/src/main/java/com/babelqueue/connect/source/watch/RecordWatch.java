@@ -3,7 +3,7 @@ package com.babelqueue.connect.source.watch;
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.source.SourceConfig;
@@ -78,12 +78,12 @@ public final class RecordWatch {
     this.tracking = tracking;
     this.groups = new SpreadGroups(config.taskId() + " of " + config.connectorName());
     this.tolerant = settings.toleratesErrors();
-    boolean mayGarble = ConverterCheck.mayWriteAddresses(settings);
+    boolean mayGarble = ConverterRules.mayWriteAddresses(settings);
     this.mayWriteToString = mayGarble && !settings.transforms().endsInText();
     this.followsRecords =
         tolerant
             || (mayGarble && config.hasTransforms())
-            || ConverterCheck.isGlue(settings)
+            || ConverterRules.isGlue(settings)
             || (!config.hasTransforms() && maySkipUncounted());
     this.settlesDrops = config.droppedRecords() == DroppedRecords.SETTLE;
     this.hasExplicitDropPolicy = settings.has(Keys.DROPPED_RECORDS);

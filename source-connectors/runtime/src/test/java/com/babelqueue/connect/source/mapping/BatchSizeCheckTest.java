@@ -71,7 +71,7 @@ class BatchSizeCheckTest {
   private static String outcome(TestSourceConfig config, String worker) throws Exception {
     try (KafkaAdmin topics = KafkaAdmin.open(config.kafka(), "test");
         LogCapture log = LogCapture.of("producer.override.batch.size")) {
-      TopicCheck.checkBatchSize(config, topics, kafka.topics(), worker);
+      SourceTopicRules.checkBatchSize(config, topics, kafka.topics(), worker);
       return String.join("\n", log.lines());
     } catch (BrokerException e) {
       assertThat(e.setting()).isEqualTo("producer.override.batch.size");

@@ -80,7 +80,7 @@ class TopicChoiceTest {
             "transforms", "first, last",
             "transforms.last.type", type);
 
-    assertThat(TopicCheck.canAsk(new TestSourceConfig(settings))).isEqualTo(asked);
+    assertThat(SourceTopicRules.canAsk(new TestSourceConfig(settings))).isEqualTo(asked);
   }
 
   private static String queue(String name) {
@@ -92,7 +92,7 @@ class TopicChoiceTest {
   void validationRefusesQueuesOfWhichNoneGivesALegalTopic(
       String queues, String sanitize, int errors) {
     List<String> problems = new ArrayList<>();
-    TopicCheck.queueNames(
+    SourceTopicRules.queueNames(
         new TestSourceConfig(
             TestSourceConfig.settings(
                 "kafka.topic",

@@ -5,8 +5,8 @@ import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.SideBySide;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.rules.SourceWarnings;
-import com.babelqueue.connect.broker.settings.PluginWarnings;
+import com.babelqueue.connect.broker.rules.SourceSettingRules;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsFailures;
@@ -113,7 +113,7 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
           .changeMessageVisibilityBatch(request -> request.queueUrl(queue.url()).entries(none));
     } catch (SdkException e) {
       if (SqsFailures.isDenied(e)) {
-        PluginWarnings.report(
+        PluginFindings.report(
             config,
             Finding.warning(
                 config.queuesSetting(),
@@ -134,8 +134,8 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
     try (SqsClients clients = config.open()) {
       for (SqsQueue queue : config.references()) {
         if (getsDeadLettersAbove(limit, clients, clients.resolve(queue))) {
-          SourceWarnings.ofDeadLetterQueue(ConnectorSettings.of(config), queue.name())
-              .ifPresent(warning -> PluginWarnings.report(config, warning));
+          SourceSettingRules.ofDeadLetterQueue(ConnectorSettings.of(config), queue.name())
+              .ifPresent(warning -> PluginFindings.report(config, warning));
         }
       }
     }

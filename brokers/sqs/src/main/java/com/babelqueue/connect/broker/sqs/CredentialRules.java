@@ -4,11 +4,11 @@ import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
 /** Reports credential settings that only make sense together. Stateless. */
-final class CredentialCheck {
+final class CredentialRules {
   private static final Pattern TEMPORARY_KEY = Pattern.compile("ASIA[A-Z0-9]{16}");
   private static final Pattern SESSION_NAME = Pattern.compile("[\\w+=,.@-]{2,64}");
 
-  private CredentialCheck() {}
+  private CredentialRules() {}
 
   /**
    * @param problems takes the key at fault and what is wrong

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class FileMistakesTest {
+class FileRulesTest {
   @ParameterizedTest
   @CsvSource({"'',1", "other,1", "'other, unwanted',0", "${env:PREDICATES},0"})
   void aPredicateThatIsNotListedIsAProblem(String listed, int problems) {
@@ -28,7 +28,7 @@ class FileMistakesTest {
             "predicates.unwanted.type",
             "org.apache.kafka.connect.transforms.predicates.RecordIsTombstone");
 
-    assertThat(FileMistakes.in(new ConnectorFile.Entry(settings, ConnectorFile.Form.JSON, "")))
+    assertThat(FileRules.in(new ConnectorFile.Entry(settings, ConnectorFile.Form.JSON, "")))
         .filteredOn(Finding::isProblem)
         .extracting(Finding::setting)
         .isEqualTo(Collections.nCopies(problems, "transforms.drop.predicate"));

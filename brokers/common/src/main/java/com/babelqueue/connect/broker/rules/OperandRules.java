@@ -9,7 +9,7 @@ import java.util.Set;
  * Says what to add where one of Kafka's transforms, or Debezium's router, gets a key or value that
  * it fails on or turns into Base64. Stateless.
  */
-final class OperandCheck {
+final class OperandRules {
   private static final Set<String> NEED_FIELDS =
       Set.of(
           "ExtractField",
@@ -21,7 +21,7 @@ final class OperandCheck {
           "SetSchemaMetadata");
   private static final Set<String> FAIL_ON_NULL = Set.of("MaskField", "HeaderFrom");
 
-  private OperandCheck() {}
+  private OperandRules() {}
 
   /** Follows the key and the value from what they are before the chain. */
   static void run(

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Applies the {@link TopicRules} to what the command line's user sees. It also knows the other
  * connectors, and needs no {@code kafka.bootstrap.servers}. For one thread.
  */
-public final class TopicProblems {
+public final class ClusterTopicRules {
 
   private final KafkaSession kafka;
   private final Set<String> existing;
@@ -52,7 +52,7 @@ public final class TopicProblems {
    * @param topics has the {@link ConnectorState#namedTopics} of those that will be checked
    * @param neighbours all connectors of the worker
    */
-  public TopicProblems(
+  public ClusterTopicRules(
       KafkaSession kafka,
       Set<String> existing,
       OffsetSnapshot topics,
@@ -132,7 +132,7 @@ public final class TopicProblems {
         : observe(
             sink,
             () ->
-                new SinkForecast(kafka, sink, sink.topicsRead(existing))
+                new BacklogRules(kafka, sink, sink.topicsRead(existing))
                     .ofMessageGroups(true, isFed(sink, fedWithGroups)));
   }
 
@@ -151,7 +151,7 @@ public final class TopicProblems {
 
   private List<Finding> forecast(ConnectorState sink, @Nullable List<ConnectorState> deployed)
       throws BrokerException, InterruptedException {
-    SinkForecast forecast = new SinkForecast(kafka, sink, sink.topicsRead(existing));
+    BacklogRules forecast = new BacklogRules(kafka, sink, sink.topicsRead(existing));
     List<Finding> found = new ArrayList<>(forecast.ofCompaction());
     if (GroupRules.needsSample(sink.view(), false)) {
       found.addAll(forecast.ofMessageGroups(false, isFed(sink, fedWithGroups)));

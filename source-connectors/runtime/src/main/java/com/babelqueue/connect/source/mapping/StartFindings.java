@@ -5,8 +5,8 @@ import com.babelqueue.connect.broker.kafka.TopicFacts;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.SourceSettingRules;
 import com.babelqueue.connect.broker.rules.SourceTopics;
-import com.babelqueue.connect.broker.rules.SourceWarnings;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.SourceConfig;
@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Logs the {@link SourceWarnings} and the findings of the {@link TopicRules} of a task that starts.
- * Immutable.
+ * Logs the {@link SourceSettingRules} and the findings of the {@link TopicRules} of a task that
+ * starts. Immutable.
  */
-public final class StartWarnings {
-  private static final EscapingLogger LOG = EscapingLogger.of(StartWarnings.class);
+public final class StartFindings {
+  private static final EscapingLogger LOG = EscapingLogger.of(StartFindings.class);
 
   /** Each lookup delays the first message. The command line checks them all. */
   private static final int MOST_QUEUES = 10;
@@ -28,7 +28,7 @@ public final class StartWarnings {
   private final List<String> queues;
 
   /** Takes the task's queues as far as they are known at its start. */
-  public StartWarnings(SourceConfig config, List<String> queues) {
+  public StartFindings(SourceConfig config, List<String> queues) {
     this.config = config;
     this.settings = ConnectorSettings.of(config);
     this.queues = queues.stream().limit(MOST_QUEUES).toList();
@@ -36,11 +36,11 @@ public final class StartWarnings {
 
   /** Those that need no request to Kafka. */
   public void ofSettings() {
-    SourceWarnings.of(settings).forEach(this::warn);
+    SourceSettingRules.of(settings).forEach(this::warn);
     if (new ErrorCounter(config.connectorName(), config.taskId(), "total-record-errors")
         .count()
         .isEmpty()) {
-      SourceWarnings.withoutJmx(settings).ifPresent(this::warn);
+      SourceSettingRules.withoutJmx(settings).ifPresent(this::warn);
     }
     if (config.kafka().isPresent()) {
       return;

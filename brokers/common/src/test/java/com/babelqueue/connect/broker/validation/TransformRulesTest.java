@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a transform of ours would only say when its task starts is said during validation. */
-class TransformCheckTest {
+class TransformRulesTest {
   @ParameterizedTest
   @ValueSource(strings = {"RouteByUrn", "com.babelqueue.connect.transforms.RouteByUrn"})
   void aFaultOfSeveralKeysIsFound(String type) {
@@ -90,7 +90,7 @@ class TransformCheckTest {
   private static List<String> blamed(ConnectorSettings settings) {
     Config found = new Config(new ArrayList<>());
     Finding.refuse(SettingRules.of(settings, false), new ConfigErrors(found));
-    TransformCheck.check(settings, new ConfigErrors(found));
+    TransformRules.check(settings, new ConfigErrors(found));
     return found.configValues().stream().map(ConfigValue::name).toList();
   }
 

@@ -12,9 +12,9 @@ import org.jspecify.annotations.NullMarked;
  * Stateless.
  */
 @NullMarked
-public final class SourceWarnings {
+public final class SourceSettingRules {
 
-  private SourceWarnings() {}
+  private SourceSettingRules() {}
 
   /** Those that need nothing but the settings. */
   public static List<Finding> of(ConnectorSettings settings) {
@@ -90,7 +90,7 @@ public final class SourceWarnings {
       return Optional.empty();
     }
     return steps.stream()
-        .filter(SourceWarnings::masks)
+        .filter(SourceSettingRules::masks)
         .findFirst()
         .map(
             step ->

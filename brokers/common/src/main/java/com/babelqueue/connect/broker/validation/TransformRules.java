@@ -11,11 +11,11 @@ import org.apache.kafka.connect.transforms.Transformation;
  * Configures this project's transforms of a connector's chain during validation. Connect checks
  * their keys one by one; what needs several of them would fail the task when it starts. Stateless.
  */
-final class TransformCheck {
+final class TransformRules {
 
   private static final String OURS = "com.babelqueue.connect.transforms.";
 
-  private TransformCheck() {}
+  private TransformRules() {}
 
   static void check(ConnectorSettings connector, ConfigErrors problems) {
     for (String alias : connector.list(Keys.TRANSFORMS)) {

@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Finds what a worker accepts, and reads otherwise than its writer meant. Stateless. */
-final class FileMistakes {
+final class FileRules {
 
-  private FileMistakes() {}
+  private FileRules() {}
 
   static List<Finding> in(ConnectorFile.Entry entry) {
     ConnectorState connector = entry.connector();

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * deserves no more trust than a wrong one: a stock worker's writes each body as Base64 into a frame
  * of JSON. Stateless.
  */
-public final class ConverterCheck {
+public final class ConverterRules {
   private static final String KEY = Keys.KEY_CONVERTER;
   private static final String VALUE = Keys.VALUE_CONVERTER;
   private static final String HEADERS = Keys.HEADER_CONVERTER;
@@ -45,7 +45,7 @@ public final class ConverterCheck {
   private static final String BYTE_ARRAY = "ByteArrayConverter";
   private static final String STRING = "StringConverter";
 
-  private ConverterCheck() {}
+  private ConverterRules() {}
 
   /**
    * Reports what would change what a source writes. The body's converter is the user's own choice
@@ -302,7 +302,7 @@ public final class ConverterCheck {
               "The transforms make a key with fields, which key.converter fails on or writes as Struct{...}",
               "use JsonConverter, or add ExtractField$Key"));
     }
-    OperandCheck.run(chain, key, value, sink, warnings);
+    OperandRules.run(chain, key, value, sink, warnings);
   }
 
   private static Value plain(ConnectorSettings settings, String converter) {

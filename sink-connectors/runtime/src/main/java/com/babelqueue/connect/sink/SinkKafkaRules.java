@@ -8,7 +8,7 @@ import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.TopicFacts;
 import com.babelqueue.connect.broker.kafka.TopicState;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterCheck;
+import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.TopicRules;
@@ -26,17 +26,17 @@ import java.util.TreeSet;
  * What validation and the start check of a connector that writes retries and dead letters to Kafka
  * itself. Stateless.
  */
-final class KafkaChecks {
-  private static final EscapingLogger LOG = EscapingLogger.of(KafkaChecks.class);
+final class SinkKafkaRules {
+  private static final EscapingLogger LOG = EscapingLogger.of(SinkKafkaRules.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private KafkaChecks() {}
+  private SinkKafkaRules() {}
 
   static void checkTogether(SinkConfig parsed, ConfigErrors problems) {
     KafkaSettings kafka = parsed.kafka();
     kafka.check(problems::add);
     ReturnTopics.check(parsed, problems);
-    Optional<String> decoding = ConverterCheck.firstDecoding(ConnectorSettings.of(parsed));
+    Optional<String> decoding = ConverterRules.firstDecoding(ConnectorSettings.of(parsed));
     if (decoding.isPresent()) {
       refuseWhatNeedsBytes(parsed, decoding.get(), problems);
     } else if (kafka.isPresent()) {
@@ -114,7 +114,7 @@ final class KafkaChecks {
     }
     try (KafkaAdmin topics = KafkaAdmin.open(parsed.kafka(), parsed.connectorName() + "-check")) {
       Set<String> existing = topics.topics();
-      if (ConverterCheck.firstDecoding(ConnectorSettings.of(parsed)).isPresent()) {
+      if (ConverterRules.firstDecoding(ConnectorSettings.of(parsed)).isPresent()) {
         return;
       }
       // A worker refuses only missing topics, so it need not describe the others.

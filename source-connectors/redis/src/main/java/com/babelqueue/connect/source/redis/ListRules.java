@@ -6,7 +6,7 @@ import com.babelqueue.connect.broker.redis.ListEnd;
 import com.babelqueue.connect.broker.redis.RedisMode;
 import com.babelqueue.connect.broker.redis.ServerRules;
 import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.settings.PluginWarnings;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -19,12 +19,12 @@ import redis.clients.jedis.Connection;
  * What must hold between the names of lists: two readers never share a processing list, no list is
  * both read and written, and a cluster keeps a queue's lists on one node. Stateless.
  */
-final class ListChecks {
+final class ListRules {
 
   private static final String PROCESSING_END = ":processing:${connector}-${reader}";
   private static final String DEAD_LETTER_END = ".dlq";
 
-  private ListChecks() {}
+  private ListRules() {}
 
   /**
    * @param problems takes the key at fault and a message
@@ -99,7 +99,7 @@ final class ListChecks {
       keptApart(connection, some, QueueLists::deadLetter)
           .ifPresent(
               lists ->
-                  PluginWarnings.report(
+                  PluginFindings.report(
                       config,
                       Finding.warning(
                           RedisSourceConfig.DEAD_LETTER_LIST.key(),

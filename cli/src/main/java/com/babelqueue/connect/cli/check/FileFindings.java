@@ -4,11 +4,11 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
-import com.babelqueue.connect.broker.rules.SourceWarnings;
+import com.babelqueue.connect.broker.rules.SourceSettingRules;
+import com.babelqueue.connect.cli.connector.ClusterTopicRules;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.connector.ProducerTip;
-import com.babelqueue.connect.cli.connector.TopicProblems;
 import com.babelqueue.connect.cli.connector.ValidationFindings;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Terminal;
@@ -34,7 +34,7 @@ import org.apache.kafka.common.config.ConfigValue;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a saved file: its text, the worker's validation, and its topics. For one thread. */
-final class FileCheck {
+final class FileFindings {
 
   private final Terminal terminal;
   private final Path file;
@@ -55,7 +55,7 @@ final class FileCheck {
    *
    * @param alone whether it is the only one; otherwise a malformed file is a problem in its report
    */
-  FileCheck(Terminal terminal, Path file, boolean alone) {
+  FileFindings(Terminal terminal, Path file, boolean alone) {
     this.terminal = terminal;
     this.file = file;
     this.report = new CheckReport(terminal, file, alone);
@@ -98,7 +98,7 @@ final class FileCheck {
     List<ConnectorState> readable = new ArrayList<>();
     for (ConnectorFile.Entry entry : entries) {
       ConnectorState connector = entry.connector();
-      List<Finding> mistakes = FileMistakes.in(entry);
+      List<Finding> mistakes = FileRules.in(entry);
       report.add(connector.name(), mistakes);
       // What a worker says of a value with quotes or a comment would only mislead.
       if (entry.form() != ConnectorFile.Form.PROPERTIES
@@ -110,7 +110,7 @@ final class FileCheck {
         readable.add(connector);
       }
       if (connector.isOurs() && connector.isSource()) {
-        SourceWarnings.forReaders(connector.view()).ifPresent(report::addRemark);
+        SourceSettingRules.forReaders(connector.view()).ifPresent(report::addRemark);
       }
     }
     return readable;
@@ -185,11 +185,11 @@ final class FileCheck {
       @Nullable List<ConnectorState> deployed)
       throws BrokerException, InterruptedException {
     Set<String> named = new TreeSet<>();
-    connectors.forEach(connector -> named.addAll(TopicProblems.topicsOf(connector)));
+    connectors.forEach(connector -> named.addAll(ClusterTopicRules.topicsOf(connector)));
     OffsetSnapshot topics = OffsetSnapshot.take(kafka, named, Set.of());
     List<ConnectorState> neighbours = new ArrayList<>(planned);
     neighbours.addAll(Objects.requireNonNullElse(deployed, List.of()));
-    TopicProblems rules = new TopicProblems(kafka, kafka.topics(), topics, neighbours);
+    ClusterTopicRules rules = new ClusterTopicRules(kafka, kafka.topics(), topics, neighbours);
     for (ConnectorState connector : connectors) {
       report.add(connector.name(), rules.all(connector, deployed));
       report.add(connector.name(), rules.ofSessions(connector, validationOf(connector)));

@@ -17,10 +17,10 @@ import org.apache.kafka.common.config.ConfigValue;
  * validation has only errors, so they are logged, and reach {@code check} as the answer to {@link
  * CheckKey#WARNINGS}. For any thread.
  */
-public final class PluginWarnings {
-  private static final EscapingLogger LOG = EscapingLogger.of(PluginWarnings.class);
+public final class PluginFindings {
+  private static final EscapingLogger LOG = EscapingLogger.of(PluginFindings.class);
 
-  private PluginWarnings() {}
+  private PluginFindings() {}
 
   /**
    * Logs a finding unless it is a note, and keeps it if the command line is validating these

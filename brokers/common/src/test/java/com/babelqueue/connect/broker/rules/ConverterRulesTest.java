@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Transforms and converters that can never work together are refused, and only those. */
-class ConverterCheckTest {
+class ConverterRulesTest {
 
   /** Transforms are separated by &gt;, and each is followed by its settings. */
   private static Map<String, String> settings(String chain, String value, String header) {
@@ -79,7 +79,7 @@ class ConverterCheckTest {
       props.put(pair.split("=", -1)[0], pair.split("=", -1)[1]);
     }
 
-    assertThat(String.join(" ", blamed(ConverterCheck.warnings(new ConnectorSettings(props)))))
+    assertThat(String.join(" ", blamed(ConverterRules.warnings(new ConnectorSettings(props)))))
         .isEqualTo(warned);
   }
 
@@ -90,7 +90,7 @@ class ConverterCheckTest {
     "org.apache.kafka.connect.json.JsonConverter, true"
   })
   void withoutTransformsOnlyAKnownFormatIsTyped(String converter, boolean typed) {
-    assertThat(ConverterCheck.isTyped(new ConnectorSettings(Map.of("value.converter", converter))))
+    assertThat(ConverterRules.isTyped(new ConnectorSettings(Map.of("value.converter", converter))))
         .isEqualTo(typed);
   }
 
@@ -108,7 +108,7 @@ class ConverterCheckTest {
   })
   void aSourceThatCannotWorkIsRefused(String chain, String value, String header, String key) {
     Map<String, String> props = settings(chain, value, header);
-    assertThat(blamed(ConverterCheck.source(new ConnectorSettings(props)))).containsExactly(key);
+    assertThat(blamed(ConverterRules.source(new ConnectorSettings(props)))).containsExactly(key);
   }
 
   @ParameterizedTest
@@ -123,7 +123,7 @@ class ConverterCheckTest {
     "com.example.Decode > ExtractField$Value, ByteArray, ByteArray"
   })
   void aSourceThatCanWorkPasses(String chain, String value, String header) {
-    assertThat(blamed(ConverterCheck.source(new ConnectorSettings(settings(chain, value, header)))))
+    assertThat(blamed(ConverterRules.source(new ConnectorSettings(settings(chain, value, header)))))
         .isEmpty();
   }
 
@@ -135,14 +135,14 @@ class ConverterCheckTest {
   })
   void aSinksTransformsMustMatchWhatItsConverterReads(String chain, String value, int errors) {
     assertThat(
-            blamed(ConverterCheck.sink(new ConnectorSettings(settings(chain, value, "ByteArray")))))
+            blamed(ConverterRules.sink(new ConnectorSettings(settings(chain, value, "ByteArray")))))
         .hasSize(errors);
   }
 
   @Test
   void oneErrorNamesAllMissingConverters() {
     Config found = new Config(new ArrayList<>());
-    Finding.refuse(ConverterCheck.source(new ConnectorSettings(Map.of())), new ConfigErrors(found));
+    Finding.refuse(ConverterRules.source(new ConnectorSettings(Map.of())), new ConfigErrors(found));
 
     assertThat(found.configValues().get(0).errorMessages().get(0))
         .startsWith("value.converter is not set")

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each warning, and the settings that need none. */
-class SourceWarningsTest {
+class SourceSettingRulesTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -41,8 +41,8 @@ class SourceWarningsTest {
           """)
   void warnsOnAWorkerWithoutJmx(String pairs, String expected) throws Exception {
     ConnectorSettings settings = settings(pairs);
-    List<Finding> found = new ArrayList<>(SourceWarnings.of(settings));
-    SourceWarnings.withoutJmx(settings).ifPresent(found::add);
+    List<Finding> found = new ArrayList<>(SourceSettingRules.of(settings));
+    SourceSettingRules.withoutJmx(settings).ifPresent(found::add);
     found.addAll(
         TopicRules.ofSource(settings, List.of())
             .findings(topic -> topic.equals("orders") ? TopicFacts.EXISTING : TopicFacts.UNKNOWN));

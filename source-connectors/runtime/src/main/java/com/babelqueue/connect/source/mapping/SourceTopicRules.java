@@ -11,7 +11,7 @@ import com.babelqueue.connect.broker.rules.ProducerSettings;
 import com.babelqueue.connect.broker.rules.SourceTopics;
 import com.babelqueue.connect.broker.rules.TopicLimits;
 import com.babelqueue.connect.broker.rules.TopicRules;
-import com.babelqueue.connect.broker.settings.PluginWarnings;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.config.AllowedNames;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -29,13 +29,13 @@ import java.util.regex.Pattern;
  * Looks during validation at the topics that the settings name: the one for all records, and those
  * that stand in the way of what {@code RouteByUrn} may choose. Stateless.
  */
-public final class TopicCheck {
+public final class SourceTopicRules {
   /** The key by which {@code RouteByUrn} says what is allowed. */
   private static final Pattern ROUTES = Pattern.compile("transforms\\..+\\.topics\\.allowed");
 
-  private static final EscapingLogger LOG = EscapingLogger.of(TopicCheck.class);
+  private static final EscapingLogger LOG = EscapingLogger.of(SourceTopicRules.class);
 
-  private TopicCheck() {}
+  private SourceTopicRules() {}
 
   /** Reports what would let a message choose any topic, or stop the task by choosing one. */
   public static void settings(SourceConfig config, BiConsumer<String, String> problems) {
@@ -154,7 +154,7 @@ public final class TopicCheck {
       throw BrokerException.misconfigured(
           ProducerSettings.BATCH_SIZE, fault.orElseThrow().line(), null);
     }
-    fault.ifPresent(found -> PluginWarnings.report(config, found));
+    fault.ifPresent(found -> PluginFindings.report(config, found));
   }
 
   /** A record that a transform routes is looked at by nobody before Connect's producer has it. */
@@ -200,7 +200,7 @@ public final class TopicCheck {
     if (illegal.size() == config.queues().size()) {
       problems.accept(Keys.KAFKA_TOPIC, cause + "; " + remedy);
     } else if (!illegal.isEmpty()) {
-      PluginWarnings.report(
+      PluginFindings.report(
           config, Finding.warning(Keys.KAFKA_TOPIC, Keys.KAFKA_TOPIC + " " + cause, remedy));
     }
   }

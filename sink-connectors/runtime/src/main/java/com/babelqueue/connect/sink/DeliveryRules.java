@@ -16,11 +16,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /** Refuses settings with which a record could arrive more often than promised. Stateless. */
-final class DeliveryCheck {
+final class DeliveryRules {
 
   private static final String READ_COMMITTED = "read_committed";
 
-  private DeliveryCheck() {}
+  private DeliveryRules() {}
 
   static void run(SinkConfig parsed, Delivery strongest, ConfigErrors problems) {
     Delivery wanted = parsed.delivery();

@@ -30,7 +30,7 @@ import org.apache.kafka.common.TopicPartition;
  * Says what one of our sinks will do with the records that its topics hold now, by what Kafka tells
  * of those topics and of the sink's consumer group. For one thread.
  */
-final class SinkForecast {
+final class BacklogRules {
   /** Older records are history to the queue's consumers; newer ones are a usual backlog. */
   private static final Duration HISTORY = Duration.ofHours(1);
 
@@ -50,7 +50,7 @@ final class SinkForecast {
   /**
    * @param topics the existing topics that the sink reads
    */
-  SinkForecast(KafkaSession kafka, ConnectorState sink, Set<String> topics)
+  BacklogRules(KafkaSession kafka, ConnectorState sink, Set<String> topics)
       throws BrokerException, InterruptedException {
     this.kafka = kafka;
     this.sink = sink;
