@@ -104,6 +104,7 @@ nav:
       - Converted connectors: reference/conversions.md
       - Metrics: reference/metrics.md
       - Dead-letter reasons: reference/dead-letter-reasons.md
+      - Rare cases: reference/rare-cases.md
       - Envelope contract: reference/contract.md
       - Compatibility: compatibility.md
       - Changelog: changelog.md
