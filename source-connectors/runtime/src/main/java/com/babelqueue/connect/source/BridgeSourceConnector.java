@@ -143,8 +143,16 @@ public abstract class BridgeSourceConnector extends SourceConnector {
    */
   protected void surveyQueues(SourceConfig parsed) throws BrokerException {}
 
+  /**
+   * Finds out for a running task whether it can read these queues now. By default the same as
+   * {@link #tryConnection}; override it where a validation spares the queues a real consumer.
+   */
+  protected void probeQueues(SourceConfig parsed) throws BrokerException, InterruptedException {
+    tryConnection(parsed);
+  }
+
   final QueueSearch.Broker broker() {
-    return new QueueSearch.Broker(listing(), this::configure, this::tryConnection);
+    return new QueueSearch.Broker(listing(), this::configure, this::probeQueues);
   }
 
   @Override
