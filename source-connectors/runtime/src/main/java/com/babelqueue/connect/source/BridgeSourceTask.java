@@ -109,7 +109,11 @@ public abstract class BridgeSourceTask extends SourceTask {
   public final void start(Map<String, String> props) {
     BridgeSourceConnector connector = connector();
     QueuePatterns patterns = QueuePatterns.of(props, connector.listing());
-    SourceConfig config = connector.configure(patterns.withExamples(props));
+    SourceConfig config =
+        connector.configure(
+            patterns.any()
+                ? NamedQueues.addTo(patterns.withExamples(props), patterns.names())
+                : props);
     config.rotateCredentialsFrom(props, () -> context.configs());
     StartFindings warnings =
         new StartFindings(config, patterns.any() ? List.of() : config.deliveryQueues());

@@ -1,0 +1,30 @@
+package com.babelqueue.connect.source;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Tells the queues that a connector names from those that its wildcards match, since a receiver
+ * gets both in one list. A receiver may create a named queue, but never a match (SOURCE-11).
+ * Stateless.
+ */
+public final class NamedQueues {
+  /** The named queues of a task with wildcards; set by the task. */
+  public static final String KEY = "task.named.queues";
+
+  private NamedQueues() {}
+
+  /** A copy of the settings of a task that has wildcards beside these names. */
+  static Map<String, String> addTo(Map<String, String> props, List<String> names) {
+    Map<String, String> noted = new HashMap<>(props);
+    noted.put(KEY, String.join(",", names));
+    return noted;
+  }
+
+  /** Whether a task reads one of its queues only because a wildcard matches it. */
+  public static boolean isMatch(SourceConfig task, String queue) {
+    return task.originals().get(KEY) instanceof String names
+        && !List.of(names.split(",", -1)).contains(queue);
+  }
+}
