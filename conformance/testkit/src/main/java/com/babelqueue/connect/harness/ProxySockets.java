@@ -45,6 +45,15 @@ final class ProxySockets {
     closeQuietly(socket);
   }
 
+  /** Returns whether the peer has sent something that nobody has read. */
+  static boolean hasBytes(Socket socket) {
+    try {
+      return socket.getInputStream().available() > 0;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   static void closeQuietly(AutoCloseable socket) {
     if (socket != null) {
       try {

@@ -10,6 +10,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -43,6 +45,12 @@ public final class TcpProxy implements AutoCloseable {
   private boolean closed;
   private long bytesUntilCut = NO_CUT;
   private long connections;
+
+  /**
+   * Clients that came during a stall, by their count. Guarded by lock. They get no threads until it
+   * ends, since clients that time out and reconnect would add some with each attempt.
+   */
+  private final NavigableMap<Long, Socket> waiting = new TreeMap<>();
 
   private final LongAdder posts = new LongAdder();
 
@@ -203,7 +211,7 @@ public final class TcpProxy implements AutoCloseable {
   /** Returns whether something waits for the end of a stall. */
   public boolean holdsBytesBack() {
     synchronized (lock) {
-      return stalledPumps > 0;
+      return stalledPumps > 0 || waiting.values().stream().anyMatch(ProxySockets::hasBytes);
     }
   }
 
@@ -219,10 +227,15 @@ public final class TcpProxy implements AutoCloseable {
 
   /** Connections up to this one, by their count, are stalled. */
   private void silence(long last) {
+    NavigableMap<Long, Socket> released;
     synchronized (lock) {
       silent = last;
+      released = new TreeMap<>(waiting.tailMap(last, false));
+      waiting.keySet().removeAll(released.keySet());
       lock.notifyAll();
     }
+    released.values().removeIf(Socket::isClosed);
+    released.forEach((number, client) -> connect(client, number));
   }
 
   /**
@@ -259,6 +272,10 @@ public final class TcpProxy implements AutoCloseable {
         synchronized (lock) {
           number = ++connections;
           ends = hangingUp;
+          if (!ends && number <= silent) {
+            waiting.put(number, client);
+            continue;
+          }
         }
         if (ends) {
           sockets.reset(client);

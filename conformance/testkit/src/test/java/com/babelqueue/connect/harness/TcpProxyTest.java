@@ -114,6 +114,30 @@ class TcpProxyTest {
     }
   }
 
+  @Test
+  void spendsNoThreadOnClientsThatGiveUpDuringAStall() throws IOException {
+    proxy.stall();
+    for (int i = 0; i < 5; i++) {
+      try (Socket impatient = connect()) {
+        impatient.getOutputStream().write(i);
+      }
+    }
+    try (Socket patient = connect()) {
+      patient.getOutputStream().write(7);
+      Await.until(
+          "the proxy holds all six",
+          Duration.ofMinutes(1),
+          () -> proxy.connections() == 6 && proxy.holdsBytesBack());
+
+      assertThat(Thread.getAllStackTraces().keySet())
+          .extracting(Thread::getName)
+          .filteredOn(name -> name.matches("proxy \\w+ " + proxy.port()))
+          .containsExactly("proxy accept " + proxy.port());
+      proxy.unstall();
+      assertThat(patient.getInputStream().read()).isEqualTo(7);
+    }
+  }
+
   private Socket connect() throws IOException {
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), proxy.port());
     socket.setSoTimeout((int) Duration.ofMinutes(1).toMillis());
