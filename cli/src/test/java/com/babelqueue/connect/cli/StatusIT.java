@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConnectWorker;
-import com.babelqueue.connect.harness.HarnessException;
 import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.harness.PluginJar;
@@ -24,14 +23,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -418,9 +415,9 @@ class StatusIT {
     healthy.forEach(Bridge::assertNothingIsLost);
   }
 
+  /** {@code StatusBenchmark} times the same calls. */
   @Test
-  void respondsWithinTenSecondsForFiftyConnectorsAndTakesNoMessage() throws Exception {
-
+  void answersForFiftyConnectorsAndTakesNoMessage() throws Exception {
     try (TcpProxy shared = TcpProxy.to(redis.address())) {
       for (int i = 0; i < 50; i++) {
         Bridge bridge = new Bridge("idle" + i + (i % 2 == 0 ? "-source" : "-sink"));
@@ -430,44 +427,19 @@ class StatusIT {
       bridges.forEach(bridge -> assertThat(bridge.read(bridge.name + ".dlq", 1)).hasSize(1));
       redis.send("idle1-sink", List.of(ENVELOPE));
 
-      assertInTime(0, all -> assertThat(all).hasSize(50).containsOnly("idle"));
+      assertThat(said(cli.run("status --json").exits(0)).values()).hasSize(50).containsOnly("idle");
       shared.stall();
-      assertInTime(
-          1,
-          all ->
-              assertThat(all)
-                  .anyMatch(said -> said.startsWith("stalled"))
-                  .noneMatch(said -> said.matches(HEALTHY)));
+      assertThat(said(cli.run("status --json --timeout=20s").exits(1)).values())
+          .hasSize(50)
+          .anyMatch(said -> said.startsWith("stalled"))
+          .noneMatch(said -> said.matches(HEALTHY));
       shared.refuse();
       shared.dropConnections();
-      assertInTime(1, all -> assertThat(all).allMatch(said -> said.startsWith("stalled")));
+      assertThat(said(cli.run("status --json").exits(1)).values())
+          .hasSize(50)
+          .allMatch(said -> said.startsWith("stalled"));
     }
     assertThat(redis.list("idle1-sink")).containsExactly(ENVELOPE);
-  }
-
-  /**
-   * The limit is promised for a machine that has time, so a call is repeated while this one is
-   * busy.
-   */
-  private static void assertInTime(int exit, Consumer<Collection<String>> expected) {
-    Await.until(
-        "status is right within ten seconds",
-        LIMIT.multipliedBy(3),
-        () -> {
-          long launched = System.nanoTime();
-          cli.run("status --help").exits(0);
-          long begin = System.nanoTime();
-          Run run = cli.run("status --json --timeout=5s");
-          Duration taken = Duration.ofNanos(System.nanoTime() - begin);
-          System.out.println("status of 50 in " + taken);
-          try {
-            expected.accept(said(run.exits(exit)).values());
-          } catch (AssertionError e) {
-            throw new HarnessException(e.getMessage(), e);
-          }
-          // How long a JVM takes to start is the machine's matter.
-          return taken.minusNanos(begin - launched).toSeconds() < 10;
-        });
   }
 
   @Test
