@@ -8,6 +8,7 @@ import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.Stage;
 import com.babelqueue.connect.contract.SystemTest;
+import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.harness.LogWarnings;
 import com.babelqueue.connect.harness.PluginJar;
@@ -60,9 +61,13 @@ class RabbitMqOAuth2IT {
         assertThat(warnings.lines()).as("no connection ends with its token").isEmpty();
 
         tokens.setAway(true);
-        while (warnings.lines().isEmpty()) {
-          send();
-        }
+        Await.until(
+            "a task warns of its connection",
+            LIMIT,
+            () -> {
+              send();
+              return !warnings.lines().isEmpty();
+            });
         fixture.rest().awaitRunning(OUT, 1, LIMIT);
         tokens.setAway(false);
         flowUntil(() -> reader.read(sent, LIMIT).size() >= sent);
@@ -81,7 +86,9 @@ class RabbitMqOAuth2IT {
 
   /** One message at a time, each of which has to arrive. */
   private void flowUntil(BooleanSupplier done) {
+    long deadline = System.nanoTime() + LIMIT.toNanos();
     do {
+      assertThat(System.nanoTime() - deadline).as("the flow ends within %s", LIMIT).isNegative();
       send();
       assertThat(reader.read(sent, LIMIT)).hasSizeGreaterThanOrEqualTo(sent);
     } while (!done.getAsBoolean());

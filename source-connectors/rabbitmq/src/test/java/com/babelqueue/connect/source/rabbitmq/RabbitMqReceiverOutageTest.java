@@ -79,7 +79,8 @@ class RabbitMqReceiverOutageTest extends ReceiverFixture {
 
     assertThatThrownBy(
             () -> {
-              while (true) {
+              long deadline = System.nanoTime() + LIMIT.toNanos();
+              while (System.nanoTime() - deadline < 0) {
                 session.receive(1, PLENTY, WAIT);
               }
             })

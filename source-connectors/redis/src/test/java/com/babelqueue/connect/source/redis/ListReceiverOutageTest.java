@@ -4,6 +4,7 @@ import static com.babelqueue.connect.source.redis.OpenReceiver.bodies;
 import static com.babelqueue.connect.source.redis.OpenReceiver.processing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.SystemTest;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -353,13 +355,16 @@ class ListReceiverOutageTest {
       proxy.refuse();
       proxy.dropConnections();
 
-      assertThatThrownBy(
-              () -> {
-                while (true) {
-                  receiver.get().receive(1, Long.MAX_VALUE, Duration.ofSeconds(1));
-                }
-              })
-          .isInstanceOfSatisfying(BrokerException.class, e -> assertThat(e.isRetriable()).isTrue());
+      BrokerException first =
+          Await.value(
+              "the receiver fails",
+              OpenReceiver.LIMIT,
+              () ->
+                  Optional.ofNullable(
+                      catchThrowableOfType(
+                          BrokerException.class,
+                          () -> receiver.get().receive(1, Long.MAX_VALUE, Duration.ofSeconds(1)))));
+      assertThat(first.isRetriable()).isTrue();
       receiver.get().close();
       assertThatThrownBy(receiver.get()::open)
           .isInstanceOfSatisfying(BrokerException.class, e -> assertThat(e.isRetriable()).isTrue());
