@@ -64,6 +64,8 @@
       </activation>
       <properties>
         <tags.excluded>${tags.repeated}</tags.excluded>
+        <timeout.unit>${timeout.system}</timeout.unit>
+        <timeout.integration>${timeout.system}</timeout.integration>
         <release.skip>false</release.skip>
         <release.tests.skip>${skipTests}</release.tests.skip>
       </properties>
@@ -73,8 +75,12 @@
       <id>soak</id>
       <properties>
         <tags.excluded>${tags.repeated}</tags.excluded>
+        <timeout.unit>${timeout.system}</timeout.unit>
+        <timeout.integration>${timeout.system}</timeout.integration>
         <release.skip>false</release.skip>
         <release.tests.skip>${skipTests}</release.tests.skip>
+        <timeout.system>10800</timeout.system>
+        <timeout.jvm>21600</timeout.jvm>
         <test.sizes>-Dchaos.minutes=5 -Dexactlyonce.messages=4000 -Dexactlyonce.restarts=10 -Dexactlyonce.kills=5
           -Dexactlyonce.crashes=3 -Dlifecycle.rounds=100 -Dflow.mixes=20 -Dflow.workloads=10000 -Doffsets.histories=1000
           -Drefusal.seeds=1000 -Dbabelqueue.schemas=5000 -Dbabelqueue.status.full=true -Dbabelqueue.ports.full=true</test.sizes>
@@ -172,6 +178,7 @@
       </activation>
       <properties>
         <tags.excluded.unit></tags.excluded.unit>
+        <timeout.unit>${timeout.system}</timeout.unit>
       </properties>
     </profile>
     <profile>
@@ -183,6 +190,7 @@
       </activation>
       <properties>
         <tags.excluded.integration></tags.excluded.integration>
+        <timeout.integration>${timeout.system}</timeout.integration>
       </properties>
     </profile>
   </profiles>
