@@ -66,6 +66,20 @@ class InitTest {
   }
 
   @Test
+  void takesABrokerInAnyCaseAndListsThemAllForAnotherWord() {
+    assertThat(InProcess.piped("init", "source", "RabbitMQ").exits(0).out())
+        .isEqualTo(InProcess.piped("init", "source", "rabbitmq").out());
+
+    String choices = "sqs, rabbitmq, servicebus, pulsar, redis, artemis";
+    assertThat(InProcess.piped("init", "--help").out()).containsIgnoringWhitespaces(choices + ".");
+    assertThat(InProcess.piped("init", "source", "nats").exits(2).err())
+        .containsIgnoringWhitespaces(
+            "Invalid value for positional parameter at index 1 (BROKER): expected one of ["
+                + choices
+                + "] (case-insensitive) but was 'nats'.");
+  }
+
+  @Test
   void warnsOfASinkWhoseQueueIsNamedAfterItsTopic() {
     Run run = InProcess.piped("init", "sink", "redis", "--topic", "jobs").exits(0);
 

@@ -140,7 +140,7 @@ final class Topology {
             broker.subscriptionOf(source.view()).isEmpty()
                 ? "Stop the other consumers, or give the source a queue of its own that gets a copy of each message."
                 : "Stop the other consumers, or set another %s."
-                    .formatted(broker.subscription().replaceFirst("=.*", ""))));
+                    .formatted(broker.subscriptionKey())));
   }
 
   private static boolean mayRead(ConnectorState deployed, ConnectorState planned, String queue) {

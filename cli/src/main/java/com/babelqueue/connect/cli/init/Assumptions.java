@@ -31,7 +31,7 @@ final class Assumptions {
               ? "The source removes what it reads from %s, so other consumers no longer get those messages."
                   .formatted(queues)
               : "The source removes what it reads from the subscription %s. If another source or application uses that name, add --set %s=NAME."
-                  .formatted(subscription, broker.subscription().replaceFirst("=.*", "")));
+                  .formatted(subscription, broker.subscriptionKey()));
     }
     if (!topicChosen && (source.queues().size() > 1 || queues.contains("*"))) {
       lines.add(

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,12 +37,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** The command {@code init}: an example with the user's names in it. */
 @Command(
@@ -72,13 +75,24 @@ public final class InitCommand implements Callable<Integer> {
     sink
   }
 
-  enum Broker {
-    sqs,
-    rabbitmq,
-    servicebus,
-    pulsar,
-    redis,
-    artemis
+  /** The brokers by their prefixes, which picocli offers and reads like an enum's constants. */
+  static final class Brokers implements Iterable<String>, ITypeConverter<BrokerFacts> {
+    @Override
+    public Iterator<String> iterator() {
+      return BrokerFacts.ALL.stream().map(BrokerFacts::prefix).iterator();
+    }
+
+    @Override
+    public BrokerFacts convert(String word) {
+      for (BrokerFacts broker : BrokerFacts.ALL) {
+        if (broker.prefix().equalsIgnoreCase(word)) {
+          return broker;
+        }
+      }
+      throw new TypeConversionException(
+          "expected one of [%s] (case-insensitive) but was '%s'"
+              .formatted(String.join(", ", this), word));
+    }
   }
 
   enum Answer {
@@ -107,8 +121,10 @@ public final class InitCommand implements Callable<Integer> {
       index = "1",
       arity = "0..1",
       paramLabel = "BROKER",
+      completionCandidates = Brokers.class,
+      converter = Brokers.class,
       description = "${COMPLETION-CANDIDATES}.")
-  Broker broker = Broker.sqs;
+  BrokerFacts broker = BrokerFacts.SQS;
 
   @Option(
       names = "--from",
@@ -228,7 +244,7 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   private int create() throws IOException, InterruptedException {
-    refuseSettingsOfOtherBrokers(broker.name());
+    refuseSettingsOfOtherBrokers(broker.prefix());
     String queueName =
         Objects.requireNonNullElse(queue, Objects.requireNonNullElse(topic, EXAMPLE));
     String topicName =
@@ -237,7 +253,7 @@ public final class InitCommand implements Callable<Integer> {
         || !(TopicTemplate.isLegal(first(topicName)) || topicName.contains("${"))) {
       throw usage("The queue needs a name, and the topic one of letters, digits, '.', '_' and '-'");
     }
-    if (region != null && broker != Broker.sqs) {
+    if (region != null && broker != BrokerFacts.SQS) {
       throw usage("--region is for sqs only; use --address");
     }
     if (exactlyOnce && direction == Direction.sink) {
@@ -291,7 +307,7 @@ public final class InitCommand implements Callable<Integer> {
           String ours = key.replaceFirst("^azure\\.", "").replaceFirst("^aws\\.", "sqs.");
           if (!value.isEmpty()
               && !ours.startsWith(own + ".")
-              && Stream.of(Broker.values()).anyMatch(other -> ours.startsWith(other + "."))) {
+              && BrokerFacts.ALL.stream().anyMatch(other -> ours.startsWith(other + "."))) {
             throw usage(
                 "--set %s is for another broker, and has no effect on %s. Remove it; --queue names the queue on every broker"
                     .formatted(key, own));
@@ -306,9 +322,8 @@ public final class InitCommand implements Callable<Integer> {
   /** Names the queue, topic and broker that the user has not chosen. */
   private void noteDefaults(Map<String, String> config, String topicName) throws IOException {
     boolean source = direction == Direction.source;
-    BrokerFacts facts = BrokerFacts.named(broker.name());
     List<String> taken = new ArrayList<>();
-    String queueKey = facts.queueKey(source);
+    String queueKey = broker.queueKey(source);
     if (queue == null && config.containsKey(queueKey) && !settings.containsKey(queueKey)) {
       taken.add("--queue " + config.get(queueKey));
     }
@@ -317,10 +332,10 @@ public final class InitCommand implements Callable<Integer> {
       taken.add("--topic " + topicName);
     }
     Map<String, String> example = example();
-    for (String key : facts.addressKeys()) {
+    for (String key : broker.addressKeys()) {
       String value = example.get(key);
       boolean chosen =
-          broker == Broker.sqs
+          broker == BrokerFacts.SQS
               ? region != null || String.valueOf(queue).contains(":")
               : address != null;
       // A placeholder has a note of its own.
@@ -329,7 +344,7 @@ public final class InitCommand implements Callable<Integer> {
           && !chosen
           && !settings.containsKey(key)
           && !Secrets.isPlaceholder(value)) {
-        taken.add((broker == Broker.sqs ? "--region " : "--address ") + value);
+        taken.add((broker == BrokerFacts.SQS ? "--region " : "--address ") + value);
       }
     }
     if (!taken.isEmpty()) {
@@ -365,14 +380,14 @@ public final class InitCommand implements Callable<Integer> {
     own.forEach(key -> config.replace(key, exampleQueue(), queueName));
     if (address != null) {
       String key = addressKey(address, own.get(0));
-      if (broker != Broker.sqs && !key.equals(own.get(0))) {
+      if (broker != BrokerFacts.SQS && !key.equals(own.get(0))) {
         config.remove(own.get(0));
       }
       config.put(key, address);
     }
     if (region != null) {
       config.put("sqs.region", region);
-    } else if (broker == Broker.sqs
+    } else if (broker == BrokerFacts.SQS
         && (queueName + " " + address).matches("arn:.*|.*://[^/]*(amazonaws\\.|api\\.aws).*")) {
       Matcher named = REGION.matcher((queueName.contains(":") ? queueName : "") + " " + address);
       config.put("sqs.region", named.find() ? named.group(1) : "");
@@ -449,18 +464,16 @@ public final class InitCommand implements Callable<Integer> {
 
   /** The first queue without its server, account or namespace. */
   private String shortName(String queues) {
-    return BrokerFacts.named(broker.name()).qualifiesNames()
-        ? first(queues).replaceFirst(".*/|^arn:.*:", "")
-        : first(queues);
+    return broker.qualifiesNames() ? first(queues).replaceFirst(".*/|^arn:.*:", "") : first(queues);
   }
 
   /** The setting that takes this form of address. */
   private String addressKey(String given, String usual) {
-    return switch (broker) {
-      case sqs -> "sqs.endpoint";
-      case rabbitmq -> given.matches("[\\w.-]+:\\d+(,.*)?") ? "rabbitmq.addresses" : usual;
-      case redis -> given.contains("://") ? "redis.uri" : usual;
-      case servicebus -> given.matches("[\\w-]+(\\.[\\w-]+)+") ? "servicebus.namespace" : usual;
+    return switch (broker.prefix()) {
+      case "sqs" -> "sqs.endpoint";
+      case "rabbitmq" -> given.matches("[\\w.-]+:\\d+(,.*)?") ? "rabbitmq.addresses" : usual;
+      case "redis" -> given.contains("://") ? "redis.uri" : usual;
+      case "servicebus" -> given.matches("[\\w-]+(\\.[\\w-]+)+") ? "servicebus.namespace" : usual;
       default -> usual;
     };
   }

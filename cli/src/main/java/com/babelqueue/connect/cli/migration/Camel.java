@@ -1,6 +1,5 @@
 package com.babelqueue.connect.cli.migration;
 
-import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.Keys;
 import java.util.Collections;
 import java.util.List;
@@ -49,10 +48,10 @@ final class Camel implements Vendor {
   @Override
   public void convert(Conversion conversion) {
     boolean headers = conversion.flag("camel.map.headers", true);
-    switch (conversion.broker().name()) {
-      case "Sqs" -> sqs(conversion, headers);
-      case "RabbitMq" -> rabbitMq(conversion, headers);
-      default -> serviceBus(conversion);
+    switch (conversion.broker()) {
+      case SQS -> sqs(conversion, headers);
+      case RABBITMQ -> rabbitMq(conversion, headers);
+      case SERVICE_BUS -> serviceBus(conversion);
     }
     conversion.old.ignore(NO_EFFECT);
     conversion.old.take("camel.map.properties");
@@ -81,7 +80,7 @@ final class Camel implements Vendor {
     }
     conversion.set("kafka.topic", String.join(",", OldSettings.split(topics)));
     conversion.shareQueues();
-    boolean sqs = conversion.broker().equals(BrokerFacts.SQS);
+    boolean sqs = conversion.broker() == Conversion.Broker.SQS;
     // SQS gives only the attributes that are asked for.
     String names =
         sqs
@@ -130,7 +129,7 @@ final class Camel implements Vendor {
       }
     }
     if (header.matches("(?i)(Camel|rabbitmq\\.|aws\\.|\\$).*")
-        || conversion.broker().equals(BrokerFacts.SERVICE_BUS)
+        || conversion.broker() == Conversion.Broker.SERVICE_BUS
         || !(received.equals("*") || OldSettings.split(received).contains(header))) {
       conversion.askFor(
           Keys.KAFKA_KEY,

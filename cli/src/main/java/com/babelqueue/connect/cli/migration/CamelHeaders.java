@@ -1,6 +1,5 @@
 package com.babelqueue.connect.cli.migration;
 
-import com.babelqueue.connect.broker.rules.BrokerFacts;
 import java.util.List;
 import java.util.StringJoiner;
 
@@ -42,10 +41,10 @@ final class CamelHeaders {
     conversion.note("Records lack Camel's CamelProperty.* headers. No setting adds them.");
     if (mapped) {
       String example =
-          switch (conversion.broker().name()) {
-            case "Sqs" -> "sqs.message.id=" + header(conversion, "MessageId");
-            case "RabbitMq" -> "rabbitmq.content.type=" + header(conversion, "ContentType");
-            default -> "servicebus.content.type=" + header(conversion, "ContentType");
+          switch (conversion.broker()) {
+            case SQS -> "sqs.message.id=" + header(conversion, "MessageId");
+            case RABBITMQ -> "rabbitmq.content.type=" + header(conversion, "ContentType");
+            case SERVICE_BUS -> "servicebus.content.type=" + header(conversion, "ContentType");
           };
       conversion.note(
           "Records lack Camel's headers for the message's id and properties, such as a content type. Their names depend on Camel's release, and are not verified."
@@ -75,10 +74,10 @@ final class CamelHeaders {
 
   /** Returns the note on the properties that are not kept. */
   private static String keepProperties(Conversion conversion) {
-    if (conversion.broker().equals(BrokerFacts.SQS)) {
+    if (conversion.broker() == Conversion.Broker.SQS) {
       return "Camel's own headers no longer set a delay. For one in seconds, add --set 'message.delay.ms=${header.CamelHeader.NAME}000'";
     }
-    if (conversion.broker().equals(BrokerFacts.SERVICE_BUS)) {
+    if (conversion.broker() == Conversion.Broker.SERVICE_BUS) {
       conversion.set("message.correlation.id", variable(header(conversion, "CorrelationId")));
       return "Of Camel's own headers, only that for the correlation id sets a property; others depend on its release, and are not verified."
           + " For another property, adapt and add --set 'message.content.type=${header.CamelHeader.NAME}'";
@@ -178,10 +177,10 @@ final class CamelHeaders {
 
   private static String header(Conversion conversion, String ending) {
     String component =
-        switch (conversion.broker().name()) {
-          case "Sqs" -> "AwsSqs";
-          case "RabbitMq" -> isSpring(conversion) ? "SpringRabbitmq" : "Rabbitmq";
-          default -> "AzureServiceBus";
+        switch (conversion.broker()) {
+          case SQS -> "AwsSqs";
+          case RABBITMQ -> isSpring(conversion) ? "SpringRabbitmq" : "Rabbitmq";
+          case SERVICE_BUS -> "AzureServiceBus";
         };
     return PREFIX + "Camel" + component + ending;
   }

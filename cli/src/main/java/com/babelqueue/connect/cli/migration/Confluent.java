@@ -80,10 +80,10 @@ final class Confluent implements Vendor {
     conversion.set("headers.metadata", "true");
     conversion.note(
         "A record's timestamp is the time of its write. If the old records have the message's time, add --set kafka.timestamp=message");
-    switch (conversion.broker().name()) {
-      case "Sqs" -> sqs(conversion);
-      case "RabbitMq" -> rabbitMqSource(conversion);
-      default -> serviceBus(conversion);
+    switch (conversion.broker()) {
+      case SQS -> sqs(conversion);
+      case RABBITMQ -> rabbitMqSource(conversion);
+      case SERVICE_BUS -> serviceBus(conversion);
     }
   }
 

@@ -1,6 +1,5 @@
 package com.babelqueue.connect.cli.migration;
 
-import com.babelqueue.connect.broker.rules.BrokerFacts;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,7 +40,7 @@ final class ConfluentCloud implements Vendor {
             key.endsWith(".subject.name.strategy") && value.matches("\\w+")
                 ? "io.confluent.kafka.serializers.subject." + value
                 : value);
-    if (conversion.broker().equals(BrokerFacts.RABBITMQ)) {
+    if (conversion.broker() == Conversion.Broker.RABBITMQ) {
       old.ignoreIf(conversion.source ? "output.data.format" : "input.data.format", "BYTES");
       conversion.ours.putIfAbsent(Converter.VALUE, Converter.BYTES_CLASS);
       if (conversion.source) {

@@ -12,12 +12,28 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * One conversion in progress: the old settings, the new ones, and what the user has to know or
  * decide. Its texts never hold a secret. Used by one thread.
  */
 final class Conversion {
+  /** The brokers for which other projects' connectors are converted. */
+  enum Broker {
+    SQS,
+    RABBITMQ,
+    SERVICE_BUS;
+
+    BrokerFacts facts() {
+      return switch (this) {
+        case SQS -> BrokerFacts.SQS;
+        case RABBITMQ -> BrokerFacts.RABBITMQ;
+        case SERVICE_BUS -> BrokerFacts.SERVICE_BUS;
+      };
+    }
+  }
+
   private static final int MOST_CONSUMERS = 100;
 
   final OldSettings old;
@@ -36,25 +52,26 @@ final class Conversion {
     this.source = type.matches(".*Source(Connector)?");
   }
 
-  BrokerFacts broker() {
-    return type.matches("(?i).*sqs.*")
-        ? BrokerFacts.SQS
-        : type.matches("(?i).*rabbit.*") ? BrokerFacts.RABBITMQ : BrokerFacts.SERVICE_BUS;
+  Broker broker() {
+    return Stream.of(Broker.values())
+        .filter(broker -> type.matches("(?i).*" + broker.facts().prefix() + ".*"))
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Our setting that names the queues. */
   String queueSetting() {
-    return broker().queueKey(source);
+    return broker().facts().queueKey(source);
   }
 
   /** Whether a source reads FIFO queues or sessions, by the settings so far and {@code --set}. */
   boolean readsGroups() {
     Map<String, String> settings = new HashMap<>(ours);
-    String key = broker().groups().replaceFirst("=.*", "");
+    String key = broker().facts().readsGroupsKey();
     if (!old.flagValue(key).isEmpty()) {
       settings.put(key, old.flagValue(key));
     }
-    return source && broker().readsGroups(new ConnectorSettings(settings));
+    return source && broker().facts().readsGroups(new ConnectorSettings(settings));
   }
 
   /** One of our settings; empty if it is not set. */

@@ -141,9 +141,9 @@ public record Migration(
         "com.babelqueue.connect."
             + direction.toLowerCase(Locale.ROOT)
             + "."
-            + conversion.broker().prefix()
+            + conversion.broker().facts().prefix()
             + "."
-            + conversion.broker().name()
+            + conversion.broker().facts().name()
             + direction
             + "Connector");
     conversion.set("message.format", "raw");
@@ -255,6 +255,6 @@ public record Migration(
     }
     notes.addAll(conversion.notes);
     return new Migration(
-        name, conversion.broker().prefix(), trial, conversion.ours, obstacles, notes);
+        name, conversion.broker().facts().prefix(), trial, conversion.ours, obstacles, notes);
   }
 }

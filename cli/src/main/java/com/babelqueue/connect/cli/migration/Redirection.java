@@ -1,6 +1,5 @@
 package com.babelqueue.connect.cli.migration;
 
-import com.babelqueue.connect.broker.rules.BrokerFacts;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -53,7 +52,7 @@ public record Redirection(String queue, String topic) {
     String setting = conversion.queueSetting();
     conversion.set(
         setting,
-        conversion.broker().equals(BrokerFacts.SQS) ? sqsQueue(conversion.get(setting)) : queue);
+        conversion.broker() == Conversion.Broker.SQS ? sqsQueue(conversion.get(setting)) : queue);
     conversion
         .ours
         .keySet()

@@ -1,6 +1,5 @@
 package com.babelqueue.connect.cli.migration;
 
-import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.Keys;
 
 /** Makes a sink read its records as the old one did. Stateless. */
@@ -67,7 +66,7 @@ final class SinkRecords {
 
   /** The sentence that says how to send typed headers; the SQS sink has no such setting. */
   static String typesHint(Conversion conversion) {
-    return conversion.broker().equals(BrokerFacts.SQS)
+    return conversion.broker() == Conversion.Broker.SQS
         ? " For a Number attribute, give the record the header mq_types; see docs/messages.md."
         : " For a number, add --set headers.types=NAME:long";
   }

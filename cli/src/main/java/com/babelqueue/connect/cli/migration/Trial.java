@@ -1,6 +1,5 @@
 package com.babelqueue.connect.cli.migration;
 
-import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.List;
@@ -35,7 +34,7 @@ final class Trial {
       trial.note(
           "The old queue is a FIFO queue. To compare message groups too, use --queue trial.fifo");
     }
-    if (trial.broker().equals(BrokerFacts.SQS)
+    if (trial.broker() == Conversion.Broker.SQS
         && !queue.contains(":")
         && real.get(real.queueSetting()).contains("${")) {
       trial.note(
@@ -90,7 +89,7 @@ final class Trial {
 
   /** A name, a URL and an ARN can stand for one SQS queue. */
   private static String shortName(Conversion conversion, String queue) {
-    return conversion.broker().equals(BrokerFacts.SQS)
+    return conversion.broker() == Conversion.Broker.SQS
         ? queue.replaceFirst(".*[/:](?=.)", "").replace("/", "")
         : queue;
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.config.EnumSetting;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -50,20 +51,27 @@ final class BrokerRow {
     }
   }
 
-  private void verifySource(Map<String, String> example) {
+  private void verifySource(Map<String, String> example) throws ReflectiveOperationException {
     assertThat(call(configure(example), "queuesSetting")).isEqualTo(call(row, "queuesKey"));
-    String[] stream = call(row, "stream").toString().split("=", -1);
-    String[] subscription = call(row, "subscription").toString().split("=", -1);
-    String[] groups = call(row, "groups").toString().split("=", -1);
-    for (String key : List.of(stream[0], subscription[0], groups[0])) {
+    String stream = field("streamKey");
+    String subscription = field("subscriptionKey");
+    for (String key : List.of(stream, subscription, field("readsGroupsKey"))) {
       assertThat(key.isEmpty() || definition.names().contains(key)).as(key).isTrue();
     }
-    if (stream.length > 1) {
-      definition.configKeys().get(stream[0]).validator.ensureValid(stream[0], stream[1]);
+    String streamValue = field("requiredStreamValue");
+    if (!streamValue.isEmpty()) {
+      definition.configKeys().get(stream).validator.ensureValid(stream, streamValue);
     }
-    if (subscription.length > 1) {
-      assertThat(definition.defaultValues()).containsEntry(subscription[0], subscription[1]);
+    String defaultSubscription = field("defaultSubscription");
+    if (!defaultSubscription.isEmpty()) {
+      assertThat(definition.defaultValues()).containsEntry(subscription, defaultSubscription);
     }
+  }
+
+  private String field(String name) throws ReflectiveOperationException {
+    Field field = row.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return (String) field.get(row);
   }
 
   private void verifySink(Map<String, String> example) throws ReflectiveOperationException {

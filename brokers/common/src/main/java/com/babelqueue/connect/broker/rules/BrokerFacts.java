@@ -3,74 +3,81 @@ package com.babelqueue.connect.broker.rules;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /**
  * One row of the table of brokers: what rules and the command line know of a broker without its
  * plugin. {@code SettingsReferenceContract} holds each row against the real configuration. A key
- * that the broker lacks is empty.
- *
- * @param name as in the names of its connector classes
- * @param qualifiesNames whether a URL, an ARN or a namespace may come before a queue's name
- * @param alwaysNumbers whether it numbers the messages of every queue; a stream's always are
- * @param stream the key, or key=value, with which a source reads streams
- * @param subscription the key, or key=default, by which each of several readers gets all messages
- * @param groups key=regex: the setting that shows that a source reads groups which keep their order
- * @param groupKey the key that gives a sink's messages their group or session
- * @param skipsByOffsetWith the {@code delivery.guarantee} with which its sink skips by offset
+ * that the broker lacks is empty. A row does not change once this class has handed it out.
  */
-public record BrokerFacts(
-    String name,
-    String queuesKey,
-    String destinationKey,
-    boolean qualifiesNames,
-    boolean alwaysNumbers,
-    String stream,
-    String subscription,
-    String groups,
-    String groupKey,
-    String skipsByOffsetWith,
-    List<String> addressKeys) {
-
-  /** The columns are the components above. Each key lacks its broker's prefix. */
+public final class BrokerFacts {
+  public static final BrokerFacts SQS = new BrokerFacts("Sqs", "queues", "queue");
+  public static final BrokerFacts RABBITMQ = new BrokerFacts("RabbitMq", "queues", "queue");
+  public static final BrokerFacts SERVICE_BUS = new BrokerFacts("ServiceBus", "queues", "entity");
+  public static final BrokerFacts PULSAR = new BrokerFacts("Pulsar", "topics", "topic");
+  public static final BrokerFacts REDIS = new BrokerFacts("Redis", "queues", "queue");
+  public static final BrokerFacts ARTEMIS = new BrokerFacts("Artemis", "queues", "queue");
   public static final List<BrokerFacts> ALL =
-      """
-      Sqs        queues queue  true  true  -                 -                            queues=.*[.]fifo             message.group.id -                endpoint,region
-      RabbitMq   queues queue  false false stream.offset     -                            -                            -                -                addresses,uri
-      ServiceBus queues entity false true  -                 -                            sessions.enabled=true        session.id       -                namespace,connection.string
-      Pulsar     topics topic  true  true  -                 subscription.name=babelqueue subscription.type=Key_Shared -                exactly-once     service.url
-      Redis      queues queue  false false queue.type=stream stream.group                 -                            -                exactly-once     host.and.ports,uri
-      Artemis    queues queue  false false -                 subscription                 -                            group.id         effectively-once uri
-      """
-          .lines()
-          .map(line -> parse(line.split(" +", -1)))
-          .toList();
+      List.of(SQS, RABBITMQ, SERVICE_BUS, PULSAR, REDIS, ARTEMIS);
 
-  public static final BrokerFacts SQS = named("sqs");
-  public static final BrokerFacts RABBITMQ = named("rabbitmq");
-  public static final BrokerFacts SERVICE_BUS = named("servicebus");
+  static {
+    SQS.addressKeys = List.of("sqs.endpoint", "sqs.region");
+    SQS.qualifiesNames = true;
+    SQS.numbersEveryQueue = true;
+    SQS.readsGroupsKey = "sqs.queues";
+    SQS.showsGroups = queue -> queue.matches("(?i).*[.]fifo");
+    SQS.groupKey = "sqs.message.group.id";
 
-  private static BrokerFacts parse(String[] row) {
-    UnaryOperator<String> key =
-        cell -> cell.equals("-") ? "" : row[0].toLowerCase(Locale.ROOT) + "." + cell;
-    return new BrokerFacts(
-        row[0],
-        key.apply(row[1]),
-        key.apply(row[2]),
-        Boolean.parseBoolean(row[3]),
-        Boolean.parseBoolean(row[4]),
-        key.apply(row[5]),
-        key.apply(row[6]),
-        key.apply(row[7]),
-        key.apply(row[8]),
-        row[9].equals("-") ? "" : row[9],
-        Stream.of(row[10].split(",", -1)).map(key).toList());
+    RABBITMQ.addressKeys = List.of("rabbitmq.addresses", "rabbitmq.uri");
+    RABBITMQ.streamKey = "rabbitmq.stream.offset";
+
+    SERVICE_BUS.addressKeys = List.of("servicebus.namespace", "servicebus.connection.string");
+    SERVICE_BUS.numbersEveryQueue = true;
+    SERVICE_BUS.readsGroupsKey = "servicebus.sessions.enabled";
+    SERVICE_BUS.showsGroups = "true"::equalsIgnoreCase;
+    SERVICE_BUS.groupKey = "servicebus.session.id";
+
+    PULSAR.addressKeys = List.of("pulsar.service.url");
+    PULSAR.qualifiesNames = true;
+    PULSAR.numbersEveryQueue = true;
+    PULSAR.subscriptionKey = "pulsar.subscription.name";
+    PULSAR.defaultSubscription = "babelqueue";
+    PULSAR.readsGroupsKey = "pulsar.subscription.type";
+    PULSAR.showsGroups = "Key_Shared"::equalsIgnoreCase;
+    PULSAR.skipsByOffsetWith = "exactly-once";
+
+    REDIS.addressKeys = List.of("redis.host.and.ports", "redis.uri");
+    REDIS.streamKey = "redis.queue.type";
+    REDIS.requiredStreamValue = "stream";
+    REDIS.subscriptionKey = "redis.stream.group";
+    REDIS.skipsByOffsetWith = "exactly-once";
+
+    ARTEMIS.addressKeys = List.of("artemis.uri");
+    ARTEMIS.subscriptionKey = "artemis.subscription";
+    ARTEMIS.groupKey = "artemis.group.id";
+    ARTEMIS.skipsByOffsetWith = "effectively-once";
   }
 
-  /** The row of one of the six brokers, by its {@link #prefix}. */
-  public static BrokerFacts named(String prefix) {
-    return ALL.stream().filter(row -> row.prefix().equals(prefix)).findFirst().orElseThrow();
+  private final String name;
+  private final String destinationKey;
+  private String queuesKey;
+  private List<String> addressKeys;
+  private boolean qualifiesNames;
+  private boolean numbersEveryQueue;
+  private String streamKey = "";
+  private String requiredStreamValue = "";
+  private String subscriptionKey = "";
+  private String defaultSubscription = "";
+  private String readsGroupsKey = "";
+  private Predicate<String> showsGroups = value -> false;
+  private String groupKey = "";
+  private String skipsByOffsetWith = "";
+
+  private BrokerFacts(String name, String queuesSuffix, String destinationSuffix) {
+    this.name = name;
+    queuesKey = prefix() + "." + queuesSuffix;
+    destinationKey = prefix() + "." + destinationSuffix;
+    addressKeys = List.of(prefix() + ".uri");
   }
 
   /** By the connector's class, or without one by its keys. Any other broker gets the usual keys. */
@@ -84,18 +91,21 @@ public record BrokerFacts(
         return row;
       }
     }
-    String prefix = name.toLowerCase(Locale.ROOT) + ".";
-    String queues =
-        keys.stream()
-            .filter(key -> key.matches("(?!redrive)\\w+\\.queues"))
-            .findFirst()
-            .orElse(prefix + "queues");
-    return new BrokerFacts(
-        name, queues, prefix + "queue", false, false, "", "", "", "", "", List.of(prefix + "uri"));
+    BrokerFacts other = new BrokerFacts(name, "queues", "queue");
+    keys.stream()
+        .filter(key -> key.matches("(?!redrive)\\w+\\.queues"))
+        .findFirst()
+        .ifPresent(key -> other.queuesKey = key);
+    return other;
   }
 
   public boolean isListed() {
     return ALL.contains(this);
+  }
+
+  /** As in the names of its connector classes. */
+  public String name() {
+    return name;
   }
 
   /** How its settings begin, without the dot, such as {@code sqs}. */
@@ -103,49 +113,84 @@ public record BrokerFacts(
     return name.toLowerCase(Locale.ROOT);
   }
 
+  public String queuesKey() {
+    return queuesKey;
+  }
+
+  public String destinationKey() {
+    return destinationKey;
+  }
+
   /** The key that names a source's queues, or a sink's destination. */
   public String queueKey(boolean source) {
     return source ? queuesKey : destinationKey;
   }
 
+  public List<String> addressKeys() {
+    return addressKeys;
+  }
+
+  /** Whether a URL, an ARN or a namespace may come before a queue's name. */
+  public boolean qualifiesNames() {
+    return qualifiesNames;
+  }
+
   public boolean readsStreams(ConnectorSettings source) {
-    String[] setting = stream.split("=", 2);
-    return setting.length == 1 ? source.has(stream) : source.is(setting[0], setting[1]);
+    return requiredStreamValue.isEmpty()
+        ? source.has(streamKey)
+        : source.is(streamKey, requiredStreamValue);
+  }
+
+  /** The key that {@link #readsGroups} looks at. */
+  public String readsGroupsKey() {
+    return readsGroupsKey;
   }
 
   /** Whether the settings show that a source reads FIFO groups, sessions or keys in their order. */
   public boolean readsGroups(ConnectorSettings source) {
-    String key = groups.replaceFirst("=.*", "");
-    return source.list(key).stream().anyMatch(value -> showsGroups(key, value));
+    return source.list(readsGroupsKey).stream().anyMatch(showsGroups);
   }
 
   /** Whether a queue's name alone shows that it has groups. */
   public boolean isFifo(String queue) {
-    return showsGroups(queuesKey, queue);
+    return readsGroupsKey.equals(queuesKey) && showsGroups.test(queue);
   }
 
-  private boolean showsGroups(String key, String value) {
-    return groups.startsWith(key + "=")
-        && value.matches("(?i)" + groups.substring(key.length() + 1));
+  /** The key that gives a sink's messages their group or session. */
+  public String groupKey() {
+    return groupKey;
   }
 
   /** Whether a redelivery is recognized by its number, and so whatever its content is. */
   public boolean numbersMessages(ConnectorSettings source) {
-    return alwaysNumbers || readsStreams(source);
+    return numbersEveryQueue || readsStreams(source);
+  }
+
+  public String subscriptionKey() {
+    return subscriptionKey;
   }
 
   /** Sources of one queue that differ in this each get all messages. Empty for a plain queue. */
   public String subscriptionOf(ConnectorSettings source) {
-    if (!stream.isEmpty() && !readsStreams(source)) {
+    if (!streamKey.isEmpty() && !readsStreams(source)) {
       return "";
     }
-    String[] setting = (subscription + "=").split("=", -1);
-    String fallback = stream.isEmpty() ? setting[1] : source.text("name");
-    return source.has(setting[0]) ? source.text(setting[0]) : fallback;
+    String fallback = streamKey.isEmpty() ? defaultSubscription : source.text("name");
+    return source.has(subscriptionKey) ? source.text(subscriptionKey) : fallback;
+  }
+
+  /** The {@code delivery.guarantee} with which its sink skips by offset. */
+  String skipsByOffsetWith() {
+    return skipsByOffsetWith;
   }
 
   /** Whether the sink skips a record whose offset it has sent before. */
   public boolean skipsByOffset(ConnectorSettings sink) {
     return sink.has(Keys.DELIVERY) && sink.is(Keys.DELIVERY, skipsByOffsetWith);
+  }
+
+  @Override
+  public String toString() {
+    return prefix();
   }
 }

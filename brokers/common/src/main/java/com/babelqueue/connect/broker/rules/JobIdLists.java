@@ -10,8 +10,7 @@ import java.util.regex.Pattern;
  * the command line share it. Stateless.
  */
 public final class JobIdLists {
-  private static final BrokerFacts REDIS = BrokerFacts.named("redis");
-  private static final String SETTING = REDIS.queuesKey();
+  private static final String SETTING = BrokerFacts.REDIS.queuesKey();
 
   /** Under the default prefix, or the waiting jobs under any other. */
   private static final Pattern BULLMQ = Pattern.compile("(.*:)?\\{?bull}?:.+|[^:]+:.+:wait");
@@ -24,10 +23,10 @@ public final class JobIdLists {
   /** For the lists that the settings of a Redis source or sink name. */
   public static List<Finding> of(ConnectorSettings settings) {
     List<Finding> found = new ArrayList<>();
-    if (!REDIS.readsStreams(settings)) {
+    if (!BrokerFacts.REDIS.readsStreams(settings)) {
       settings.list(SETTING).forEach(key -> warningOfKey(key).ifPresent(found::add));
     }
-    String setting = REDIS.queueKey(settings.isSource());
+    String setting = BrokerFacts.REDIS.queueKey(settings.isSource());
     for (String key : settings.list(setting)) {
       // A wildcard, a template or a config provider may supply the rest of the key.
       if (settings.is("redis.laravel", "true") && !key.contains("*") && !key.contains("${")) {

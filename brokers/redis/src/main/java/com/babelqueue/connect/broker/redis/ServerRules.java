@@ -67,8 +67,7 @@ public final class ServerRules {
                 PluginFindings.report(
                     config,
                     Finding.warning(
-                        BrokerFacts.named("redis")
-                            .queueKey(ConnectorSettings.of(config).isSource()),
+                        BrokerFacts.REDIS.queueKey(ConnectorSettings.of(config).isSource()),
                         "The Redis of connector %s has the eviction policy %s, so it deletes whole queues when it is full"
                             .formatted(config.connectorName(), policy),
                         "Set maxmemory-policy to noeviction")));
