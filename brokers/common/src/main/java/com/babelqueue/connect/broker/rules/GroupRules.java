@@ -98,7 +98,7 @@ public final class GroupRules {
     // A setting that names the header, or another project's transform, may add it.
     boolean mayAddGroup =
         sink.asMap().values().stream().anyMatch(value -> value.contains(GROUP_HEADER))
-            || sink.transforms().steps().stream().anyMatch(step -> step.name().contains("."));
+            || sink.transforms().steps().stream().anyMatch(TransformChain.Step::isForeign);
     return (sessions || isFifo(sink))
         && !mayAddGroup
         && (template(sink).isEmpty()

@@ -83,11 +83,8 @@ final class OperandRules {
   }
 
   private static Value keyBehind(Step step, Value key) {
-    return step.name().contains(".")
-            || (step.name().equals("ToStruct") && !step.get("key.fields", "").isEmpty())
-            || step.name().matches("ValueToKey|(HoistField|Cast|TimestampConverter)\\$Key")
-        ? Value.UNKNOWN
-        : key;
+    boolean casts = step.name().matches("(Cast|TimestampConverter)\\$Key");
+    return step.isForeign() || step.has(Trait.SETS_KEY) || casts ? Value.UNKNOWN : key;
   }
 
   private static boolean isPlain(Value operand) {
@@ -96,7 +93,7 @@ final class OperandRules {
 
   private static boolean namesFields(Step step) {
     return (kind(step).equals("Cast") && step.get("spec", "").contains(":"))
-        || (kind(step).equals("TimestampConverter") && !step.get("field", "").isEmpty());
+        || (kind(step).equals("TimestampConverter") && step.has("field"));
   }
 
   private static boolean needsText(Step step) {

@@ -36,7 +36,9 @@ record RecordParts(ConnectorSettings settings, List<Step> before) {
           .flatMap(property -> whyNoHeader(property.header()));
     }
     boolean keyless =
-        settings.isSource() && !settings.hasKey() && before.stream().allMatch(Step::keepsKey);
+        settings.isSource()
+            && !settings.hasKey()
+            && before.stream().allMatch(step -> step.has(Trait.KEEPS_KEY));
     return keyless && variable.matches("key(\\..*)?")
         ? Optional.of(
             Finding.warning(
@@ -68,7 +70,7 @@ record RecordParts(ConnectorSettings settings, List<Step> before) {
             "an earlier DropHeaders removes",
             "put the Filter before it");
       }
-      if (step.mayAddHeaders()) {
+      if (!step.has(Trait.ADDS_NO_HEADER)) {
         return Optional.empty();
       }
     }

@@ -87,7 +87,7 @@ public final class SourceTopics {
   /** Whether the {@link #named} topics are all that the source writes. */
   boolean areAllNamed(Collection<String> queues) {
     // Another project's transform may choose any topic or partition.
-    return settings.transforms().steps().stream().noneMatch(step -> step.name().contains("."))
+    return settings.transforms().steps().stream().noneMatch(Step::isForeign)
         && (queues.isEmpty() ? Stream.of(QUEUE) : queues.stream())
             .map(queue -> ofQueue(queue, false))
             .allMatch(

@@ -4,7 +4,6 @@ import java.text.SimpleDateFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TimeZone;
 import java.util.function.BiFunction;
 import java.util.regex.Matcher;
@@ -31,49 +30,20 @@ public final class TransformChain {
   private static final String OURS = "com.babelqueue.connect.transforms.";
   private static final String CONNECTS = "org.apache.kafka.connect.transforms.";
 
-  private static final Set<String> KEEP_VALUE =
-      Set.of(
-          "Filter",
-          "RegexRouter",
-          "TimestampRouter",
-          "InsertHeader",
-          "DropHeaders",
-          "ValueToKey",
-          "ProjectHeaders",
-          "ReconcileAttempts",
-          "SchemaVersionGate",
-          "ValidateEnvelope",
-          "ValidatePayload",
-          "NormalizeEnvelope",
-          "RouteByUrn",
-          "AnnotateDeadLetter");
-
-  private static final Set<String> NEED_FIELDS =
-      Set.of(
-          "ValueToKey",
-          "ExtractField$Value",
-          "InsertField$Value",
-          "MaskField$Value",
-          "ReplaceField$Value",
-          "Flatten$Value",
-          "HeaderFrom$Value");
-
-  /** They write envelopes or events, which only the converter for bytes or text leaves intact. */
-  private static final Set<String> WRITE_JSON = Set.of("WrapPayload", "MeshEvent");
-
   private final List<Step> steps;
 
   TransformChain(ConnectorSettings settings) {
     steps =
         settings.list(Keys.TRANSFORMS).stream()
             .map(alias -> new Step("transforms." + alias + ".", settings))
-            .filter(step -> !step.get("type", "").isEmpty())
+            .filter(step -> step.has("type"))
             .toList();
   }
 
   /** Whether the value may become something else than the message's body. */
   public boolean changesBody() {
-    return steps.stream().anyMatch(step -> !step.keepsValue() && !WRITE_JSON.contains(step.name()));
+    return steps.stream()
+        .anyMatch(step -> !step.has(Trait.KEEPS_VALUE) && !step.has(Trait.WRITES_JSON));
   }
 
   /**
@@ -84,7 +54,7 @@ public final class TransformChain {
   Value follow(Value first, List<Finding> problems) {
     Value value = first;
     for (Step step : steps) {
-      if (NEED_FIELDS.contains(step.name()) && (value == Value.BYTES || value == Value.TEXT)) {
+      if (step.has(Trait.NEEDS_FIELDS) && (value == Value.BYTES || value == Value.TEXT)) {
         problems.add(
             Finding.refusal(
                 step.prefix + "type",
@@ -110,7 +80,7 @@ public final class TransformChain {
   /** Whether a transform of unknown behaviour is followed by no cast to a string. */
   boolean mayHideValue() {
     return !endsInText()
-        && steps.stream().anyMatch(step -> step.name().contains(".") && !step.isDebeziumsRouter());
+        && steps.stream().anyMatch(step -> step.isForeign() && !step.isDebeziumsRouter());
   }
 
   /** The names that each RegexRouter without a predicate gives a topic, in their order. */
@@ -140,8 +110,8 @@ public final class TransformChain {
    */
   List<String> endangerDeadLetters(boolean sink) {
     return behindRouting()
-        .filter(step -> step.get("predicate", "").isEmpty())
-        .filter(step -> step.name().contains(".") || (sink && NEED_FIELDS.contains(step.name())))
+        .filter(step -> !step.has("predicate"))
+        .filter(step -> step.isForeign() || (sink && step.has(Trait.NEEDS_FIELDS)))
         .map(Step::prefix)
         .toList();
   }
@@ -161,17 +131,16 @@ public final class TransformChain {
   /** Reports transforms whose headers the converter cannot write. */
   void checkHeaders(boolean takesBytes, List<Finding> problems) {
     // Backwards, since a later transform may drop or convert the headers.
-    for (int i = steps.size() - 1; i >= 0 && !steps.get(i).mayChangeHeaders(); i--) {
+    for (int i = steps.size() - 1; i >= 0 && !steps.get(i).has(Trait.MAY_DROP_HEADERS); i--) {
       Step step = steps.get(i);
-      if (takesBytes
-          && (step.name().equals("InsertHeader") || step.name().equals("HeaderFrom$Value"))) {
+      if (takesBytes && step.has(Trait.ADDS_TYPED_HEADER)) {
         problems.add(
             Finding.refusal(
                 step.prefix + "type",
                 step.name()
                     + " adds a header that ByteArrayConverter cannot write, so every record would fail",
                 "set header.converter to org.apache.kafka.connect.storage.StringConverter"));
-      } else if (step.writesOurHeaders()
+      } else if (step.has(Trait.ADDS_OUR_HEADERS)
           && step.is("header.type", "string", "bytes") != takesBytes) {
         String setting = step.prefix + "header.type";
         problems.add(
@@ -187,23 +156,18 @@ public final class TransformChain {
 
   /** Whether every record gets a key. */
   public boolean setsKey() {
-    return steps.stream()
-        .anyMatch(
-            step ->
-                step.alwaysRuns("ValueToKey")
-                    || step.alwaysRuns("HoistField$Key")
-                    || (step.alwaysRuns("ToStruct") && !step.is("key.fields", "", "")));
+    return steps.stream().anyMatch(step -> step.has(Trait.SETS_KEY) && !step.has("predicate"));
   }
 
   /** False only if each transform is known to leave the key alone. */
   public boolean maySetKey() {
-    return !steps.stream().allMatch(Step::keepsKey);
+    return !steps.stream().allMatch(step -> step.has(Trait.KEEPS_KEY));
   }
 
   /** Whether keys come from the value's fields, and so are no bytes. */
   boolean makesKeysOfFields() {
     return steps.stream().anyMatch(step -> step.name().equals("ValueToKey"))
-        && steps.stream().noneMatch(step -> step.name().contains("."));
+        && steps.stream().noneMatch(Step::isForeign);
   }
 
   /** The settings of ParseJson that mark unions for another converter than AWS Glue's. */
@@ -236,11 +200,9 @@ public final class TransformChain {
   /** Whether a key with fields leaves the chain. */
   boolean endsWithKeyFields() {
     return steps.stream()
-        .filter(step -> !step.isDebeziumsRouter())
-        .map(Step::name)
-        .filter(name -> name.matches("ValueToKey|(Hoist|Extract)Field\\$Key|.*\\..*"))
-        .reduce("", (earlier, later) -> later)
-        .matches("ValueToKey|HoistField\\$Key");
+        .filter(step -> step.has(Trait.GIVES_KEY_FIELDS) || step.has(Trait.MAY_TAKE_KEY_FIELDS))
+        .map(step -> step.has(Trait.GIVES_KEY_FIELDS))
+        .reduce(false, (earlier, later) -> later);
   }
 
   List<Step> steps() {
@@ -253,6 +215,14 @@ public final class TransformChain {
       return settings.text(prefix + key, fallback);
     }
 
+    boolean has(String key) {
+      return settings.has(prefix + key);
+    }
+
+    boolean has(Trait trait) {
+      return Trait.of(this, Value.UNKNOWN).traits().contains(trait);
+    }
+
     boolean is(String key, String fallback, String value) {
       return get(key, fallback).equalsIgnoreCase(value);
     }
@@ -262,8 +232,13 @@ public final class TransformChain {
       return get("type", "").replace(OURS, "").replace(CONNECTS, "");
     }
 
+    /** Whether it is neither ours nor Kafka's. */
+    boolean isForeign() {
+      return name().contains(".");
+    }
+
     boolean alwaysRuns(String transform) {
-      return name().equals(transform) && get("predicate", "").isEmpty();
+      return name().equals(transform) && !has("predicate");
     }
 
     boolean mayRoute() {
@@ -284,14 +259,7 @@ public final class TransformChain {
     }
 
     boolean mayChangeTopic() {
-      return mayRoute() || name().contains(".");
-    }
-
-    /** False only for those of Kafka's transforms that add none, and for ParseJson. */
-    boolean mayAddHeaders() {
-      return !name()
-          .matches(
-              "Filter|(Regex|Timestamp)Router|DropHeaders|ValueToKey|ParseJson|(?!HeaderFrom)\\w+\\$(Key|Value)");
+      return mayRoute() || isForeign();
     }
 
     boolean makesDeadLetters() {
@@ -327,58 +295,8 @@ public final class TransformChain {
       return name().matches("io\\.debezium\\.transforms\\.(ByLogicalTable|ToLogicalTopic)Router");
     }
 
-    boolean keepsKey() {
-      return name().matches("ParseJson|(Extract|Wrap)Payload|Cast\\$Value")
-          || ((KEEP_VALUE.contains(name()) || NEED_FIELDS.contains(name()))
-              && !name().equals("ValueToKey"));
-    }
-
-    boolean keepsValue() {
-      return KEEP_VALUE.contains(name()) || name().endsWith("$Key");
-    }
-
-    boolean mayChangeHeaders() {
-      return name().equals("DropHeaders") || name().contains(".");
-    }
-
-    boolean writesOurHeaders() {
-      return switch (name()) {
-        case "ProjectHeaders", "AnnotateDeadLetter" -> true;
-        case "ExtractPayload" -> is("headers", "true", "true");
-        case "ReconcileAttempts" -> !is("write", "header", "body");
-        case "MeshEvent" -> !is("mode", "validate", "validate");
-        default -> false;
-      };
-    }
-
     Value apply(Value value) {
-      boolean json = value == Value.BYTES || value == Value.TEXT;
-      return switch (name()) {
-        case "ParseJson" ->
-            (get("schema.file", "") + get("schema.json", "")).isEmpty() ? Value.MAP : Value.STRUCT;
-        case "ExtractPayload" -> named(get("format", "text"));
-        case "ToStruct", "HoistField$Value" -> Value.STRUCT;
-        case "WrapPayload" ->
-            is("output", "auto", "string")
-                ? Value.TEXT
-                : is("output", "auto", "bytes") ? Value.BYTES : json ? value : Value.UNKNOWN;
-        case "MeshEvent" -> json ? value : Value.UNKNOWN;
-        case "InsertField$Value",
-            "MaskField$Value",
-            "ReplaceField$Value",
-            "Flatten$Value",
-            "HeaderFrom$Value",
-            "Cast$Value" ->
-            json ? Value.UNKNOWN : value;
-        default -> keepsValue() ? value : Value.UNKNOWN;
-      };
-    }
-
-    private static Value named(String format) {
-      return Stream.of(Value.values())
-          .filter(value -> value.name().equalsIgnoreCase(format))
-          .findFirst()
-          .orElse(Value.UNKNOWN);
+      return Trait.of(this, value).result();
     }
   }
 }

@@ -1,0 +1,91 @@
+package com.babelqueue.connect.broker.rules;
+
+import com.babelqueue.connect.broker.rules.TransformChain.Step;
+import com.babelqueue.connect.broker.rules.TransformChain.Value;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What a transform does to a record. {@link #of} is the table of the transforms that we know. */
+enum Trait {
+  KEEPS_VALUE,
+  NEEDS_FIELDS,
+  /** Envelopes or events, which only the converter for bytes or text leaves intact. */
+  WRITES_JSON,
+  KEEPS_KEY,
+  SETS_KEY,
+  GIVES_KEY_FIELDS,
+  MAY_TAKE_KEY_FIELDS,
+  ADDS_NO_HEADER,
+  MAY_DROP_HEADERS,
+  ADDS_TYPED_HEADER,
+  ADDS_OUR_HEADERS;
+
+  /** The value that leaves a transform, and its traits. */
+  record Row(Value result, List<Trait> traits) {
+    private Row with(Trait trait, boolean applies) {
+      Stream<Trait> more = Stream.concat(traits.stream(), Stream.of(trait));
+      return applies ? new Row(result, more.toList()) : this;
+    }
+  }
+
+  /** The row of a transform with its settings, for a record that reaches it with this value. */
+  static Row of(Step step, Value value) {
+    boolean json = value == Value.BYTES || value == Value.TEXT;
+    Value edited = json ? Value.UNKNOWN : value;
+    Value wrapped = json ? value : Value.UNKNOWN;
+    boolean hasSchema = step.has("schema.file") || step.has("schema.json");
+    return switch (step.name()) {
+      case "Filter", "RegexRouter", "TimestampRouter" ->
+          row(value, KEEPS_VALUE, KEEPS_KEY, ADDS_NO_HEADER);
+      case "DropHeaders" -> row(value, KEEPS_VALUE, KEEPS_KEY, ADDS_NO_HEADER, MAY_DROP_HEADERS);
+      case "InsertHeader" -> row(value, KEEPS_VALUE, KEEPS_KEY, ADDS_TYPED_HEADER);
+      case "ValueToKey" ->
+          row(value, KEEPS_VALUE, NEEDS_FIELDS, SETS_KEY, GIVES_KEY_FIELDS, ADDS_NO_HEADER);
+      case "HoistField$Key" -> row(value, KEEPS_VALUE, SETS_KEY, GIVES_KEY_FIELDS, ADDS_NO_HEADER);
+      case "ExtractField$Key" -> row(value, KEEPS_VALUE, MAY_TAKE_KEY_FIELDS, ADDS_NO_HEADER);
+      case "ExtractField$Value" -> row(Value.UNKNOWN, NEEDS_FIELDS, KEEPS_KEY, ADDS_NO_HEADER);
+      case "InsertField$Value", "MaskField$Value", "ReplaceField$Value", "Flatten$Value" ->
+          row(edited, NEEDS_FIELDS, KEEPS_KEY, ADDS_NO_HEADER);
+      case "HeaderFrom$Value" -> row(edited, NEEDS_FIELDS, KEEPS_KEY, ADDS_TYPED_HEADER);
+      case "Cast$Value" -> row(edited, KEEPS_KEY, ADDS_NO_HEADER);
+      case "HoistField$Value" -> row(Value.STRUCT, ADDS_NO_HEADER);
+      case "SchemaVersionGate", "ValidateEnvelope", "ValidatePayload", "NormalizeEnvelope" ->
+          row(value, KEEPS_VALUE, KEEPS_KEY);
+      case "RouteByUrn" -> row(value, KEEPS_VALUE, KEEPS_KEY);
+      case "ProjectHeaders", "AnnotateDeadLetter" ->
+          row(value, KEEPS_VALUE, KEEPS_KEY, ADDS_OUR_HEADERS);
+      case "ReconcileAttempts" ->
+          row(value, KEEPS_VALUE, KEEPS_KEY).with(ADDS_OUR_HEADERS, !step.is("write", "", "body"));
+      case "ParseJson" -> row(hasSchema ? Value.STRUCT : Value.MAP, KEEPS_KEY, ADDS_NO_HEADER);
+      case "ToStruct" -> row(Value.STRUCT).with(SETS_KEY, step.has("key.fields"));
+      case "ExtractPayload" ->
+          row(named(step.get("format", "text")), KEEPS_KEY)
+              .with(ADDS_OUR_HEADERS, step.is("headers", "true", "true"));
+      case "WrapPayload" -> {
+        Value unlessText = step.is("output", "", "bytes") ? Value.BYTES : wrapped;
+        yield row(
+            step.is("output", "", "string") ? Value.TEXT : unlessText, WRITES_JSON, KEEPS_KEY);
+      }
+      case "MeshEvent" ->
+          row(wrapped, WRITES_JSON)
+              .with(ADDS_OUR_HEADERS, !step.is("mode", "validate", "validate"));
+      // Of any other, the name's ending tells the one part of a record that it changes.
+      default ->
+          (step.name().endsWith("$Key") ? row(value, KEEPS_VALUE) : row(Value.UNKNOWN))
+              .with(ADDS_NO_HEADER, step.name().matches("(?!HeaderFrom)\\w+\\$(Key|Value)"))
+              .with(MAY_TAKE_KEY_FIELDS, step.isForeign() && !step.isDebeziumsRouter())
+              .with(MAY_DROP_HEADERS, step.isForeign());
+    };
+  }
+
+  private static Row row(Value result, Trait... traits) {
+    return new Row(result, List.of(traits));
+  }
+
+  private static Value named(String format) {
+    return Stream.of(Value.values())
+        .filter(value -> value.name().equalsIgnoreCase(format))
+        .findFirst()
+        .orElse(Value.UNKNOWN);
+  }
+}
