@@ -14,6 +14,7 @@ import com.babelqueue.connect.harness.FreePorts;
 import com.babelqueue.connect.harness.TempDirectory;
 import com.babelqueue.connect.harness.TlsListener;
 import com.babelqueue.connect.harness.TlsMaterial;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -414,6 +415,46 @@ class WorkerCommandsTest {
     assertThat(run.out())
         .contains("task 0 has passed no message; correct its filter.")
         .doesNotContain("stalled");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RUNNING, 0", "PAUSED, 0", "FAILED, 1"})
+  void statusWarnsOfTheLossesOfAllTasks(String state, int exit) {
+    listSources(1, "redis.uri", "redis://one");
+    response = response.replace("RUNNING", state);
+    report("0 OK 0 -1 ", "lost 0 DELETED_UNREAD 1500", "lost 1 DELETED_UNREAD 500", "lost 0 NEW 7");
+
+    assertThat(status().exits(exit).out())
+        .contains("warning: 2,000 messages were deleted", "warning: 7 messages were lost");
+    assertThat(status("--json").json().findValuesAsText("lost")).containsExactly("2000", "7");
+  }
+
+  @Test
+  void statusNamesSkippedMatchesWithinBounds() {
+    listSources(1, "redis.uri", "redis://one");
+    Stream<String> many =
+        IntStream.range(0, 100).mapToObj(i -> "skipped %d EXCLUDED 100 q-%1$d".formatted(i));
+    report(
+        Stream.concat(Stream.of("0 OK 0 -1 ", "skipped 0 DEAD_LETTERS 1 shop-eu\\u001b[2J"), many)
+            .toArray(String[]::new));
+
+    assertThat(status("in0").exits(0).out())
+        .contains("shop-eu", "queues.include.dead.letters=true", "q-0", "9980")
+        .doesNotContain("\u001b", "q-99");
+    JsonNode skipped = status("in0", "--json").json().at("/connectors/0/skipped_queues");
+    assertThat(skipped.findValuesAsText("reason")).containsExactly("dead_letters", "excluded");
+    assertThat(skipped.findValuesAsText("count")).containsExactly("1", "10000");
+    assertThat(skipped.at("/1/queues").size()).isEqualTo(20);
+  }
+
+  private void report(String... lines) {
+    refuse(CheckKey.REPORTS.key(), String.join("\",\"", lines));
+  }
+
+  private Run status(String... more) {
+    return InProcess.piped(
+        Stream.concat(Stream.of("status", "--worker", url, "--timeout", "30s"), Stream.of(more))
+            .toArray());
   }
 
   private void listSources(int count, String key, String value) {

@@ -40,7 +40,10 @@ public enum CheckKey {
   DEPTH(true),
   /** Gives a running connector's name. Answer, unless {@link #DEPTH} is asked: why it stalls. */
   TASKS(true),
-  /** Gives a connector's name. Answer, in place of a validation: each {@code TaskReport}. */
+  /**
+   * Gives a connector's name. Answer, in place of a validation: each {@code TaskReport}, and since
+   * 1.6.0 the {@code TaskDetails}.
+   */
   REPORTS(true);
 
   private static final String PREFIX = "cli.check.";

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.status;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.TaskDetails;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
@@ -61,6 +62,7 @@ public final class BridgeStatus {
 
   private final Map<String, List<Finding>> topicProblems = new HashMap<>();
   private final Map<String, Flow> flows = new HashMap<>();
+  private final Map<String, TaskDetails> details = new HashMap<>();
 
   private final Map<String, ProducerTip> tips = new HashMap<>();
   private boolean kafkaUnreachable;
@@ -232,6 +234,7 @@ public final class BridgeStatus {
 
   /** Puts together what the worker, its validation and Kafka say of a connector. */
   void judge(ConnectorState connector, Validations.Result finding, TaskReports.Said tasks) {
+    details.put(connector.name(), tasks.details());
     if (connector.isSource()) {
       addLag(connector, finding.depth(), tasks.reports());
     }
@@ -281,6 +284,11 @@ public final class BridgeStatus {
         errors.isEmpty()
             ? "Kafka was not asked. Add --bootstrap-server."
             : errors.iterator().next());
+  }
+
+  /** The losses and skipped matches of all its tasks. Only after {@link #judge}. */
+  TaskDetails details(ConnectorState connector) {
+    return details.getOrDefault(connector.name(), TaskDetails.NONE);
   }
 
   /** Only after {@link #judge}. */

@@ -60,7 +60,12 @@ public final class Inspection implements AutoCloseable {
     // The worker tries the brokers while Kafka is asked.
     List<ConnectorState> asked = connectors.stream().filter(Inspection::isAsked).toList();
     validations.start(asked);
-    try (TaskReports reports = new TaskReports(worker, asked, timeout)) {
+    // A paused or failed task may have counted losses.
+    List<ConnectorState> reporting =
+        connectors.stream()
+            .filter(one -> isAsked(one) || (one.isOurs() && !one.tasks().isEmpty()))
+            .toList();
+    try (TaskReports reports = new TaskReports(worker, reporting, timeout)) {
       if (kafka != null) {
         status.addKafka(worker, cluster, kafka, context.clock());
       }

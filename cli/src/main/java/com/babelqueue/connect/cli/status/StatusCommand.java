@@ -132,8 +132,12 @@ public final class StatusCommand implements Callable<Integer> {
               .filter(task -> ConnectorState.stateOf(task).equals("RUNNING"))
               .count();
       Flow flow = status.flow(connector);
+      DetailsView details = new DetailsView(connector, status.details(connector));
       Style style =
-          dead > 0 || !flow.detail().isEmpty() || !connector.state().equals("RUNNING")
+          dead > 0
+                  || !details.losses().isEmpty()
+                  || !flow.detail().isEmpty()
+                  || !connector.state().equals("RUNNING")
               ? Style.YELLOW
               : Style.PLAIN;
       table.row(
@@ -151,11 +155,9 @@ public final class StatusCommand implements Callable<Integer> {
           && !flow.equals(status.withoutKafka())) {
         table.remark(flow.remark());
       }
-      if (name != null && status.age(connector) != null) {
-        table.remark("its latest message had waited " + status.age(connector) + " s");
-      }
+      details.losses().forEach(table::remark);
       if (name != null) {
-        findings(connector).forEach(found -> table.remark("warning: " + found.line()));
+        remarkOnOne(table, status.age(connector), details);
       }
       remark(table, "connector", connector.status().path("connector"));
       connector.tasks().forEach(task -> remark(table, "task " + task.path("id").asInt(), task));
@@ -164,6 +166,15 @@ public final class StatusCommand implements Callable<Integer> {
       }
     }
     table.print();
+  }
+
+  /** What only {@code status NAME} shows. */
+  private static void remarkOnOne(Table table, @Nullable Long age, DetailsView details) {
+    if (age != null) {
+      table.remark("its latest message had waited " + age + " s");
+    }
+    details.skipped().forEach(table::remark);
+    findings(details.connector()).forEach(found -> table.remark("warning: " + found.line()));
   }
 
   /** What {@code check} would find in its settings alone. */
@@ -253,6 +264,8 @@ public final class StatusCommand implements Callable<Integer> {
           status.tip(connector).map(tip -> tip.json(terminal.secrets())).orElse(null));
       ArrayNode warnings = entry.putArray("warnings");
       findings(connector).forEach(found -> warnings.add(FindingJson.of(found, terminal.secrets())));
+      new DetailsView(connector, status.details(connector))
+          .addTo(entry, warnings, terminal.secrets());
       ArrayNode tasks = entry.putArray("tasks");
       for (JsonNode task : connector.tasks()) {
         tasks

@@ -3,6 +3,7 @@ package com.babelqueue.connect.cli.status;
 import com.babelqueue.connect.broker.CallPool;
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.metrics.TaskDetails;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.connector.ConnectorState;
@@ -12,6 +13,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,11 +39,12 @@ final class TaskReports implements AutoCloseable {
   /**
    * What a connector's tasks say.
    *
+   * @param details of all tasks together, also of failed ones
    * @param silent the workers of running tasks that could not be asked
    * @param late whether time ran out before all were asked
    */
-  record Said(List<TaskReport> reports, Set<String> silent, boolean late) {
-    static final Said NOTHING = new Said(List.of(), Set.of(), false);
+  record Said(List<TaskReport> reports, TaskDetails details, Set<String> silent, boolean late) {
+    static final Said NOTHING = new Said(List.of(), TaskDetails.NONE, Set.of(), false);
 
     Optional<TaskReport> worst() {
       return reports.stream()
@@ -74,36 +77,48 @@ final class TaskReports implements AutoCloseable {
           ? Said.NOTHING
           : said.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      return new Said(List.of(), Set.of(), true);
+      return new Said(List.of(), TaskDetails.NONE, Set.of(), true);
     }
   }
 
   private Said ask(ConnectorState connector) throws InterruptedException {
     Map<Integer, TaskReport> reports = new TreeMap<>();
+    Map<Integer, TaskDetails> details = new TreeMap<>();
     // First the given one, whose id may be no address from here.
-    if (!ask(given, connector, reports)) {
+    if (!ask(given, connector, reports, details)) {
       return Said.NOTHING;
     }
     Set<String> silent = new TreeSet<>();
+    Set<String> askedForFailed = new HashSet<>();
     for (JsonNode task : connector.tasks()) {
       String id = task.path("worker_id").asText();
       int number = task.path("id").asInt();
-      if (ConnectorState.stateOf(task).matches("RUNNING|PAUSED") && !reports.containsKey(number)) {
+      boolean alive = ConnectorState.stateOf(task).matches("RUNNING|PAUSED");
+      // A failed task has no report, but its worker still knows its losses.
+      if (alive
+          ? !reports.containsKey(number)
+          : ConnectorState.stateOf(task).equals("FAILED") && askedForFailed.add(id)) {
+        boolean unanswered;
         try {
-          if (ask(peer(id), connector, reports) && !reports.containsKey(number)) {
-            silent.add(id);
-          }
+          unanswered = ask(peer(id), connector, reports, details) && !reports.containsKey(number);
         } catch (ExecutionException | TimeoutException | CommandFailure e) {
+          unanswered = true;
+        }
+        if (alive && unanswered) {
           silent.add(id);
         }
       }
     }
-    return new Said(List.copyOf(reports.values()), silent, false);
+    TaskDetails sum = details.values().stream().reduce(TaskDetails.NONE, TaskDetails::plus);
+    return new Said(List.copyOf(reports.values()), sum, silent, false);
   }
 
   /** False if the worker's plugin is older than these reports. */
   private static boolean ask(
-      Worker worker, ConnectorState connector, Map<Integer, TaskReport> reports)
+      Worker worker,
+      ConnectorState connector,
+      Map<Integer, TaskReport> reports,
+      Map<Integer, TaskDetails> details)
       throws InterruptedException {
     String type = connector.setting(Keys.CLASS);
     Map<String, String> question =
@@ -125,9 +140,17 @@ final class TaskReports implements AutoCloseable {
     }
     Optional<List<String>> lines =
         CheckKey.REPORTS.answerIn(worker.validate(type, question).values());
-    lines
-        .orElse(List.of())
-        .forEach(line -> TaskReport.parse(line).ifPresent(one -> reports.put(one.task(), one)));
+    Map<Integer, TaskDetails> own = TaskDetails.parse(lines.orElse(List.of()));
+    // A worker may still have a failed task that now runs at another, whose details replace them.
+    own.forEach(details::putIfAbsent);
+    for (String line : lines.orElse(List.of())) {
+      TaskReport.parse(line)
+          .ifPresent(
+              one -> {
+                reports.put(one.task(), one);
+                details.put(one.task(), own.getOrDefault(one.task(), TaskDetails.NONE));
+              });
+    }
     return lines.isPresent();
   }
 

@@ -46,7 +46,11 @@ public abstract class BridgeSinkTask extends SinkTask {
   /** The records that Connect has read; null without transforms, and once one has passed them. */
   private @Nullable ErrorCounter read;
 
+  /** Null until {@code start}. */
+  private LossLog losses;
+
   private boolean tolerant;
+  private boolean keepsErrantRecords;
 
   /** Parses this task's settings. */
   protected abstract SinkConfig configure(Map<String, String> props);
@@ -73,6 +77,8 @@ public abstract class BridgeSinkTask extends SinkTask {
     Sender sender = sender(config, clock);
     kafka = open(config);
     tolerant = ConnectorSettings.of(config).toleratesErrors();
+    keepsErrantRecords = config.keepsFaultyRecords();
+    losses = new LossLog(config.connectorName() + "-" + config.taskId(), metrics);
     skipped = new ErrorCounter(config.connectorName(), config.taskId(), "total-record-errors");
     if (config.hasTransforms()) {
       read =
@@ -124,6 +130,8 @@ public abstract class BridgeSinkTask extends SinkTask {
       refuseSkips(errors);
       engine.put(records);
       metrics.noteOutcomes(errors);
+      metrics.skippedAfterErrors = tolerant && !keepsErrantRecords ? errors : 0;
+      losses.update();
       if (read != null) {
         metrics.filtered(read.count().orElse(0) - errors, !records.isEmpty());
         read = records.isEmpty() ? read : null;
@@ -169,6 +177,7 @@ public abstract class BridgeSinkTask extends SinkTask {
     closeKafka();
     if (engine != null) {
       engine.stop();
+      losses.close();
       registration.close();
       LOG.info("Task stopped");
     }

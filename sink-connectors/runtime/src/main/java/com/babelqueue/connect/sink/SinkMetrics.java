@@ -1,10 +1,14 @@
 package com.babelqueue.connect.sink;
 
+import com.babelqueue.connect.broker.metrics.Loss;
 import com.babelqueue.connect.broker.metrics.Stall;
+import com.babelqueue.connect.broker.metrics.TaskDetails;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.metrics.TaskState;
 import com.babelqueue.connect.broker.metrics.TopicCounters;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
@@ -29,6 +33,9 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   public final TopicCounters deadLettered = new TopicCounters();
 
   volatile long buffered;
+
+  /** Records that Connect has skipped without a dead letter. */
+  volatile long skippedAfterErrors;
 
   /** See {@link StallReports}. */
   volatile Stall blocked = Stall.NONE;
@@ -138,5 +145,14 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   TaskReport report(int task) {
     Stall stall = stall();
     return new TaskReport(task, stall.code(), -1, -1, reportText(stall));
+  }
+
+  @Override
+  public TaskDetails details() {
+    Map<Loss, Long> losses = new EnumMap<>(Loss.class);
+    losses.put(Loss.UNROUTED, getUnrouted());
+    losses.put(Loss.SKIPPED, skippedAfterErrors);
+    losses.values().removeIf(count -> count == 0);
+    return new TaskDetails(losses, List.of());
   }
 }

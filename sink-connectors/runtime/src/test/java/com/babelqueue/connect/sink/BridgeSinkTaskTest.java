@@ -26,6 +26,8 @@ import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The task from start to stop, with the threads and clocks it has in a worker. */
 class BridgeSinkTaskTest {
@@ -104,14 +106,46 @@ class BridgeSinkTaskTest {
     }
   }
 
+  @Test
+  void reportsAndLogsUnroutedMessagesAsLost() {
+    sender.reaction = Send::unrouted;
+    try (LogCapture log = LogCapture.of("had no subscriber")) {
+      start("unrouted");
+      task.put(Records.of(ORDERS_0, 0, "a", "b"));
+      task.put(List.of());
+
+      assertThat(reports("unrouted")).contains("lost 2 UNROUTED 2");
+      task.stop();
+      assertThat(log.lines()).last().asString().contains("WARN", "2 since the task started");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"errors.log.enable, true, true", "errors.deadletterqueue.topic.name, dead, false"})
+  void reportsSkippedRecordsAsLostUnlessTheyAreDeadLettered(
+      String key, String value, boolean lost) {
+    try (ConnectErrorMetrics errors = new ConnectErrorMetrics("tolerant", 2)) {
+      start("tolerant", "errors.tolerance", "all", key, value);
+      errors.recordFailed();
+      task.put(List.of());
+
+      assertThat(reports("tolerant").contains("lost 2 SKIPPED 1")).isEqualTo(lost);
+      task.stop();
+    }
+  }
+
   private static String report(String connector) {
+    return reports(connector).get(0);
+  }
+
+  private static List<String> reports(String connector) {
     Config answer =
         TaskReport.asValidation(
                 Map.of(CheckKey.REPORTS.key(), connector),
                 SinkMetrics.class,
                 (number, state) -> state.report(number))
             .orElseThrow();
-    return CheckKey.REPORTS.firstLineIn(answer.configValues()).orElseThrow();
+    return CheckKey.REPORTS.answerIn(answer.configValues()).orElseThrow();
   }
 
   @Test

@@ -45,7 +45,10 @@ public record TaskReport(int task, Code code, long depth, long age, String text)
     OK
   }
 
-  /** The reports of this worker's tasks; empty unless the settings ask for them. */
+  /**
+   * The reports and {@link TaskDetails} of this worker's tasks; empty unless the settings ask for
+   * them.
+   */
   public static <T extends TaskState> Optional<Config> asValidation(
       Map<String, String> settings, Class<T> type, BiFunction<Integer, T, TaskReport> reporter) {
     String connector = settings.get(CheckKey.REPORTS.key());
@@ -60,6 +63,7 @@ public record TaskReport(int task, Code code, long depth, long age, String text)
               if (!state.hasFailed()) {
                 reports.add(reporter.apply(task, state).line());
               }
+              reports.addAll(state.details().lines(task));
             });
     return Optional.of(new Config(List.of(CheckKey.REPORTS.answer(reports))));
   }

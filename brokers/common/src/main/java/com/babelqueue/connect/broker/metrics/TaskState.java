@@ -232,6 +232,11 @@ public class TaskState implements TaskStateMXBean {
     return stall.code() == Code.OK ? filter.warning() : stall.text();
   }
 
+  /** Its losses and skipped matches. Any thread. */
+  public TaskDetails details() {
+    return TaskDetails.NONE;
+  }
+
   /** The most urgent reason for which messages do not move. */
   public final Stall stall() {
     Duration outage = outage();

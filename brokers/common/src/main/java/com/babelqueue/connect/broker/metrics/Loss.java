@@ -1,0 +1,35 @@
+package com.babelqueue.connect.broker.metrics;
+
+/**
+ * The ways in which a task can see that messages are gone for good. What a filter drops is no loss.
+ * The names travel to the command line, so they never change.
+ */
+public enum Loss {
+  /** The metric {@code DeletedUnread}. */
+  DELETED_UNREAD("deleted unread by the broker", "raise the queue's length limit or retention"),
+  /** The metric {@code Unrouted}. */
+  UNROUTED(
+      "dropped because the exchange had no subscriber",
+      "unless that is intended, bind a queue and remove rabbitmq.unroutable=drop"),
+  /** Connect's {@code total-record-errors} of a sink without a dead-letter queue. */
+  SKIPPED("skipped after an error, without a dead letter", "set errors.deadletterqueue.topic.name"),
+  /** One that a later release has added. */
+  OTHER("lost", "see the worker's log");
+
+  private final String event;
+  private final String remedy;
+
+  Loss(String event, String remedy) {
+    this.event = event;
+    this.remedy = remedy;
+  }
+
+  /** Follows "5 messages were". */
+  public String event() {
+    return event;
+  }
+
+  public String remedy() {
+    return remedy;
+  }
+}

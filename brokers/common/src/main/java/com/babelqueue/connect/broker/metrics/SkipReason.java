@@ -1,0 +1,38 @@
+package com.babelqueue.connect.broker.metrics;
+
+/**
+ * Why a source does not read a queue that its wildcard matches. The names travel to the command
+ * line, so they never change.
+ */
+public enum SkipReason {
+  DEAD_LETTERS(
+      "taken for a dead-letter queue, by its name or because another queue dead-letters to it, as a"
+          + " retry queue does; to read it, list it by name or set queues.include.dead.letters=true"),
+  OWN_REJECTS(
+      "named like the dead-letter topic for the messages that this source rejects; read it with"
+          + " another source"),
+  UNCHECKED(
+      "the broker refused the check for dead letters; grant the permission for it (on SQS, GetQueueUrl"
+          + " and ListDeadLetterSourceQueues), list the queue by name, or set queues.include.dead.letters=true"),
+  EXCLUDED("excluded by queues.exclude"),
+  INTERNAL(
+      "named like a delay queue or a worker's internal list; if it is an ordinary queue, list it by name"),
+  TEMPORARY("exclusive or auto-delete, so it belongs to another consumer"),
+  SUBSCRIPTION("a subscription of a multicast address; to read it, list it by name"),
+  SESSIONS("its use of sessions differs from this source's; read it with another source"),
+  NOT_RECEIVABLE("disabled for receiving, or forwards its messages"),
+  UNSUPPORTED_NAME("its name has a comma, a * or surrounding spaces; rename it"),
+  /** One that a later release has added. */
+  OTHER("see the worker's log");
+
+  private final String explanation;
+
+  SkipReason(String explanation) {
+    this.explanation = explanation;
+  }
+
+  /** For people; follows the names of the queues. */
+  public String explanation() {
+    return explanation;
+  }
+}

@@ -1,0 +1,72 @@
+package com.babelqueue.connect.broker.metrics;
+
+import com.babelqueue.connect.logging.PrintableText;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The queues that a wildcard matches and that are skipped for one reason. Its size is bounded
+ * however many they are.
+ *
+ * @param names the first of them, escaped and shortened
+ */
+public record SkippedMatches(SkipReason reason, long count, List<String> names) {
+  private static final int MOST_NAMES = 20;
+
+  /** In characters. Only Redis and Pulsar allow much longer names. */
+  private static final int LONGEST_NAME = 260;
+
+  /** One for each reason, in the order of the reasons. */
+  public static List<SkippedMatches> of(Map<String, SkipReason> queues) {
+    Map<SkipReason, List<String>> names = new EnumMap<>(SkipReason.class);
+    queues.forEach(
+        (queue, reason) -> names.computeIfAbsent(reason, any -> new ArrayList<>()).add(queue));
+    return names.entrySet().stream()
+        .map(all -> new SkippedMatches(all.getKey(), all.getValue().size(), first(all.getValue())))
+        .toList();
+  }
+
+  /** Adds up those of several tasks. */
+  public static List<SkippedMatches> sum(Collection<SkippedMatches> parts) {
+    Map<SkipReason, SkippedMatches> sums = new EnumMap<>(SkipReason.class);
+    parts.forEach(part -> sums.merge(part.reason, part, SkippedMatches::plus));
+    return List.copyOf(sums.values());
+  }
+
+  private SkippedMatches plus(SkippedMatches other) {
+    return new SkippedMatches(
+        reason,
+        count + other.count,
+        first(Stream.concat(names.stream(), other.names.stream()).toList()));
+  }
+
+  /** Any queues' names in a line of bounded length. */
+  public static String list(Collection<String> queues) {
+    return list(first(queues), queues.size());
+  }
+
+  private static String list(List<String> names, long count) {
+    return String.join(", ", names)
+        + (count > names.size() ? " and " + (count - names.size()) + " more" : "");
+  }
+
+  private static List<String> first(Collection<String> queues) {
+    return queues.stream().sorted().limit(MOST_NAMES).map(SkippedMatches::shown).toList();
+  }
+
+  private static String shown(String queue) {
+    String text = PrintableText.of(queue);
+    return text.length() <= LONGEST_NAME
+        ? text
+        : PrintableText.of(text.substring(0, LONGEST_NAME)) + "...";
+  }
+
+  /** The names, without the reason. */
+  public String list() {
+    return list(names, count);
+  }
+}

@@ -1,0 +1,67 @@
+package com.babelqueue.connect.cli.status;
+
+import com.babelqueue.connect.broker.metrics.Loss;
+import com.babelqueue.connect.broker.metrics.SkippedMatches;
+import com.babelqueue.connect.broker.metrics.TaskDetails;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.connector.FindingJson;
+import com.babelqueue.connect.cli.console.Secrets;
+import com.babelqueue.connect.cli.console.Terminal;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Locale;
+
+/** Shows a connector's losses and skipped matches, as text and as JSON. */
+record DetailsView(ConnectorState connector, TaskDetails details) {
+
+  List<String> losses() {
+    return details.losses().entrySet().stream()
+        .map(loss -> "warning: " + finding(loss.getKey(), loss.getValue()).line())
+        .toList();
+  }
+
+  List<String> skipped() {
+    return details.skipped().stream()
+        .map(one -> "its wildcard skips " + one.list() + ": " + one.reason().explanation())
+        .toList();
+  }
+
+  /** Adds the losses to the connector's warnings, each with its number as {@code lost}. */
+  void addTo(ObjectNode entry, ArrayNode warnings, Secrets secrets) {
+    details
+        .losses()
+        .forEach(
+            (loss, count) ->
+                warnings.add(FindingJson.of(finding(loss, count), secrets).put("lost", count)));
+    ArrayNode skipped = entry.putArray("skipped_queues");
+    for (SkippedMatches matches : details.skipped()) {
+      ArrayNode names =
+          skipped
+              .addObject()
+              .put("reason", matches.reason().name().toLowerCase(Locale.ROOT))
+              .put("explanation", matches.reason().explanation())
+              .put("count", matches.count())
+              .putArray("queues");
+      matches.names().forEach(names::add);
+    }
+  }
+
+  private Finding finding(Loss loss, long count) {
+    String setting =
+        switch (loss) {
+          case UNROUTED -> "rabbitmq.unroutable";
+          case SKIPPED -> Keys.ERRORS_TOPIC;
+          case DELETED_UNREAD, OTHER -> connector.view().broker().queueKey(connector.isSource());
+        };
+    return Finding.warning(
+        setting,
+        Terminal.number(count)
+            + (count == 1 ? " message was " : " messages were ")
+            + loss.event()
+            + " (counted since each task started)",
+        loss.remedy());
+  }
+}
