@@ -50,12 +50,34 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
 
   /** The Kafka topic for the messages of a queue that it reads. */
   String topicFor(QueueAddress queue) {
-    String name =
-        address.broker().equals("pulsar") ? queue.name().replaceFirst(".*/", "") : queueName(queue);
-    return source.setting(Keys.KAFKA_TOPIC).replace("${queue}", name);
+    return source.setting(Keys.KAFKA_TOPIC).replace("${queue}", shortName(queue));
   }
 
   boolean matches(QueueAddress queue) {
+    boolean wildcard = setting.equals(REGEX) || address.name().contains("*");
+    return matchesName(queue) && !(wildcard && isSkipped(queue));
+  }
+
+  /** Only the broker knows the other dead-letter queues. */
+  private boolean isSkipped(QueueAddress queue) {
+    boolean deadLetters = address.broker().equals("redis") && queue.name().endsWith(".dlq");
+    return (deadLetters && !source.view().is("queues.include.dead.letters", "true"))
+        || source.list("queues.exclude").stream().anyMatch(entry -> excludes(entry, queue));
+  }
+
+  /** An entry without an address or namespace applies to all of them. */
+  private boolean excludes(String entry, QueueAddress queue) {
+    WildcardPattern excluded = new WildcardPattern(QueueAddress.of(source, entry).name());
+    return excluded.matches(queue.name()) || excluded.matches(shortName(queue));
+  }
+
+  private static String shortName(QueueAddress queue) {
+    return queue.broker().equals("pulsar")
+        ? queue.name().replaceFirst(".*/", "")
+        : queueName(queue);
+  }
+
+  private boolean matchesName(QueueAddress queue) {
     if (!setting.equals(REGEX)) {
       return new WildcardPattern(queueName(address)).matches(queueName(queue));
     }

@@ -47,6 +47,10 @@ class TopologyTest {
           Redis | .queues=q-* kafka.topic=${queue} | topics= topics.regex=q-.* .queue=${topic} | true
           Redis | .queues=q-* kafka.topic=${queue} | topics= topics.regex=q-.* .queue=q-1 | true
           Sqs | .region=eu-west-1 .queues=q | .queue=https://sqs.eu-west-1.amazonaws.com/111111111111/q | true
+          Redis | .queues=q-* queues.exclude=*-1 | .queue=q-1 | false
+          Redis | .queues=q-*,q-1 queues.exclude=*-1 | .queue=q-1 | true
+          ServiceBus | .queues=q-* queues.exclude=Q-1 | .entity=q-1 | false
+          Pulsar | .topics.pattern=shop/eu/q-.* queues.exclude=q-1 | .topic=shop/eu/q-1 | false
           Sqs | .region=eu-west-1 .queues=q | .region=us-east-1 .queue=q | false
           Sqs | .queues=arn:aws:sqs:eu-west-1:111111111111:q | .queue=arn:aws:sqs:eu-west-1:222222222222:q | false
           ServiceBus | .namespace=h .queues=Q/subscriptions/s | .connection.string=Endpoint=sb://h/;Key=k .entity=q | true
@@ -98,6 +102,12 @@ class TopologyTest {
           RabbitMq | .queues=q .stream.offset=first | kafka.topic=u | false
           Sqs | .queues=q-1 | .queues=q-* | true
           Sqs | .queues=q-* | .queues=q-1 | true
+          Sqs | .queues=q-* queues.exclude=https://h/111111111111/q-1 | .queues=q-1 queues.exclude= | false
+          Sqs | .queues=q-eu* | .queues=q-* queues.exclude=q-eu* | false
+          Artemis | .queues=a::q-1 | .queues=q-* queues.exclude=q-1 | false
+          Artemis | .queues=a::q-1 | .queues=q-* queues.exclude=b::* | true
+          Redis | .queues=jobs.dlq | .queues=jobs* | false
+          Redis | .queues=jobs.dlq | .queues=jobs* queues.include.dead.letters=true | true
           Redis | .queues=q .queue.type=stream | kafka.topic=u | false
           Redis | .queues=q .queue.type=stream | .stream.group=old | true
           Pulsar | .topics=q | .subscription.name=babelqueue | true

@@ -345,6 +345,11 @@ public abstract class BridgeSourceConnector extends SourceConnector {
                 + SourceConfig.TOPIC
                 + " has ${queue}, so whoever creates a queue would choose the topic; narrow the pattern");
       }
+      QueueListing listing = listing();
+      if (listing != null) {
+        WildcardRules.check(
+            parsed, patterns.any(), patterns.named(parsed), listing::matcher, problems::add);
+      }
       ExactlyOnce.check(parsed, problems::add);
       StoredPosition.check(parsed, problems::add);
       parsed.kafka().check(problems::add);

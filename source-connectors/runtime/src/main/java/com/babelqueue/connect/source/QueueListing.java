@@ -1,10 +1,15 @@
 package com.babelqueue.connect.source;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.config.Setting;
+import com.babelqueue.connect.config.WildcardPattern;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
 /**
@@ -35,6 +40,17 @@ public interface QueueListing {
   Collection<String> list(SourceConfig config, String pattern) throws BrokerException;
 
   /**
+   * The same, and says why it leaves a queue out; by default it does not. A connector's own queues
+   * need no reason. {@link SkipReason#DEAD_LETTERS} must be a queue's only reason, since the user
+   * may have such queues read.
+   */
+  default Collection<String> list(
+      SourceConfig config, String pattern, BiConsumer<String, SkipReason> skipped)
+      throws BrokerException {
+    return list(config, pattern);
+  }
+
+  /**
    * Leaves out those that hold dead letters of other queues, where it takes a question for each to
    * know.
    *
@@ -44,6 +60,25 @@ public interface QueueListing {
   default List<String> withoutDeadLetters(SourceConfig config, List<String> found)
       throws BrokerException {
     return found;
+  }
+
+  /** The same, and says why it leaves a queue out; by default always for its dead letters. */
+  default List<String> withoutDeadLetters(
+      SourceConfig config, List<String> found, BiConsumer<String, SkipReason> skipped)
+      throws BrokerException {
+    List<String> ordinary = withoutDeadLetters(config, found);
+    Set<String> kept = Set.copyOf(ordinary);
+    found.stream()
+        .filter(queue -> !kept.contains(queue))
+        .forEach(queue -> skipped.accept(queue, SkipReason.DEAD_LETTERS));
+    return ordinary;
+  }
+
+  /**
+   * Which queues a user means by a name or wildcard, in any spelling that the broker has for them.
+   */
+  default Predicate<String> matcher(String entry) {
+    return new WildcardPattern(entry)::matches;
   }
 
   /** Whether queues without messages are listed too, so that one that is missing is gone. */

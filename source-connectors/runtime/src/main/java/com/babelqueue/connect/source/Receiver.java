@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.SkippedMatches;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -290,6 +291,14 @@ public interface Receiver extends AutoCloseable {
    */
   default Map<String, String> unreadable() {
     return Map.of();
+  }
+
+  /**
+   * The matches that a receiver skips whose own client follows a pattern; see {@link
+   * SkippedQueues}. None by default. Any thread.
+   */
+  default List<SkippedMatches> skippedMatches() {
+    return List.of();
   }
 
   /**

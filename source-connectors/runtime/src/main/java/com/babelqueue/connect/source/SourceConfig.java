@@ -19,6 +19,7 @@ import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.source.mapping.HeaderFormat;
 import com.babelqueue.connect.source.mapping.KeySource;
 import com.babelqueue.connect.source.settings.ExactlyOnceSettings;
+import com.babelqueue.connect.source.settings.WildcardSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -345,6 +346,8 @@ public abstract class SourceConfig extends BridgeConfig {
   }
 
   private static ConfigDef addTo(ConfigDef def, Setting<Integer> inFlight) {
+    new ConfigSection(def, "Wildcards")
+        .add(WildcardSettings.EXCLUDE, WildcardSettings.INCLUDE_DEAD_LETTERS);
     messagesSection(def);
     kafka(def);
     flow(def, inFlight);

@@ -4,7 +4,10 @@ import static com.babelqueue.connect.source.TestSourceConfig.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.harness.LogWarnings;
 import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.source.assignment.QueueSearch;
@@ -20,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A task that finds its queues by pattern follows the broker, and nothing else (SOURCE-11). */
 class QueueSearchTest {
@@ -29,6 +33,9 @@ class QueueSearchTest {
   private final ScriptedListing listing = new ScriptedListing();
   private final SourceMetrics metrics = new SourceMetrics(System::nanoTime);
   private QueueSearch search;
+
+  /** Further settings for {@link #start}, as keys and values. */
+  private String[] more = {};
 
   QueueSearchTest() {
     connector.listing = listing;
@@ -47,6 +54,67 @@ class QueueSearchTest {
     start("payments, orders-*,invoices, *a*");
 
     awaitRead("payments", "invoices", "orders-1", "orders-2");
+  }
+
+  @Test
+  void skipsExcludedMatchesButNoQueueThatIsNamed() {
+    listing.queues = List.of("bills-eu", "bills-eu_error", "bills-us_error", "pay", "pay.retry");
+    more = new String[] {"queues.exclude", "*_error, pay.retry"};
+    start("bills-*,pay*,bills-us_error");
+
+    listing.awaitLooks(6);
+    awaitRead("bills-us_error", "bills-eu", "pay");
+  }
+
+  @Test
+  void readsDeadLetterQueuesOnRequestUnlessTheyAreExcluded() {
+    listing.queues = List.of("shop-eu-dead", "shop-us-dead", "shop-x");
+    more = new String[] {"queues.include.dead.letters", "true", "queues.exclude", "shop-us*"};
+    start("shop-*");
+
+    Await.until("they are found", LIMIT, search::hasChanged);
+    assertThat(read()).containsExactly("shop-eu-dead", "shop-x");
+  }
+
+  /** A task also starts with settings that no validation has seen. */
+  @ParameterizedTest
+  @ValueSource(strings = {"poison.policy", "oversize.policy", "dropped.records"})
+  void aSourceThatRejectsNeverMatchesDeadLetterQueues(String policy) {
+    more = new String[] {"queues.include.dead.letters", "true", policy, "reject"};
+    listing.queues = List.of("shop-dead", "shop-x");
+    start("shop-*");
+    awaitRead("shop-x");
+
+    assertThat(errors("shop-*", more).get("queues.include.dead.letters").toString())
+        .contains("reject", "scripted.queues");
+  }
+
+  @Test
+  void refusesAQueueThatIsBothNamedAndExcluded() {
+    assertThat(errors("a-*,b", "queues.exclude", "a-1,b*")).isEmpty();
+    assertThat(errors("a-*,b", "queues.exclude", "b").get("queues.exclude").toString())
+        .contains("b is also named in scripted.queues");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "b, queues.exclude, c*, has no effect",
+    "b, queues.include.dead.letters, true, has no effect",
+    "'a-*,b', queues.exclude, b*, b is read"
+  })
+  void checkSaysWhereAWildcardSettingDoesNotApply(
+      String queues, String key, String value, String words) {
+    Map<String, String> settings =
+        settings("scripted.queues", queues, key, value, CheckKey.WARNINGS.key(), "true");
+
+    assertThat(PluginFindings.in(connector.validate(settings).configValues()))
+        .anyMatch(found -> found.setting().equals(key) && found.cause().contains(words));
+  }
+
+  private Map<String, ?> errors(String queues, String... pairs) {
+    Map<String, String> settings = settings(pairs);
+    settings.put("scripted.queues", queues);
+    return ConfigErrors.byKey(connector, settings);
   }
 
   @Test
@@ -296,7 +364,8 @@ class QueueSearchTest {
 
   /** Begins, with these queues there unless the test has said others, and waits for them. */
   private void start(String setting, String... queues) {
-    Map<String, String> settings = settings("scripted.queues", setting);
+    Map<String, String> settings = settings(more);
+    settings.put("scripted.queues", setting);
     QueuePatterns patterns = QueuePatterns.of(settings, listing);
     SourceConfig config = connector.configure(patterns.withExamples(settings));
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -40,6 +41,7 @@ public final class ScriptedBroker implements Receiver {
   final List<Integer> receiveSizes = new ArrayList<>();
   final List<String> refusedSettlements = new ArrayList<>();
   public String nameEnd = "";
+  final AtomicLong deleted = new AtomicLong();
   public int acceptCalls;
   public int receiveCalls;
   public int opens;
@@ -266,6 +268,11 @@ public final class ScriptedBroker implements Receiver {
     boolean found = rolledBack;
     rolledBack = false;
     return found;
+  }
+
+  @Override
+  public long takeDeleted() {
+    return deleted.getAndSet(0);
   }
 
   @Override

@@ -89,6 +89,14 @@ public final class UnknownSettings {
           "db", "database",
           "ssl|tls|tls\\.enabled", "ssl\\.enabled");
 
+  private static final String EXCLUDE = "queues.exclude";
+
+  /**
+   * Pulsar's source had no key that begins like these before 1.6.0, so it ran with unknown ones
+   * that do.
+   */
+  private static final Set<String> LATER = Set.of(EXCLUDE, "queues.include.dead.letters");
+
   private UnknownSettings() {}
 
   /**
@@ -180,6 +188,10 @@ public final class UnknownSettings {
     if (plain.equals("topic") && ours.contains(Keys.KAFKA_TOPIC)) {
       return new Unknown(key, false, "records go to kafka.topic, so remove it");
     }
+    if (plain.matches("(\\w+\\.)?(queues?|topics?)\\.excluded?") && ours.contains(EXCLUDE)) {
+      boolean typo = NearestName.isTypoOf(plain, EXCLUDE);
+      return new Unknown(key, typo || beginsLikeOurs(key, ours), "use " + EXCLUDE);
+    }
     String nearest = Objects.requireNonNull(NearestName.of(plain, known));
     if (NearestName.isTypoOf(plain, nearest)) {
       return new Unknown(key, true, "did you mean " + nearest + "?");
@@ -193,11 +205,7 @@ public final class UnknownSettings {
         return new Unknown(key, true, "did you mean a key that begins with " + prefix + "?");
       }
     }
-    String first = segment(key, 0);
-    boolean likeOurs =
-        ours.stream().anyMatch(own -> segment(own, 0).equals(first))
-            && Stream.concat(FRAMEWORK.stream(), FRAMEWORK_PREFIXES.stream())
-                .noneMatch(own -> !first.equals("kafka") && segment(own, 0).equals(first));
+    boolean likeOurs = beginsLikeOurs(key, ours);
     return new Unknown(
         key,
         likeOurs,
@@ -206,6 +214,13 @@ public final class UnknownSettings {
             .findFirst()
             .map(own -> "did you mean " + own + "?")
             .orElse("remove it, or look up its name in docs/reference"));
+  }
+
+  private static boolean beginsLikeOurs(String key, Set<String> ours) {
+    String first = segment(key, 0);
+    return ours.stream().anyMatch(own -> segment(own, 0).equals(first) && !LATER.contains(own))
+        && Stream.concat(FRAMEWORK.stream(), FRAMEWORK_PREFIXES.stream())
+            .noneMatch(own -> !first.equals("kafka") && segment(own, 0).equals(first));
   }
 
   private static List<String> synonyms(String key, Set<String> ours) {

@@ -143,4 +143,23 @@ class UnknownSettingsTest {
         DEFINITION,
         List.of("rabbitmq.client.", "kafka.client.", "task.id"));
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "pulsar.topics.exclude, true, use queues.exclude",
+    "topics.exclude, false, use queues.exclude",
+    // Release 1.5.0 only warned of it, since no key of Pulsar's source began like it.
+    "queues.refresh.ms, false, remove it"
+  })
+  void theWildcardSettingsAreOfferedAndCauseNoNewRefusal(
+      String key, boolean refused, String advice) {
+    ConfigDef def = new ConfigDef();
+    for (String own : List.of("pulsar.topics", "queues.exclude", "queues.include.dead.letters")) {
+      def.define(own, ConfigDef.Type.STRING, "", ConfigDef.Importance.LOW, "");
+    }
+
+    assertThat(UnknownSettings.in(Map.of(key, "x"), def, List.of()))
+        .singleElement()
+        .matches(one -> one.isMistake() == refused && one.advice().startsWith(advice));
+  }
 }

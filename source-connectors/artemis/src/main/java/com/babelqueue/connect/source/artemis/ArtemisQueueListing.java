@@ -1,6 +1,8 @@
 package com.babelqueue.connect.source.artemis;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.SkipReason;
+import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,6 +12,8 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /** Finds a broker's anycast queues through its management address. Stateless. */
 final class ArtemisQueueListing implements QueueListing {
@@ -23,11 +27,30 @@ final class ArtemisQueueListing implements QueueListing {
 
   @Override
   public Collection<String> list(SourceConfig config, String pattern) throws BrokerException {
+    return list(config, pattern, (queue, reason) -> {});
+  }
+
+  @Override
+  public Collection<String> list(
+      SourceConfig config, String pattern, BiConsumer<String, SkipReason> skipped)
+      throws BrokerException {
     if (((ArtemisSourceConfig) config).attachment().toTopics()) {
       throw BrokerException.misconfigured(
           ArtemisSourceConfig.QUEUES.key(), "topics have to be named one by one", null);
     }
-    return BrokerManagement.ask((ArtemisSourceConfig) config, ArtemisQueueListing::queues);
+    return BrokerManagement.ask(
+        (ArtemisSourceConfig) config, management -> queues(management, skipped));
+  }
+
+  /** A queue's name is unique on its broker, so the address may be left out. */
+  @Override
+  public Predicate<String> matcher(String entry) {
+    WildcardPattern pattern = new WildcardPattern(entry.replaceFirst("^queue://", ""));
+    return queue -> {
+      String[] parts = queue.split(QUALIFIER, 2);
+      String name = parts[parts.length - 1];
+      return pattern.matches(name) || pattern.matches(parts[0] + QUALIFIER + name);
+    };
   }
 
   /** Where any queue's dead letters or expired messages go is for people to look at. */
@@ -38,7 +61,10 @@ final class ArtemisQueueListing implements QueueListing {
         (ArtemisSourceConfig) config,
         management -> {
           List<String> addresses =
-              queues(management).stream().map(ArtemisQueueListing::address).distinct().toList();
+              queues(management, (queue, reason) -> {}).stream()
+                  .map(ArtemisQueueListing::address)
+                  .distinct()
+                  .toList();
           Set<String> letters = new HashSet<>();
           for (JsonNode settings : management.settings(addresses)) {
             letters.add(settings.path("deadLetterAddress").asText());
@@ -49,15 +75,20 @@ final class ArtemisQueueListing implements QueueListing {
   }
 
   /** Those whose address has another name are given with it, as consumers name them. */
-  private static List<String> queues(BrokerManagement management) throws JMSException {
+  private static List<String> queues(
+      BrokerManagement management, BiConsumer<String, SkipReason> skipped) throws JMSException {
     List<String> queues = new ArrayList<>();
     for (JsonNode queue : management.queues()) {
       String name = queue.path("name").asText();
       String address = queue.path("address").asText();
-      if (queue.path("routingType").asText().equals("ANYCAST")
-          && !queue.path("temporary").asBoolean()
-          && !queue.path("internalQueue").asBoolean()) {
-        queues.add(name.equals(address) ? name : address + QUALIFIER + name);
+      if (queue.path("temporary").asBoolean() || queue.path("internalQueue").asBoolean()) {
+        continue;
+      }
+      String listed = name.equals(address) ? name : address + QUALIFIER + name;
+      if (queue.path("routingType").asText().equals("ANYCAST")) {
+        queues.add(listed);
+      } else {
+        skipped.accept(listed, SkipReason.SUBSCRIPTION);
       }
     }
     return queues;

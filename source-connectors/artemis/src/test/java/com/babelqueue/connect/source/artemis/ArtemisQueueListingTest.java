@@ -11,6 +11,8 @@ import jakarta.jms.Session;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which queues of a real broker are to be read. */
 class ArtemisQueueListingTest {
@@ -64,5 +66,18 @@ class ArtemisQueueListingTest {
                   .depths(new ArtemisSourceConfig(ClientTimeouts.generous(settings))))
           .isEqualTo(Map.of("deep", 2L, "deep-1::deep-1", 0L));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "billing.in, billing::billing.in, true",
+    "billing::*, billing::billing.in, true",
+    "queue://orders, orders, true",
+    "orders::orders, orders, true",
+    "billing, billing::billing.in, false",
+    "other::billing.in, billing::billing.in, false"
+  })
+  void aQueueIsExcludedWithOrWithoutItsAddress(String entry, String queue, boolean excluded) {
+    assertThat(new ArtemisQueueListing().matcher(entry).test(queue)).isEqualTo(excluded);
   }
 }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigDef;
 
 /** Says where rejected messages go, and which subscription keeps them (PUL-4). Immutable. */
@@ -57,17 +56,9 @@ final class DeadLetterNames {
     return keeper;
   }
 
-  /** A letter that was read would be rejected again, to one topic more each time. */
-  Pattern leftOutOf(Pattern topics) {
-    String namespace = namespace(topics.pattern());
-    // No name holds a slash, so it can stand for any queue.
-    String letters = localName("/").replaceAll("[\\p{Punct}&&[^/_]]", "\\\\$0").replace("/", ".*");
-    return Pattern.compile(
-        namespace
-            + "(?!"
-            + letters
-            + "(-partition-[0-9]+)?$)"
-            + topics.pattern().substring(namespace.length()));
+  /** The last part of the names of all these topics, as a wildcard. */
+  String wildcard() {
+    return localName("*");
   }
 
   private String localName(String queue) {

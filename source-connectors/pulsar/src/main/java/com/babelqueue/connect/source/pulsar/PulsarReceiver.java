@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.pulsar;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.SkippedMatches;
 import com.babelqueue.connect.broker.pulsar.PulsarClients;
 import com.babelqueue.connect.broker.pulsar.internal.EntryNote;
 import com.babelqueue.connect.broker.pulsar.internal.PermitRotation;
@@ -70,6 +71,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
 
   private final DeliveryReader reader;
   private final ChunkPins pins;
+  private final SkippedTopics skipped;
   private final BatchProgress batches = new BatchProgress();
 
   private boolean suspended;
@@ -84,6 +86,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
     this.clients = config.clients();
     this.reader = config.reader();
     this.pins = new ChunkPins(config);
+    this.skipped = new SkippedTopics(config);
     this.settlementBatch =
         Math.min(SETTLEMENT_BATCH, Math.max(1, SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config) / 4));
   }
@@ -93,7 +96,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
     config.keys().load();
     PulsarClient client =
         clients.open(builder -> SourceClient.of(builder, config.largestMessage()));
-    return new PulsarSession(config, clients, client, credit, pins, ticker);
+    return new PulsarSession(config, clients, client, credit, pins, skipped, ticker);
   }
 
   @Override
@@ -101,6 +104,11 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
     opened.open();
     suspended = false;
     drained = false;
+  }
+
+  @Override
+  public List<SkippedMatches> skippedMatches() {
+    return skipped.current();
   }
 
   private synchronized Acknowledger acknowledger() throws BrokerException {

@@ -57,6 +57,7 @@ final class PulsarSession implements PushReceiver.Session {
   private final ListedTopics listed;
   private final ChunkAssembler chunks;
   private final ChunkPins pins;
+  private final SkippedTopics skipped;
   private final WriterSchemas schemas;
   private final LongSupplier ticker;
   private final PermitRotation rotation = new PermitRotation();
@@ -96,8 +97,10 @@ final class PulsarSession implements PushReceiver.Session {
       PulsarClient client,
       CreditAllocator<String> credit,
       ChunkPins pins,
+      SkippedTopics skipped,
       LongSupplier ticker) {
     this.pins = pins;
+    this.skipped = skipped;
     this.ticker = ticker;
     this.config = config;
     this.clients = clients;
@@ -203,6 +206,7 @@ final class PulsarSession implements PushReceiver.Session {
       leave();
     }
     topics.putAll(listed.appeared(now));
+    skipped.refresh(client, now);
     if (subscriptions.size() < topics.size()) {
       subscribe();
     }

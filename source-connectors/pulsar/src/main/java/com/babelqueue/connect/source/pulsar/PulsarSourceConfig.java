@@ -185,6 +185,7 @@ public final class PulsarSourceConfig extends SourceConfig {
           "cannot be used where messages are rejected: their copies in Pulsar would not be encrypted");
     }
     deadLetters().check(queueNames(), problems);
+    TopicPattern.check(this, problems);
     settings.check(problems);
     PassThrough.CONSUMER.check(this, problems);
   }

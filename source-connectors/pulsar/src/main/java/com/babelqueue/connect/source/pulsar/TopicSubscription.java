@@ -109,8 +109,7 @@ final class TopicSubscription {
     if (config.pattern() == null) {
       builder.topic(topic);
     } else {
-      builder.topicsPattern(
-          config.rejects() ? config.deadLetters().leftOutOf(config.pattern()) : config.pattern());
+      builder.topicsPattern(new TopicPattern(config.pattern(), config).forClient());
     }
     return new TopicSubscription(topic, queue, wakeup, builder.subscribeAsync());
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.babelqueue.connect.contract.ConnectorExample;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.source.Delivery;
 import java.time.Duration;
 import java.util.Collections;
@@ -99,5 +100,42 @@ class PulsarTopicsTest extends ReceiverFixture {
     broker.send(topic + "-new", List.of("first"));
 
     assertThat(bodies(receive(1))).containsExactly("first");
+  }
+
+  @Test
+  void aPatternSkipsExcludedTopicsAndNamesThemOnce() throws Exception {
+    broker.admin().createPartitioned(topic + "_error", 2);
+    broker.createQueue(topic + ".retry");
+    broker.createQueue(topic + ".dlq");
+    broker.send(topic, List.of("first"));
+    try (LogCapture log = LogCapture.of("The wildcard skips")) {
+      open(
+          Map.of(
+              "pulsar.topics",
+              "",
+              // The second alternative is not tied to the beginning of the name.
+              "pulsar.topics.pattern",
+              topic + "|.*" + topic + "[._].*",
+              "poison.policy",
+              "reject",
+              "queues.exclude",
+              "*_error,persistent://public/default/" + topic + ".retry,a/b/*"));
+      assertThat(bodies(receive(1))).containsExactly("first");
+
+      for (String skipped : List.of("_error-partition-0", ".retry", ".dlq")) {
+        assertThat(broker.admin().stats(topic + skipped).findValues("consumerName")).isEmpty();
+      }
+      Await.until(
+          "they are named",
+          LIMIT,
+          () -> {
+            receiveOnce(1);
+            return log.lines().size() >= 2;
+          });
+      assertThat(log.lines())
+          .satisfiesExactly(
+              line -> assertThat(line).contains(topic + ".dlq", "rejects"),
+              line -> assertThat(line).contains(topic + ".retry, " + topic + "_error:"));
+    }
   }
 }

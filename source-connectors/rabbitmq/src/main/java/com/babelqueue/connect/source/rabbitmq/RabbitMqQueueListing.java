@@ -1,14 +1,17 @@
 package com.babelqueue.connect.source.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.rabbitmq.ManagementApi;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,8 @@ final class RabbitMqQueueListing implements QueueListing {
   /** Where a sink lets messages wait, which are to go on from there by themselves. */
   private static final Pattern DELAY_QUEUE = Pattern.compile(".+\\.delay\\.[0-9]+", Pattern.DOTALL);
 
+  private static final Pattern DELAY_SUFFIX = Pattern.compile("(\\.quorum)?\\.delay\\.[0-9]+");
+
   @Override
   public String setting() {
     return RabbitMqSourceConfig.QUEUES.key();
@@ -24,12 +29,35 @@ final class RabbitMqQueueListing implements QueueListing {
 
   @Override
   public Collection<String> list(SourceConfig config, String pattern) throws BrokerException {
-    return open(config).queues(pattern.substring(0, pattern.indexOf('*'))).stream()
-        .filter(
-            queue -> !queue.path("exclusive").asBoolean() && !queue.path("auto_delete").asBoolean())
-        .map(queue -> queue.path("name").asText())
-        .filter(name -> !DELAY_QUEUE.matcher(name).matches())
-        .toList();
+    return list(config, pattern, (queue, reason) -> {});
+  }
+
+  @Override
+  public Collection<String> list(
+      SourceConfig config, String pattern, BiConsumer<String, SkipReason> skipped)
+      throws BrokerException {
+    List<String> names = new ArrayList<>();
+    for (JsonNode queue : open(config).queues(pattern.substring(0, pattern.indexOf('*')))) {
+      String name = queue.path("name").asText();
+      if (queue.path("exclusive").asBoolean() || queue.path("auto_delete").asBoolean()) {
+        skipped.accept(name, SkipReason.TEMPORARY);
+      } else if (!DELAY_QUEUE.matcher(name).matches()) {
+        names.add(name);
+      } else if (!isOurDelayQueue(queue)) {
+        skipped.accept(name, SkipReason.INTERNAL);
+      }
+    }
+    return names;
+  }
+
+  /** Every release names it after the queue into which its messages expire. */
+  private static boolean isOurDelayQueue(JsonNode queue) {
+    String name = queue.path("name").asText();
+    String target = deadLetter(queue, "routing-key");
+    return "".equals(deadLetter(queue, "exchange"))
+        && target != null
+        && name.startsWith(target)
+        && DELAY_SUFFIX.matcher(name.substring(target.length())).matches();
   }
 
   @Override
@@ -39,7 +67,7 @@ final class RabbitMqQueueListing implements QueueListing {
     Set<String> letters = new HashSet<>();
     Set<String> exchanges = new HashSet<>();
     for (JsonNode queue : management.queues("")) {
-      String exchange = deadLetter(queue, "exchange");
+      String exchange = isOurDelayQueue(queue) ? null : deadLetter(queue, "exchange");
       if (exchange != null && exchange.isEmpty()) {
         letters.add(deadLetter(queue, "routing-key"));
       } else if (exchange != null && exchanges.add(exchange)) {

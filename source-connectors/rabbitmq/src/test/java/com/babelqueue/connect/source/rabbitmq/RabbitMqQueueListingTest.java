@@ -58,6 +58,29 @@ class RabbitMqQueueListingTest {
   }
 
   @Test
+  void ourDelayQueuesMakeNoQueueADeadLetterQueue() throws Exception {
+    for (String queue :
+        List.of("own-a.delay.5000", "own-b.delay.05000", "own-c.quorum.delay.5000", "own-d.wait")) {
+      String target = queue.substring(0, queue.indexOf('.'));
+      broker.createQueue(target);
+      broker.createQueue(
+          queue, Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", target));
+    }
+    broker.createQueue("own-e");
+    broker.createQueue(
+        "foreign.delay.1",
+        Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "own-e"));
+
+    List<String> found =
+        List.copyOf(
+            new RabbitMqQueueListing()
+                .list(config("queues.include.dead.letters", "true"), "own-*"));
+
+    assertThat(new RabbitMqQueueListing().withoutDeadLetters(config(), found))
+        .containsExactlyInAnyOrder("own-a", "own-b", "own-c", "own-d.wait");
+  }
+
+  @Test
   void allPagesAreRead() throws Exception {
     for (int i = 0; i < 600; i++) {
       broker.channel().queueDeclare("paged-" + i, false, false, false, null);

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.redis;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.redis.RedisConnections;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.QueueListing;
@@ -8,18 +9,21 @@ import com.babelqueue.connect.source.SourceConfig;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Finds queues among a server's lists. An empty list does not exist, so a queue shows only while it
  * has messages, or while this connector has received some that it did not settle. Stateless.
  */
 final class RedisQueueListing implements QueueListing {
-  /** What others have in hand or gave up, and what wakes up Laravel's workers (RED-2, 9, 10). */
+  /** What others have in flight, and what wakes up Laravel's workers (RED-2, 9, 10). */
   private static final Pattern SIDE_LISTS =
-      Pattern.compile(".+(:processing|:notify|\\.dlq)", Pattern.DOTALL);
+      Pattern.compile(".+(:processing|:notify)", Pattern.DOTALL);
+
+  /** What others have dead-lettered, whatever this source's own template is. */
+  private static final Pattern DEAD_LETTERS = Pattern.compile(".+\\.dlq", Pattern.DOTALL);
 
   private static final String ANY = "*";
   private static final String NUMBER = "[0-9]+";
@@ -36,6 +40,13 @@ final class RedisQueueListing implements QueueListing {
 
   @Override
   public Collection<String> list(SourceConfig config, String pattern) throws BrokerException {
+    return list(config, pattern, (queue, reason) -> {});
+  }
+
+  @Override
+  public Collection<String> list(
+      SourceConfig config, String pattern, BiConsumer<String, SkipReason> skipped)
+      throws BrokerException {
     RedisSourceConfig redis = (RedisSourceConfig) config;
     RedisConnections connections =
         new RedisConnections(redis.redis(), redis.clientName() + "-search");
@@ -56,11 +67,17 @@ final class RedisQueueListing implements QueueListing {
     Set<String> queues = new HashSet<>();
     for (String key : keys) {
       Matcher received = own.matcher(key);
-      if (received.matches()) {
-        queues.add(received.group(1));
-      } else if (Stream.of(SIDE_LISTS, others, letters)
-          .noneMatch(no -> no.matcher(key).matches())) {
-        queues.add(key);
+      boolean isOwn = received.matches();
+      if (!isOwn && others.matcher(key).matches()) {
+        continue;
+      }
+      String queue = isOwn ? received.group(1) : key;
+      if (!isOwn && SIDE_LISTS.matcher(key).matches()) {
+        skipped.accept(key, SkipReason.INTERNAL);
+      } else if (DEAD_LETTERS.matcher(queue).matches() || letters.matcher(queue).matches()) {
+        skipped.accept(queue, SkipReason.DEAD_LETTERS);
+      } else {
+        queues.add(queue);
       }
     }
     return queues;

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ClientTimeouts;
+import com.babelqueue.connect.source.QueueListing;
+import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import com.babelqueue.connect.testbroker.redis.RedisTestCluster;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Protocol.Command;
@@ -44,6 +47,26 @@ class RedisQueueListingTest {
   }
 
   @Test
+  void deadLetterListsAreMatchedOnRequestAndProcessingListsNever() throws Exception {
+    try (RedisTestBroker broker = RedisTestBroker.start()) {
+      for (String key :
+          List.of(
+              "asked",
+              "asked.retry",
+              "asked.dlq",
+              "asked.dlq:processing:bridge-0",
+              "asked:notify")) {
+        broker.createQueue(key);
+        broker.send(key, ONE);
+      }
+
+      assertThat(matched(broker, "queues.exclude", "asked.retry")).containsExactly("asked");
+      assertThat(matched(broker, "queues.include.dead.letters", "true"))
+          .containsExactly("asked", "asked.dlq", "asked.retry");
+    }
+  }
+
+  @Test
   void allPagesAreRead() throws Exception {
     try (RedisTestBroker broker = RedisTestBroker.start()) {
       List<String> queues = IntStream.range(0, 3_000).mapToObj(i -> "paged-" + i).toList();
@@ -74,5 +97,14 @@ class RedisQueueListingTest {
     settings.put("name", "bridge");
     return new RedisQueueListing()
         .list(new RedisSourceConfig(ClientTimeouts.generous(settings)), pattern);
+  }
+
+  private static Set<String> matched(RedisTestBroker broker, String... pairs) throws Exception {
+    Map<String, String> settings = ConnectFixture.sourceSettings(broker, "asked*", "any", pairs);
+    settings.put("name", "bridge");
+    QueueListing listing = new RedisQueueListing();
+    QueuePatterns patterns = QueuePatterns.of(settings, listing);
+    return patterns.in(
+        listing, new RedisSourceConfig(ClientTimeouts.generous(patterns.withExamples(settings))));
   }
 }

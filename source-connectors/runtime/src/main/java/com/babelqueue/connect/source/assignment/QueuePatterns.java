@@ -1,9 +1,11 @@
 package com.babelqueue.connect.source.assignment;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
+import com.babelqueue.connect.source.settings.WildcardSettings;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -65,27 +68,82 @@ public record QueuePatterns(
   }
 
   /**
-   * Asks a broker for the queues that fit.
+   * Asks a broker for the queues that match and are not excluded.
    *
    * @param config the connector's settings with examples
    * @return a new set
    */
   public Set<String> in(QueueListing listing, SourceConfig config) throws BrokerException {
+    return in(listing, config, new HashMap<>());
+  }
+
+  /**
+   * The same. Some dead-letter queues are only found by {@link #withoutDeadLetters}.
+   *
+   * @param skipped takes the other matches, apart from queues that are also named
+   */
+  public Set<String> in(QueueListing listing, SourceConfig config, Map<String, SkipReason> skipped)
+      throws BrokerException {
     Set<String> found = new TreeSet<>();
+    Map<String, SkipReason> reasons = new HashMap<>();
     for (String pattern : patterns) {
-      listing.list(config, pattern).stream().filter(this::fit).forEach(found::add);
+      found.addAll(listing.list(config, pattern, reasons::put));
     }
-    // The names come first there, and may have been given by URL.
-    config.deliveryQueues().subList(0, names.size()).forEach(found::remove);
+    found.addAll(reasons.keySet());
+    Predicate<String> matches = anyOf(patterns, pattern -> new WildcardPattern(pattern)::matches);
+    found.removeIf(matches.negate().or(anyOf(named(config), listing::matcher)));
+    if (includesDeadLetters(config)) {
+      reasons.values().removeIf(SkipReason.DEAD_LETTERS::equals);
+    }
+    Predicate<String> excluded = anyOf(WildcardSettings.EXCLUDE.of(config), listing::matcher);
+    for (String queue : found) {
+      if (excluded.test(queue)) {
+        reasons.put(queue, SkipReason.EXCLUDED);
+      } else if (queue.contains(",") || queue.contains(ANY) || !queue.equals(queue.strip())) {
+        // The list of a task's queues could not hold it.
+        reasons.put(queue, SkipReason.UNSUPPORTED_NAME);
+      }
+    }
+    reasons.keySet().retainAll(found);
+    found.removeAll(reasons.keySet());
+    skipped.putAll(reasons);
     return found;
   }
 
-  /** A queue that a list cannot hold never fits: it has to be renamed to be read. */
-  private boolean fit(String queue) {
-    return !queue.contains(",")
-        && !queue.contains(ANY)
-        && queue.equals(queue.strip())
-        && patterns.stream().anyMatch(pattern -> new WildcardPattern(pattern).matches(queue));
+  /**
+   * Asks a broker which of the matches hold no dead letters, unless the user wants those too.
+   *
+   * @param skipped takes the others, apart from queues that are gone
+   */
+  public static List<String> withoutDeadLetters(
+      QueueListing listing,
+      SourceConfig config,
+      List<String> found,
+      Map<String, SkipReason> skipped)
+      throws BrokerException {
+    return found.isEmpty() || includesDeadLetters(config)
+        ? found
+        : listing.withoutDeadLetters(config, found, skipped::put);
+  }
+
+  /** A source that rejects would reject the same messages for ever; validation says so. */
+  private static boolean includesDeadLetters(SourceConfig config) {
+    return WildcardSettings.INCLUDE_DEAD_LETTERS.of(config) && !config.rejects();
+  }
+
+  /**
+   * The queues that are listed by name, as a listing spells them; they may be given by URL.
+   *
+   * @param config the connector's settings with examples
+   */
+  public List<String> named(SourceConfig config) {
+    return any() ? config.deliveryQueues().subList(0, names.size()) : config.deliveryQueues();
+  }
+
+  private static Predicate<String> anyOf(
+      List<String> entries, Function<String, Predicate<String>> matcher) {
+    List<Predicate<String>> matchers = entries.stream().map(matcher).toList();
+    return queue -> matchers.stream().anyMatch(one -> one.test(queue));
   }
 
   /** The settings with examples in place of the patterns. */

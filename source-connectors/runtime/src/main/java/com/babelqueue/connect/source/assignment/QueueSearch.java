@@ -3,13 +3,17 @@ package com.babelqueue.connect.source.assignment;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.LogContext;
 import com.babelqueue.connect.broker.RotatableConfig;
+import com.babelqueue.connect.broker.metrics.SkipReason;
+import com.babelqueue.connect.broker.metrics.SkippedMatches;
 import com.babelqueue.connect.broker.metrics.TaskState;
 import com.babelqueue.connect.broker.retry.OutageLog;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.QueueReader;
+import com.babelqueue.connect.source.SkippedQueues;
 import com.babelqueue.connect.source.SourceConfig;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +68,7 @@ public final class QueueSearch implements AutoCloseable {
   private final Consumer<SourceConfig> prepare;
   private final TaskState metrics;
   private final Thread thread;
+  private final SkippedQueues skipped = new SkippedQueues();
 
   /** One for each time that a queue was refused, after which it looks at once. */
   private final Semaphore refusals = new Semaphore(0);
@@ -84,6 +89,9 @@ public final class QueueSearch implements AutoCloseable {
   private final Set<String> matches = new TreeSet<>();
 
   private final Set<String> deadLetterQueues = new HashSet<>();
+
+  /** Why the latest check for dead letters left a queue out. */
+  private final Map<String, SkipReason> checked = new HashMap<>();
 
   /** Null until the broker has answered. */
   private @Nullable Set<String> seenBefore;
@@ -163,6 +171,11 @@ public final class QueueSearch implements AutoCloseable {
   /** The queues that are left out, each with the cause. Any thread. */
   public Map<String, String> unreadable() {
     return selection.unreadable();
+  }
+
+  /** The matches that are skipped on purpose. Any thread. */
+  public List<SkippedMatches> skipped() {
+    return skipped.current();
   }
 
   /** Ends the thread, for which it does not wait. */
@@ -251,7 +264,8 @@ public final class QueueSearch implements AutoCloseable {
     if (++looks % LOOKS_OF_A_DEAD_LETTER_QUEUE == 0) {
       deadLetterQueues.clear();
     }
-    Set<String> seen = patterns.in(listing(), config);
+    Map<String, SkipReason> reasons = new HashMap<>();
+    Set<String> seen = patterns.in(listing(), config, reasons);
     seen.removeIf(queue -> QueueReader.of(queue, config) == null);
     Set<String> before = Objects.requireNonNullElse(seenBefore, seen);
     seenBefore = seen;
@@ -269,11 +283,32 @@ public final class QueueSearch implements AutoCloseable {
                         && !deadLetterQueues.contains(queue))
             .sorted()
             .toList();
-    if (!due.isEmpty()) {
-      Set<String> ordinary = Set.copyOf(listing().withoutDeadLetters(config, due));
-      due.forEach(queue -> (ordinary.contains(queue) ? matches : deadLetterQueues).add(queue));
-      matches.removeAll(deadLetterQueues);
-    }
+    checkForDeadLetters(due);
+    checked.keySet().removeIf(queue -> !seen.contains(queue) && !before.contains(queue));
+    checked.forEach(reasons::putIfAbsent);
+    reportSkipped(reasons);
+  }
+
+  private void checkForDeadLetters(List<String> due) throws BrokerException {
+    Map<String, SkipReason> reasons = new HashMap<>();
+    Set<String> ordinary =
+        Set.copyOf(QueuePatterns.withoutDeadLetters(listing(), config, due, reasons));
+    due.forEach(queue -> (ordinary.contains(queue) ? matches : deadLetterQueues).add(queue));
+    matches.removeAll(deadLetterQueues);
+    due.forEach(checked::remove);
+    checked.putAll(reasons);
+  }
+
+  /** Only a queue's first reader reports it, so that the tasks' numbers add up. */
+  private void reportSkipped(Map<String, SkipReason> reasons) {
+    reasons
+        .keySet()
+        .removeIf(
+            queue -> {
+              QueueReader reader = QueueReader.of(queue, config);
+              return reader == null || reader.number() > 0 || selection.reads(queue);
+            });
+    skipped.update(reasons);
   }
 
   private void read(List<String> queues) {

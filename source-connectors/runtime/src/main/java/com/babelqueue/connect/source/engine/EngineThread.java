@@ -87,6 +87,7 @@ public final class EngineThread implements Runnable {
           causes.putAll(search == null ? Map.of() : search.unreadable());
           return causes;
         });
+    metrics.skipped(search == null ? receiver::skippedMatches : search::skipped);
     metrics.inDoubt(tracking::inDoubt);
 
     TopicStates topics = topicStates(config);

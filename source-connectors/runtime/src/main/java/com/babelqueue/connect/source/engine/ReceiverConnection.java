@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.Loss;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.broker.retry.Reconnector;
 import com.babelqueue.connect.broker.retry.RepeatedWarnings;
@@ -109,9 +110,11 @@ final class ReceiverConnection {
       metrics.deletedUnread.add(deleted);
       warnings.warn(
           "deleted",
-          "Task {}: {} messages were deleted on their queue before anybody received them",
+          "Task {}: {} messages were deleted on their queue before anybody received them, {} since the task started; {}",
           task,
-          deleted);
+          deleted,
+          metrics.getDeletedUnread(),
+          Loss.DELETED_UNREAD.remedy());
     }
     reconnector.check();
     if (isOpen()) {

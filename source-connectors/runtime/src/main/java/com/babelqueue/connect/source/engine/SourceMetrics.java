@@ -1,12 +1,16 @@
 package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.broker.metrics.Intake;
+import com.babelqueue.connect.broker.metrics.Loss;
+import com.babelqueue.connect.broker.metrics.SkippedMatches;
 import com.babelqueue.connect.broker.metrics.Stall;
+import com.babelqueue.connect.broker.metrics.TaskDetails;
 import com.babelqueue.connect.broker.metrics.TaskState;
 import com.babelqueue.connect.logging.PrintableText;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceMetricsMXBean;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -92,6 +96,9 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
 
   /** Likewise. */
   private volatile Supplier<Map<String, String>> unreadable = Map::of;
+
+  /** Likewise. */
+  private volatile Supplier<List<SkippedMatches>> skipped = List::of;
 
   /** Written by the engine's thread. */
   private volatile String silentTopic = "";
@@ -364,6 +371,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
     inDoubt = last(inDoubt);
     waiting = last(waiting);
     unreadable = Map::of;
+    skipped = List::of;
   }
 
   private static LongSupplier last(LongSupplier count) {
@@ -388,5 +396,17 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   @Override
   public long getUnreadableQueues() {
     return unreadable().size();
+  }
+
+  /** Sets the supplier of the matches that a wildcard skips on purpose. */
+  void skipped(Supplier<List<SkippedMatches>> matches) {
+    skipped = matches;
+  }
+
+  @Override
+  public TaskDetails details() {
+    long deleted = getDeletedUnread();
+    return new TaskDetails(
+        deleted == 0 ? Map.of() : Map.of(Loss.DELETED_UNREAD, deleted), skipped.get());
   }
 }

@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.engine;
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.metrics.Intake;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
+import com.babelqueue.connect.broker.metrics.SkippedMatches;
 import com.babelqueue.connect.broker.metrics.Stall;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.metrics.TaskReport.Code;
@@ -100,7 +101,7 @@ public final class TaskStalls {
       return new Stall(
           Code.UNREADABLE_QUEUE,
           "cannot read queue "
-              + String.join(", ", unreadable.keySet())
+              + SkippedMatches.list(unreadable.keySet())
               + ": "
               + unreadable.values().iterator().next());
     }

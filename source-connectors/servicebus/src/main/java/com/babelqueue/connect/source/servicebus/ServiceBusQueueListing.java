@@ -3,14 +3,19 @@ package com.babelqueue.connect.source.servicebus;
 import com.azure.messaging.servicebus.administration.models.EntityStatus;
 import com.azure.messaging.servicebus.administration.models.QueueProperties;
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
+import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +33,14 @@ final class ServiceBusQueueListing implements QueueListing {
   }
 
   @Override
-  public Collection<String> list(SourceConfig parsed, String pattern) throws BrokerException {
+  public Collection<String> list(SourceConfig config, String pattern) throws BrokerException {
+    return list(config, pattern, (queue, reason) -> {});
+  }
+
+  @Override
+  public Collection<String> list(
+      SourceConfig parsed, String pattern, BiConsumer<String, SkipReason> skipped)
+      throws BrokerException {
     ServiceBusSourceConfig config = (ServiceBusSourceConfig) parsed;
     EntityPath example = EntityPath.parse(setting(), pattern.replace('*', '0'));
     if (example.subscription() != null || example.deadLetters()) {
@@ -48,15 +60,25 @@ final class ServiceBusQueueListing implements QueueListing {
         queues.stream()
             .map(queue -> name(queue.getForwardDeadLetteredMessagesTo()))
             .collect(Collectors.toSet());
-    return queues.stream()
-        .filter(
-            queue ->
-                queue.isSessionRequired() == config.sessionsEnabled()
-                    && queue.getForwardTo() == null
-                    && READABLE.contains(queue.getStatus())
-                    && !letters.contains(name(queue.getName())))
-        .map(QueueProperties::getName)
-        .toList();
+    List<String> names = new ArrayList<>();
+    for (QueueProperties queue : queues) {
+      if (queue.getForwardTo() != null || !READABLE.contains(queue.getStatus())) {
+        skipped.accept(queue.getName(), SkipReason.NOT_RECEIVABLE);
+      } else if (queue.isSessionRequired() != config.sessionsEnabled()) {
+        skipped.accept(queue.getName(), SkipReason.SESSIONS);
+      } else if (letters.contains(name(queue.getName()))) {
+        skipped.accept(queue.getName(), SkipReason.DEAD_LETTERS);
+      } else {
+        names.add(queue.getName());
+      }
+    }
+    return names;
+  }
+
+  @Override
+  public Predicate<String> matcher(String entry) {
+    WildcardPattern pattern = new WildcardPattern(name(entry));
+    return queue -> pattern.matches(queue.toLowerCase(Locale.ROOT));
   }
 
   /** Of a queue that may be given by its URL; in lower case, as spellings are the same. */

@@ -9,9 +9,12 @@ import com.babelqueue.connect.emulator.servicebus.ServiceBusServer;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.source.DepthCheck;
+import com.babelqueue.connect.source.QueueListing;
+import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -85,5 +88,25 @@ class ServiceBusQueueListingTest {
             ServiceBusTestBroker.on(emulator), queues, "orders", "name", "test");
     settings.put("servicebus.management.url", emulator.managementUrl());
     return settings;
+  }
+
+  @Test
+  void exclusionsAndNamedQueuesIgnoreCase() throws Exception {
+    for (String queue : List.of("bills-eu", "bills-eu_error", "bills-Old", "bills-us")) {
+      emulator.createQueue(queue, EntityOptions.standard());
+    }
+    Map<String, String> settings = settings("bills-*,BILLS-US");
+    settings.put("queues.exclude", "*_Error,bills-old");
+
+    assertThat(matched(settings)).containsExactly("bills-eu");
+  }
+
+  private static Set<String> matched(Map<String, String> settings) throws Exception {
+
+    QueueListing listing = new ServiceBusQueueListing();
+    QueuePatterns patterns = QueuePatterns.of(settings, listing);
+    return patterns.in(
+        listing,
+        new ServiceBusSourceConfig(ClientTimeouts.generous(patterns.withExamples(settings))));
   }
 }

@@ -2,13 +2,19 @@ package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsFailures;
+import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.sqs.model.ListQueuesRequest;
 
@@ -45,31 +51,51 @@ final class SqsQueueListing implements QueueListing {
     }
   }
 
-  /** A dead-letter queue is one to which the redrive policy of another leads. */
+  /** A listing has the queues of one account and region, so a URL or ARN counts by its name. */
+  @Override
+  public Predicate<String> matcher(String entry) {
+    return new WildcardPattern(entry.replaceFirst("^https?://.*/|^arn:.*:", ""))::matches;
+  }
+
   @Override
   public List<String> withoutDeadLetters(SourceConfig config, List<String> found)
       throws BrokerException {
+    return withoutDeadLetters(config, found, (queue, reason) -> {});
+  }
+
+  /** A dead-letter queue is one to which the redrive policy of another leads. */
+  @Override
+  public List<String> withoutDeadLetters(
+      SourceConfig config, List<String> found, BiConsumer<String, SkipReason> skipped)
+      throws BrokerException {
+    // The checks run in parallel.
+    Map<String, SkipReason> reasons = new ConcurrentHashMap<>();
     try (SqsClients clients = ((SqsSourceConfig) config).open()) {
-      return SideBySide.ask(
+      List<List<String>> ordinary =
+          SideBySide.ask(
               found,
               "sqs-queue-search",
-              queue -> mayHoldDeadLetters(clients, queue) ? List.<String>of() : List.of(queue))
-          .stream()
-          .flatMap(List::stream)
-          .toList();
+              queue -> isOrdinary(clients, queue, reasons) ? List.of(queue) : List.<String>of());
+      reasons.forEach(skipped);
+      return ordinary.stream().flatMap(List::stream).toList();
     }
   }
 
   /** One that cannot be asked is left out, and keeps no other from being found. */
-  private static boolean mayHoldDeadLetters(SqsClients clients, String queue)
-      throws BrokerException {
+  private static boolean isOrdinary(
+      SqsClients clients, String queue, Map<String, SkipReason> reasons) throws BrokerException {
     try {
       String url = clients.sqs().getQueueUrl(request -> request.queueName(queue)).queueUrl();
-      return !clients
-          .sqs()
-          .listDeadLetterSourceQueues(request -> request.queueUrl(url).maxResults(1))
-          .queueUrls()
-          .isEmpty();
+      boolean ordinary =
+          clients
+              .sqs()
+              .listDeadLetterSourceQueues(request -> request.queueUrl(url).maxResults(1))
+              .queueUrls()
+              .isEmpty();
+      if (!ordinary) {
+        reasons.put(queue, SkipReason.DEAD_LETTERS);
+      }
+      return ordinary;
     } catch (SdkException e) {
       BrokerException failure =
           clients.failure("checking whether queue " + queue + " holds dead letters", e);
@@ -77,9 +103,10 @@ final class SqsQueueListing implements QueueListing {
         throw failure;
       }
       if (!SqsFailures.isMissingQueue(e)) {
-        LOG.warn("Queue {} matches a pattern and is skipped: {}", queue, failure.getMessage());
+        LOG.debug("Queue {} cannot be checked: {}", queue, failure.getMessage());
+        reasons.put(queue, SkipReason.UNCHECKED);
       }
-      return true;
+      return false;
     }
   }
 }

@@ -6,10 +6,13 @@ import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.source.DepthCheck;
+import com.babelqueue.connect.source.QueueListing;
+import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Which queues of a real server are to be read. */
@@ -74,5 +77,30 @@ class SqsQueueListingTest {
         assertThat(proxy.posts() - before).isOne();
       }
     }
+  }
+
+  @Test
+  void aQueueIsExcludedByNameUrlOrArn() throws Exception {
+    try (SqsTestBroker broker = SqsTestBroker.start()) {
+      for (String queue : List.of("some-a", "some-b", "some-c1", "some-d.fifo")) {
+        broker.createQueue(queue);
+      }
+      String excluded =
+          "https://sqs.example/111111111111/some-b,arn:aws:sqs:eu-west-1:111111111111:some-c*,*.fifo";
+
+      assertThat(
+              matched(
+                  ConnectFixture.sourceSettings(
+                      broker, "some-*", "any", "queues.exclude", excluded)))
+          .containsExactly("some-a");
+    }
+  }
+
+  private static Set<String> matched(Map<String, String> settings) throws Exception {
+
+    QueueListing listing = new SqsQueueListing();
+    QueuePatterns patterns = QueuePatterns.of(settings, listing);
+    return patterns.in(
+        listing, new SqsSourceConfig(ClientTimeouts.generous(patterns.withExamples(settings))));
   }
 }

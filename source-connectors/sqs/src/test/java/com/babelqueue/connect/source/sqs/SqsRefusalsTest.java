@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConfigErrors;
@@ -16,6 +17,7 @@ import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -306,11 +308,15 @@ class SqsRefusalsTest {
     broker.createQueue("listed-good");
     gateway.refuseAll("ListDeadLetterSourceQueues", "listed-denied", "AccessDeniedException");
 
+    Map<String, SkipReason> skipped = new HashMap<>();
     assertThat(
             new SqsQueueListing()
                 .withoutDeadLetters(
-                    config("any"), List.of("listed-denied", "listed-gone", "listed-good")))
+                    config("any"),
+                    List.of("listed-denied", "listed-gone", "listed-good"),
+                    skipped::put))
         .containsExactly("listed-good");
+    assertThat(skipped).isEqualTo(Map.of("listed-denied", SkipReason.UNCHECKED));
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.ClientBuilder;
 import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.impl.ClientBuilderImpl;
@@ -20,6 +21,9 @@ import org.apache.pulsar.client.impl.conf.ClientConfigurationData;
 import org.apache.pulsar.client.impl.conf.ConsumerConfigurationData;
 import org.apache.pulsar.client.impl.metrics.InstrumentProvider;
 import org.apache.pulsar.client.util.ExecutorProvider.ExtendedThreadFactory;
+import org.apache.pulsar.common.api.proto.CommandGetTopicsOfNamespace.Mode;
+import org.apache.pulsar.common.lookup.GetTopicsResult;
+import org.apache.pulsar.common.naming.NamespaceName;
 import org.apache.pulsar.common.util.FutureUtil;
 import org.apache.pulsar.common.util.netty.EventLoopUtil;
 import org.apache.pulsar.shade.io.netty.channel.EventLoopGroup;
@@ -69,6 +73,17 @@ public final class SourceClient extends PulsarClientImpl {
       end(threads);
       throw e;
     }
+  }
+
+  /**
+   * The full names of a namespace's persistent topics, without partitions. A pattern's consumer
+   * makes the same request.
+   */
+  public static CompletableFuture<List<String>> topicsOf(PulsarClient client, String namespace) {
+    return ((PulsarClientImpl) client)
+        .getLookup()
+        .getTopicsUnderNamespace(NamespaceName.get(namespace), Mode.PERSISTENT, null, null)
+        .thenApply(GetTopicsResult::getTopics);
   }
 
   /** The client ends neither the threads nor the connections that it was given. */

@@ -1,0 +1,57 @@
+package com.babelqueue.connect.source.pulsar;
+
+import com.babelqueue.connect.broker.metrics.SkippedMatches;
+import com.babelqueue.connect.broker.pulsar.internal.SourceClient;
+import com.babelqueue.connect.source.SkippedQueues;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import org.apache.pulsar.client.api.PulsarClient;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out which topics a pattern skips, since the client does not say. It outlasts connections.
+ * Guarded by the receiver's lock, except for {@link #current}.
+ */
+final class SkippedTopics {
+  /** As often as the client looks for new topics. */
+  private static final Duration INTERVAL = Duration.ofSeconds(30);
+
+  private final SkippedQueues skipped = new SkippedQueues();
+
+  /** Null without a pattern. */
+  private final @Nullable TopicPattern pattern;
+
+  private @Nullable CompletableFuture<List<String>> listing;
+
+  /** Ticker value; null before the first listing. */
+  private @Nullable Long askedAt;
+
+  SkippedTopics(PulsarSourceConfig config) {
+    Pattern topics = config.pattern();
+    this.pattern = topics == null ? null : new TopicPattern(topics, config);
+  }
+
+  /** Never waits. A listing that fails changes nothing; the client reports its own. */
+  void refresh(PulsarClient client, long now) {
+    if (pattern == null || !pattern.skipsAny()) {
+      return;
+    }
+    if (listing != null && listing.isDone()) {
+      if (!listing.isCompletedExceptionally()) {
+        skipped.update(pattern.skippedAmong(listing.join()));
+      }
+      listing = null;
+    }
+    if (askedAt == null || now - askedAt >= INTERVAL.toNanos()) {
+      askedAt = now;
+      listing = SourceClient.topicsOf(client, pattern.namespace());
+    }
+  }
+
+  /** Any thread. */
+  List<SkippedMatches> current() {
+    return skipped.current();
+  }
+}

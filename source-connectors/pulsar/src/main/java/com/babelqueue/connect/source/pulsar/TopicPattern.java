@@ -1,0 +1,134 @@
+package com.babelqueue.connect.source.pulsar;
+
+import static com.babelqueue.connect.source.settings.WildcardSettings.EXCLUDE;
+
+import com.babelqueue.connect.broker.metrics.SkipReason;
+import com.babelqueue.connect.broker.pulsar.PulsarTopic;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.settings.PluginFindings;
+import com.babelqueue.connect.config.WildcardPattern;
+import com.babelqueue.connect.source.WildcardRules;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** A source's pattern without the topics that it skips. Immutable. */
+final class TopicPattern {
+  private static final String SCHEME = "persistent://";
+
+  /** The client finds the namespace by splitting its pattern at slashes. */
+  private static final String SLASH = "\\x2F";
+
+  private static final Pattern LIKE_A_REGEX = Pattern.compile("(^|[-_/])\\.\\*|[\\\\\\[(|+?^]");
+
+  private final Pattern pattern;
+
+  /** Wildcards for names without the scheme; the first that matches gives the reason. */
+  private final Map<String, SkipReason> skips = new LinkedHashMap<>();
+
+  /**
+   * @param pattern with scheme and namespace
+   */
+  TopicPattern(Pattern pattern, PulsarSourceConfig config) {
+    this.pattern = pattern;
+    EXCLUDE.of(config).forEach(entry -> skips.put(path(entry), SkipReason.EXCLUDED));
+    if (config.rejects()) {
+      // A letter that was read would be rejected again, to one topic more each time.
+      skips.putIfAbsent(path(config.deadLetters().wildcard()), SkipReason.OWN_REJECTS);
+    }
+  }
+
+  /** Judges the settings for wildcards, with or without a pattern. */
+  static void check(PulsarSourceConfig config, BiConsumer<String, String> problems) {
+    boolean hasPattern = config.pattern() != null;
+    List<String> named = hasPattern ? List.of() : config.queues();
+    WildcardRules.check(config, hasPattern, named, TopicPattern::matcher, problems);
+    for (String entry : EXCLUDE.of(config)) {
+      if (LIKE_A_REGEX.matcher(entry).find()) {
+        PluginFindings.report(
+            config,
+            Finding.warning(
+                EXCLUDE.key(),
+                entry + " is taken as a wildcard, not as a regular expression",
+                "write * for any text"));
+      }
+    }
+  }
+
+  private static Predicate<String> matcher(String entry) {
+    WildcardPattern wildcard = new WildcardPattern(withoutScheme(entry));
+    return name -> {
+      PulsarTopic topic = PulsarTopic.of(name.strip());
+      return wildcard.matches(
+          entry.contains("/") ? withoutScheme(topic.fullName()) : topic.queue());
+    };
+  }
+
+  /** A short name is in the namespace of the pattern. */
+  private String path(String entry) {
+    return entry.contains("/") ? withoutScheme(entry) : namespace() + "/" + entry;
+  }
+
+  private static String withoutScheme(String name) {
+    return name.startsWith(SCHEME) ? name.substring(SCHEME.length()) : name;
+  }
+
+  boolean skipsAny() {
+    return !skips.isEmpty();
+  }
+
+  /** As {@code tenant/namespace}. */
+  String namespace() {
+    String path = withoutScheme(pattern.pattern());
+    return path.substring(0, path.lastIndexOf('/'));
+  }
+
+  /**
+   * What the client subscribes to. It matches {@code tenant/namespace/name}, without a partition.
+   * The first alternative only names the namespace; the second guards the whole of the user's
+   * pattern, which may have alternatives of its own.
+   */
+  Pattern forClient() {
+    if (!skipsAny()) {
+      return pattern;
+    }
+    String skipped =
+        skips.keySet().stream().map(TopicPattern::regex).collect(Collectors.joining("|"));
+    String wanted = withoutScheme(pattern.pattern()).replace("/", SLASH);
+    return Pattern.compile(
+        SCHEME + namespace() + "/(?!)|(?!(?:" + skipped + ")$)(?:" + wanted + ")");
+  }
+
+  private static String regex(String wildcard) {
+    return wildcard
+        .replaceAll("[\\p{Punct}&&[^/_*]]", "\\\\$0")
+        .replace("*", ".*")
+        .replace("/", SLASH);
+  }
+
+  /**
+   * The matches that are skipped, by the last part of their names.
+   *
+   * @param topics the full names of the namespace's topics, without partitions
+   */
+  Map<String, SkipReason> skippedAmong(Collection<String> topics) {
+    Predicate<String> matches =
+        Pattern.compile(withoutScheme(pattern.pattern())).asMatchPredicate();
+    Map<String, SkipReason> skipped = new HashMap<>();
+    for (String path : topics.stream().map(TopicPattern::withoutScheme).filter(matches).toList()) {
+      skips.forEach(
+          (wildcard, reason) -> {
+            if (new WildcardPattern(wildcard).matches(path)) {
+              skipped.putIfAbsent(new PulsarTopic(path).queue(), reason);
+            }
+          });
+    }
+    return skipped;
+  }
+}

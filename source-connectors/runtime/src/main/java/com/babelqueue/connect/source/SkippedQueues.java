@@ -1,0 +1,51 @@
+package com.babelqueue.connect.source;
+
+import com.babelqueue.connect.broker.metrics.SkipReason;
+import com.babelqueue.connect.broker.metrics.SkippedMatches;
+import com.babelqueue.connect.logging.EscapingLogger;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The queues that a task's wildcard matches and that it skips on purpose. The log names each once,
+ * and {@code status} shows them meanwhile. Updated by one thread at a time, read by any.
+ */
+public final class SkippedQueues {
+  private static final EscapingLogger LOG = EscapingLogger.of(SkippedQueues.class);
+
+  /** So many that are gone are remembered, since a Redis list is gone whenever it is empty. */
+  private static final int MOST_GONE = 10_000;
+
+  /** The reasons that seldom call for a change. */
+  private static final Set<SkipReason> EXPECTED =
+      Set.of(
+          SkipReason.EXCLUDED, SkipReason.OWN_REJECTS, SkipReason.INTERNAL, SkipReason.TEMPORARY);
+
+  private final Map<String, SkipReason> logged = new HashMap<>();
+  private volatile List<SkippedMatches> current = List.of();
+
+  /** Replaces them with those of a new listing. */
+  public void update(Map<String, SkipReason> queues) {
+    current = SkippedMatches.of(queues);
+    Map<String, SkipReason> fresh = new HashMap<>(queues);
+    fresh.entrySet().removeIf(queue -> queue.getValue() == logged.get(queue.getKey()));
+    if (logged.size() > queues.size() + MOST_GONE) {
+      logged.keySet().retainAll(queues.keySet());
+    }
+    logged.putAll(fresh);
+    for (SkippedMatches matches : SkippedMatches.of(fresh)) {
+      if (EXPECTED.contains(matches.reason())) {
+        LOG.info("The wildcard skips {}: {}", matches.list(), matches.reason().explanation());
+      } else {
+        LOG.warn("The wildcard skips {}: {}", matches.list(), matches.reason().explanation());
+      }
+    }
+  }
+
+  /** As of the last listing. */
+  public List<SkippedMatches> current() {
+    return current;
+  }
+}

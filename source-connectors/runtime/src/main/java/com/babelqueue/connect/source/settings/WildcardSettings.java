@@ -1,0 +1,25 @@
+package com.babelqueue.connect.source.settings;
+
+import com.babelqueue.connect.config.Setting;
+import java.util.List;
+
+/** The settings that say which of a wildcard's matches a source reads. */
+public final class WildcardSettings {
+  public static final Setting<List<String>> EXCLUDE =
+      Setting.list("queues.exclude", List.of())
+          .medium(
+              "Excluded queues",
+              "Queues that a wildcard or pulsar.topics.pattern must not match, as names in which *"
+                  + " stands for any text, such as *_error,*.retry. A queue that is listed by name"
+                  + " is still read.");
+
+  public static final Setting<Boolean> INCLUDE_DEAD_LETTERS =
+      Setting.flag("queues.include.dead.letters", false)
+          .low(
+              "Include dead-letter queues",
+              "Whether a wildcard also reads the queues that the source takes for dead-letter"
+                  + " queues, such as a work queue to which a retry queue returns messages. List the"
+                  + " real ones in queues.exclude. Not allowed if the source rejects messages.");
+
+  private WildcardSettings() {}
+}
