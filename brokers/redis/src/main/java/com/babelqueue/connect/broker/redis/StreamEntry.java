@@ -8,17 +8,23 @@ import com.babelqueue.connect.broker.redis.internal.SkippedValue;
 import com.babelqueue.connect.envelope.HeaderText;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An entry of a stream as a message: the first field of the name that the settings give is its
- * body, and each other one a header. Immutable; the arrays are not to be changed.
+ * body, and each other one a header. A header of that name is stored behind {@code mq_header_},
+ * since most clients keep only the last field of a name. Immutable; the arrays are not to be
+ * changed.
  *
  * @param id the server's, which it gives to no other entry of the stream
  * @param fields names and values in turn
  */
 public record StreamEntry(String id, List<byte[]> fields) {
+  private static final String ESCAPE = "mq_header_";
+
   /**
    * Reads an entry from a reply.
    *
@@ -36,7 +42,7 @@ public record StreamEntry(String id, List<byte[]> fields) {
   }
 
   /**
-   * The fields for a message, the body first, so that a header of its name is not taken for it.
+   * The fields for a message, the body first.
    *
    * @param headers values are text or bytes
    */
@@ -44,7 +50,12 @@ public record StreamEntry(String id, List<byte[]> fields) {
     List<byte[]> fields = new ArrayList<>(2 + 2 * headers.size());
     fields.add(bodyField.getBytes(UTF_8));
     fields.add(body);
-    return withHeaders(fields, headers);
+    return withHeaders(fields, escaped(bodyField, headers));
+  }
+
+  /** The fields of an entry that has exactly these names and values. */
+  public static List<byte[]> fields(List<NativeHeader> all) {
+    return withHeaders(new ArrayList<>(), all);
   }
 
   /** The same for an ordinary message, which may have been an entry without a body field. */
@@ -56,10 +67,46 @@ public record StreamEntry(String id, List<byte[]> fields) {
               ? EntryFields.restore(body, header.value())
               : null;
       if (own != null) {
-        return withHeaders(own, headers.stream().filter(other -> !other.equals(header)).toList());
+        List<NativeHeader> others =
+            headers.stream().filter(other -> !other.equals(header)).toList();
+        return withHeaders(own, besides(own, escaped(bodyField, others)));
       }
     }
     return fields(bodyField, body, headers);
+  }
+
+  private static List<NativeHeader> escaped(String bodyField, List<NativeHeader> headers) {
+    List<NativeHeader> escaped = new ArrayList<>(headers);
+    escaped.replaceAll(
+        one ->
+            isBodyName(one.name(), bodyField)
+                ? new NativeHeader(ESCAPE + one.name(), one.value())
+                : one);
+    return escaped;
+  }
+
+  /** Whether it is the body's name, escaped any number of times. */
+  private static boolean isBodyName(String name, String bodyField) {
+    int escapes = name.length() - bodyField.length();
+    return name.endsWith(bodyField)
+        && name.substring(0, escapes).equals(ESCAPE.repeat(escapes / ESCAPE.length()));
+  }
+
+  /** Renames the headers that would hide one of the fields. */
+  private static List<NativeHeader> besides(List<byte[]> fields, List<NativeHeader> headers) {
+    Set<String> taken = new HashSet<>();
+    for (int i = 0; i < fields.size(); i += 2) {
+      taken.add(HexText.of(fields.get(i)));
+    }
+    List<NativeHeader> free = new ArrayList<>();
+    for (NativeHeader header : headers) {
+      StringBuilder name = new StringBuilder(header.name());
+      while (!taken.add(name.toString())) {
+        name.insert(0, ESCAPE);
+      }
+      free.add(new NativeHeader(name.toString(), header.value()));
+    }
+    return free;
   }
 
   private static List<byte[]> withHeaders(List<byte[]> fields, List<NativeHeader> headers) {
@@ -79,8 +126,19 @@ public record StreamEntry(String id, List<byte[]> fields) {
     return at < 0 ? null : fields.get(at + 1);
   }
 
-  /** All other fields: text, or bytes where they are none, named by {@link HexText}. */
+  /** The {@link #otherFields}, under the names that they had as headers. */
   public List<NativeHeader> headers(String bodyField) {
+    List<NativeHeader> headers = otherFields(bodyField);
+    headers.replaceAll(
+        one ->
+            !one.name().equals(bodyField) && isBodyName(one.name(), bodyField)
+                ? new NativeHeader(one.name().substring(ESCAPE.length()), one.value())
+                : one);
+    return headers;
+  }
+
+  /** All but the body: text, or bytes where they are none, named by {@link HexText}. */
+  public List<NativeHeader> otherFields(String bodyField) {
     int body = bodyAt(bodyField);
     List<NativeHeader> headers = new ArrayList<>(fields.size() / 2);
     for (int i = 0; i < fields.size(); i += 2) {

@@ -28,6 +28,41 @@ class EntryFieldsTest {
         .containsExactly("a", "b", "n", "1.50", "tenant", "7");
   }
 
+  @Test
+  void noHeaderHidesAFieldOrPassesForTheBody() {
+    assertThat(
+            fields(
+                "{\"a\":\"member\"}",
+                new NativeHeader(EntryFields.HEADER, "fields"),
+                new NativeHeader("a", "header"),
+                new NativeHeader("body", "mine")))
+        .containsExactly("a", "member", "mq_header_a", "header", "mq_header_body", "mine");
+  }
+
+  @Test
+  void aHeaderNamedLikeTheBodyIsStoredUnderAnotherNameAndComesBack() {
+    List<NativeHeader> headers =
+        List.of(
+            new NativeHeader("data", "1"),
+            new NativeHeader("mq_header_data", "2"),
+            new NativeHeader("mq_header_metadata", "3"));
+
+    List<byte[]> fields = StreamEntry.fields("data", "text".getBytes(UTF_8), headers);
+
+    assertThat(fields)
+        .map(part -> new String(part, UTF_8))
+        .containsExactly(
+            "data",
+            "text",
+            "mq_header_data",
+            "1",
+            "mq_header_mq_header_data",
+            "2",
+            "mq_header_metadata",
+            "3");
+    assertThat(new StreamEntry("1-1", fields).headers("data")).isEqualTo(headers);
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -19,7 +19,7 @@ public final class RedisSinkPreview extends SinkPreview {
       StreamEntry entry = new StreamEntry("", StreamPush.fields(send.message(), redis.bodyField()));
       send.as(
           MessageProperties.NONE,
-          entry.headers(redis.bodyField()),
+          entry.otherFields(redis.bodyField()),
           Objects.requireNonNullElse(entry.body(redis.bodyField()), new byte[0]));
     } else if (element != null) {
       send.as(MessageProperties.NONE, List.of(), element);
