@@ -1,6 +1,5 @@
 package com.babelqueue.connect.source.redis;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -48,18 +47,22 @@ final class ReceivedEntries {
     return entries.getOrDefault(Place.of(id), Stage.RETURNED) != Stage.RETURNED;
   }
 
-  synchronized void set(Collection<String> ids, Stage stage) {
-    ids.forEach(id -> entries.put(Place.of(id), stage));
+  synchronized void set(String id, Stage stage) {
+    entries.put(Place.of(id), stage);
   }
 
-  /** The server knows that they are done. */
-  synchronized void settled(Collection<String> ids) {
-    ids.forEach(id -> entries.remove(Place.of(id)));
+  /** The server knows that it is done. */
+  synchronized void settled(String id) {
+    entries.remove(Place.of(id));
   }
 
   /** Forgets all of a stage: they came again, or will. */
   synchronized void forget(Stage stage) {
     entries.values().removeIf(stage::equals);
+  }
+
+  synchronized long count(Stage stage) {
+    return entries.values().stream().filter(stage::equals).count();
   }
 
   /** What is done although the server has not said that it knows. */

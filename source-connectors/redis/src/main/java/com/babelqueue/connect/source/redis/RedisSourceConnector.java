@@ -9,6 +9,7 @@ import com.babelqueue.connect.broker.redis.RedisSettings;
 import com.babelqueue.connect.broker.redis.ServerRules;
 import com.babelqueue.connect.broker.redis.internal.BoundedConnection;
 import com.babelqueue.connect.source.BridgeSourceConnector;
+import com.babelqueue.connect.source.NamedQueues;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import java.time.Clock;
@@ -162,11 +163,18 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
             depths.put(queue, redis.llen(queue));
             return;
           }
-          for (StreamGroupInfo group : redis.xinfoGroups(queue)) {
-            if (group.getName().equals(config.streamGroup())
-                && group.getGroupInfo().get("lag") instanceof Long lag) {
-              depths.put(queue, lag);
+          try {
+            for (StreamGroupInfo group : redis.xinfoGroups(queue)) {
+              if (group.getName().equals(config.streamGroup())
+                  && group.getGroupInfo().get("lag") instanceof Long lag) {
+                depths.put(queue, lag);
+              }
             }
+          } catch (JedisDataException e) {
+            if (!StreamOrigin.isGone(e) || !NamedQueues.isMatch(config, queue)) {
+              throw e;
+            }
+            depths.put(queue, 0L);
           }
         });
     return depths;
@@ -190,7 +198,7 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
   protected Map<String, Integer> countConsumers(SourceConfig parsed) throws BrokerException {
     RedisSourceConfig config = (RedisSourceConfig) parsed;
     Map<String, Integer> counts = new HashMap<>();
-    String own = Pattern.quote(config.connectorName()) + "-\\d+";
+    String own = Pattern.quote(config.connectorName()) + "-\\d+(" + StreamOrigin.TAG + "\\w+)?";
     BiConsumer<Jedis, String> count =
         (redis, queue) ->
             consumersOf(redis, queue, config.streamGroup()).stream()

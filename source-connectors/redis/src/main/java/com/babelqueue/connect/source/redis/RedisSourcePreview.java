@@ -18,13 +18,14 @@ public final class RedisSourcePreview extends SourcePreview {
     RedisSourceConfig redis = (RedisSourceConfig) config;
     List<NativeHeader> headers = sample.withTextHeaders().headers();
     if (redis.readsStreams()) {
-      List<byte[]> fields = StreamEntry.fields(redis.bodyField(), sample.bytes(), headers);
       // Without a body, the headers are all the fields of the entry.
       StreamEntry entry =
           new StreamEntry(
               Preview.TIME.toEpochMilli() + "-0",
-              fields.subList(sample.body() == null ? 2 : 0, fields.size()));
-      StreamPull.read(redis, entry, 1, reading);
+              sample.body() == null
+                  ? StreamEntry.fields(headers)
+                  : StreamEntry.fields(redis.bodyField(), sample.bytes(), headers));
+      StreamPull.read(redis, entry, 1, reading.identity(entry.id()));
     } else {
       ListReceiver.read(
           redis,

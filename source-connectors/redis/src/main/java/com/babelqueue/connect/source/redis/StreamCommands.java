@@ -162,7 +162,7 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
             claim(0, none),
             acknowledge(none),
             entry(NO_ID),
-            countDeleted(""));
+            requireStream());
     Stream<CommandArguments> rejecting =
         Stream.of(
             of(Command.XLEN, keys.deadLetterKey()),
@@ -181,6 +181,28 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
   /** Makes the group, and the stream too where there is none. */
   CommandArguments create(String start) {
     return of(Command.XGROUP, "CREATE", key(), group, start, "MKSTREAM");
+  }
+
+  /** Makes the group of a stream that exists. */
+  CommandArguments createGroup(String start) {
+    return of(Command.XGROUP, "CREATE", key(), group, start);
+  }
+
+  /** Is refused unless the key holds a stream, also by a server without memory. */
+  CommandArguments requireStream() {
+    return countDeleted("");
+  }
+
+  CommandArguments consumers() {
+    return of(Command.XINFO, "CONSUMERS", key(), group);
+  }
+
+  /**
+   * Reads nothing, and unlike CREATECONSUMER needs no further permission. Only with NOACK does the
+   * server pass the new consumer on to its replicas and its log.
+   */
+  CommandArguments addConsumer(String name) {
+    return of(Command.XREADGROUP, "GROUP", group, name, "NOACK", "STREAMS", key(), "0");
   }
 
   /** Asks for what was delivered and not acknowledged. */

@@ -11,15 +11,19 @@ import com.babelqueue.connect.broker.redis.internal.BoundedConnection;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.DeliveryBuilder;
+import com.babelqueue.connect.source.NamedQueues;
 import com.babelqueue.connect.source.redis.ReceivedEntries.Stage;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.exceptions.JedisDataException;
@@ -27,6 +31,9 @@ import redis.clients.jedis.exceptions.JedisDataException;
 /**
  * Receives from a stream as one consumer of its group: first what was delivered before and is in
  * nobody's hand, then what is new, so that the stream keeps its order.
+ *
+ * <p>A named stream is created where it is missing. One that a wildcard found is not: while it is
+ * gone, pulls bring nothing, and a new stream under its key is read from its first entry.
  *
  * <p>Used by one thread at a time.
  */
@@ -39,11 +46,30 @@ final class StreamPull {
   /** A stream that never ends is looked through for what others left after so many pulls. */
   private static final int PULLS_BETWEEN_LOOKS = 100;
 
+  private static final String FIRST = "0";
+
   private final RedisSourceConfig config;
   private final StreamCommands commands;
   private final Fence fence;
   private final LongAdder deleted;
-  private final ReceivedEntries received = new ReceivedEntries();
+  private final Object settling;
+  private final boolean matched;
+  private final StreamOrigin origin;
+
+  /** Of the stream that the key holds now. Replaced under {@link #settling}; any thread reads. */
+  private volatile ReceivedEntries received = new ReceivedEntries();
+
+  /** Where a new group begins if nothing was received. */
+  private String start;
+
+  /** Whether the group was there when last asked; always so for a named stream. */
+  private volatile boolean joined;
+
+  /** Whether the group was made anew behind entries in hand, which it then delivers again. */
+  private boolean rewound;
+
+  /** Whether the task has joined this key's group before. */
+  private boolean known;
 
   /** Where the look at what was delivered before goes on; null while there is none. */
   private @Nullable String position;
@@ -58,12 +84,24 @@ final class StreamPull {
 
   /**
    * @param deleted counts entries that were deleted before anybody received them
+   * @param settling the lock of the thread that settles
+   * @param returned whether the task has read this key earlier, and then dropped it
    */
-  StreamPull(RedisSourceConfig config, QueueLists keys, Fence fence, LongAdder deleted) {
+  StreamPull(
+      RedisSourceConfig config,
+      QueueLists keys,
+      Fence fence,
+      LongAdder deleted,
+      Object settling,
+      boolean returned) {
     this.fence = fence;
     this.config = config;
     this.commands = config.streamCommands(keys);
     this.deleted = deleted;
+    this.settling = settling;
+    this.matched = NamedQueues.isMatch(config, keys.queue());
+    this.origin = new StreamOrigin(commands);
+    this.start = returned && matched ? FIRST : config.streamStart();
   }
 
   /** The commands that acknowledge entries. Any thread, like the three that follow. */
@@ -106,31 +144,112 @@ final class StreamPull {
     return received;
   }
 
+  /** Whether a refusal only says that a stream which a wildcard found has ended. Any thread. */
+  boolean isEnd(JedisDataException refusal) {
+    return matched && StreamOrigin.isGone(refusal);
+  }
+
   /**
-   * Makes the group where it is missing. One that was deleted begins where the task was.
+   * Begins on new connections. Makes the group where it is missing; one that was deleted begins
+   * where the task was.
    *
    * @throws redis.clients.jedis.exceptions.JedisException when the server refuses or is gone
    */
   void join(BoundedConnection connection) {
+    join(connection, true);
+  }
+
+  /**
+   * @param reconnected whether the entries that the engine has not taken are lost
+   */
+  private void join(BoundedConnection connection, boolean reconnected) {
     delivered = "0-0";
-    String reached = received.resumeAfter();
     try {
-      connection.executeCommand(commands.create(reached == null ? config.streamStart() : reached));
+      if (matched) {
+        findGroup(connection);
+      } else {
+        createGroup(connection);
+      }
+      if (reconnected) {
+        received.forget(Stage.RECEIVED);
+      }
+      resume(connection);
+      joined = true;
+    } catch (JedisDataException e) {
+      if (!isEnd(e)) {
+        throw e;
+      }
+      end();
+    }
+    known = true;
+  }
+
+  private void findGroup(BoundedConnection connection) {
+    if (!hasGroup(connection)) {
+      connection.executeCommand(commands.requireStream());
+      // Before there is a new group, which after a lost connection would pass for the old one.
+      if (known && !origin.isSame(connection)) {
+        end();
+      }
+      known = true;
+      rewound = received.resumeAfter() != null;
+      createGroup(connection);
+    }
+    if (!start.equals(FIRST)) {
+      origin.noteFirst(connection);
+    }
+    if (config.isExactlyOnce()) {
+      origin.findTag(connection);
+    }
+  }
+
+  private boolean hasGroup(BoundedConnection connection) {
+    try {
+      connection.executeCommand(commands.pending("-", "+", 1));
+      return true;
+    } catch (JedisDataException e) {
+      if (!isEnd(e)) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private void createGroup(BoundedConnection connection) {
+    String reached = received.resumeAfter();
+    String from = Objects.requireNonNullElse(reached, start);
+    try {
+      connection.executeCommand(matched ? commands.createGroup(from) : commands.create(from));
       if (reached != null) {
         String stream = commands.keys().queue();
         LOG.warn(
             "The group of stream {} was deleted; the new one begins after {}", stream, reached);
       }
     } catch (JedisDataException e) {
-      // A full server refuses that without a look at whether the group is there.
-      if (!String.valueOf(e.getMessage()).startsWith("BUSYGROUP") && !RedisFailures.cannotMove(e)) {
+      // A full server refuses that without a look at whether a named stream's group is there.
+      if (!String.valueOf(e.getMessage()).startsWith("BUSYGROUP")
+          && (matched || !RedisFailures.cannotMove(e))) {
         throw e;
       }
     }
-    received.forget(Stage.RECEIVED);
+  }
+
+  /** Forgets the stream, so that nothing of it is taken for an entry of the next one. */
+  private void end() {
+    synchronized (settling) {
+      deleted.add(received.count(Stage.RETURNED));
+      received = new ReceivedEntries();
+    }
+    origin.end();
+    start = FIRST;
+    joined = false;
+    rewound = false;
+  }
+
+  private void resume(BoundedConnection connection) {
     List<String> done = received.doubtful();
     acknowledge(done).forEach(connection::executeCommand);
-    received.settled(done);
+    done.forEach(received::settled);
     handBackStrays(connection);
     try {
       connection.executeCommand(commands.peek("$"));
@@ -175,8 +294,32 @@ final class StreamPull {
    * @param waits whether to wait for the first one, for {@link OpenConnections#BLOCK} at the most
    * @throws redis.clients.jedis.exceptions.JedisException when the server refuses or is gone
    */
-  List<Delivery> pull(BoundedConnection connection, int max, boolean waits) {
+  List<Delivery> pull(BoundedConnection connection, int max, boolean waits)
+      throws InterruptedException {
     List<Delivery> pulled = new ArrayList<>();
+    if (!joined) {
+      join(connection, false);
+    }
+    try {
+      if (joined) {
+        pull(connection, max, waits, pulled);
+        if (matched && !pulled.isEmpty()) {
+          origin.note(receipt(pulled.get(pulled.size() - 1)).entry());
+        }
+      } else if (waits) {
+        // No command waits on a key of another type.
+        Thread.sleep(OpenConnections.BLOCK.toMillis());
+      }
+    } catch (JedisDataException e) {
+      if (!isEnd(e)) {
+        throw e;
+      }
+      join(connection, false);
+    }
+    return pulled;
+  }
+
+  private void pull(BoundedConnection connection, int max, boolean waits, List<Delivery> pulled) {
     for (String from = position; from != null && pulled.isEmpty(); from = position) {
       takeOver(connection, from, max, pulled);
     }
@@ -189,12 +332,11 @@ final class StreamPull {
         }
       }
     }
-    return pulled;
   }
 
   /** Asks whether there is something to take over, or something new. Any thread. */
   CommandArguments question(boolean due) {
-    return due
+    return due && joined
         ? commands.pending("IDLE", config.claimIdle(), "-", "+", 1)
         : commands.next(delivered);
   }
@@ -256,7 +398,9 @@ final class StreamPull {
    */
   private void countDeleted(BoundedConnection connection, Set<String> missing) {
     missing.forEach(id -> connection.sendCommand(commands.entry(id)));
-    missing.removeIf(id -> !List.of().equals(connection.skimOne()));
+    Iterator<@Nullable Object> replies =
+        Replies.read(missing.size(), connection::skimOne).iterator();
+    missing.removeIf(id -> !List.of().equals(replies.next()));
     if (!missing.isEmpty()) {
       deleted.add(missing.size());
       acknowledge(List.copyOf(missing)).forEach(connection::executeCommand);
@@ -276,29 +420,42 @@ final class StreamPull {
     connection.sendCommand(
         commands.readNew(
             fence, waitsInGroup ? max - 1 : max, config.maxPullBytes(), config.largestMessage()));
+    List<Supplier<@Nullable Object>> replies = new ArrayList<>();
     if (waits && peeks) {
-      connection.skimOne();
+      replies.add(connection::skimOne);
     }
-    List<?> state = (List<?>) connection.getOne();
-    deleted.add((Long) state.get(0));
-    delivered = new String((byte[]) state.get(1), UTF_8);
-    if (waitsInGroup && connection.getOne() instanceof List<?> streams) {
-      take((List<?>) ((List<?>) streams.get(0)).get(1), pulled);
+    replies.add(() -> noteState((List<?>) connection.getOne()));
+    if (waitsInGroup) {
+      replies.add(
+          () ->
+              connection.getOne() instanceof List<?> streams
+                  ? take((List<?>) ((List<?>) streams.get(0)).get(1), pulled)
+                  : null);
     }
-    take((List<?>) connection.getOne(), pulled);
+    replies.add(() -> take((List<?>) connection.getOne(), pulled));
+    // The connection outlives the end of a stream, so no reply may be left on it.
+    Replies.read(replies);
   }
 
-  private void take(List<?> replies, List<Delivery> pulled) {
+  private List<?> noteState(List<?> state) {
+    deleted.add((Long) state.get(0));
+    delivered = new String((byte[]) state.get(1), UTF_8);
+    return state;
+  }
+
+  private List<Delivery> take(List<?> replies, List<Delivery> pulled) {
     for (Object reply : replies) {
       StreamEntry entry = StreamEntry.of(reply);
       long size = entry.storedSize();
       delivered = entry.id();
-      if (received.add(entry.id())) {
+      // Somebody else may have made the group of a new stream, which reuses an id that is in hand.
+      if (received.add(entry.id()) || (matched && !rewound)) {
         pulled.add(
             delivery(
                 size > config.largestMessage() ? StreamEntry.skipped(entry.id(), size) : entry, 1));
       }
     }
+    return pulled;
   }
 
   /**
@@ -307,22 +464,25 @@ final class StreamPull {
   private Delivery delivery(StreamEntry entry, int count) {
     return Delivery.read(
         commands.keys().queue(),
-        entry,
+        new Receipt(entry, received),
         RedisReceiver.ONLY_EPOCH,
-        reading -> read(config, entry, count, reading));
+        reading -> read(config, entry, count, reading.identity(entry.id() + origin.tag())));
+  }
+
+  static Receipt receipt(Delivery delivery) {
+    return (Receipt) delivery.handle();
   }
 
   static void read(
       RedisSourceConfig config, StreamEntry entry, int count, DeliveryBuilder reading) {
     if (entry.isSkipped()) {
-      reading.messageId(entry.id()).identity(entry.id()).tooLarge(entry.storedSize());
+      reading.messageId(entry.id()).tooLarge(entry.storedSize());
       return;
     }
     byte[] body = entry.body(config.bodyField());
     reading
         .body(body)
         .messageId(entry.id())
-        .identity(entry.id())
         .deliveryCount(count)
         .redelivered(count > 1)
         .overhead(entry.size() - (body == null ? 0 : body.length))
@@ -333,4 +493,11 @@ final class StreamPull {
       reading.body(fields.json().getBytes(UTF_8)).headers(List.of(fields.layout()));
     }
   }
+
+  /**
+   * A delivery's handle.
+   *
+   * @param stream stands for the stream that had the entry, since a later one may reuse its id
+   */
+  record Receipt(StreamEntry entry, ReceivedEntries stream) {}
 }

@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.redis;
 
 import static com.babelqueue.connect.source.Receiver.connected;
 
+import com.babelqueue.connect.broker.BoundedMap;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.redis.RedisFailures;
 import com.babelqueue.connect.broker.redis.StreamEntry;
@@ -11,6 +12,7 @@ import com.babelqueue.connect.source.redis.ReceivedEntries.Stage;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
@@ -38,10 +39,16 @@ import redis.clients.jedis.exceptions.JedisException;
  * that is in hand is set back in time.
  */
 final class StreamReceiver extends RedisReceiver {
+  /** How many keys are remembered that the task no longer reads. */
+  private static final int MOST_FORMER = 50_000;
+
   /** By queue. */
   private final Map<String, StreamPull> streams = new ConcurrentHashMap<>();
 
   private final LongAdder deleted = new LongAdder();
+
+  /** Those keys. Written by the engine's thread, while none of the threads that join reads. */
+  private final Set<String> former = Collections.newSetFromMap(BoundedMap.byInsertion(MOST_FORMER));
 
   /** One thread at a time settles, and the engine's renews. */
   private final Object settling = new Object();
@@ -62,14 +69,19 @@ final class StreamReceiver extends RedisReceiver {
           try {
             streams
                 .computeIfAbsent(
-                    lists.queue(), of -> new StreamPull(config, lists, fence(of), deleted))
+                    lists.queue(),
+                    of ->
+                        new StreamPull(
+                            config, lists, fence(of), deleted, settling, former.contains(of)))
                 .join(lent);
           } catch (JedisException e) {
             throw opened.failed("joining the group of stream " + lists.queue(), e);
           }
         });
     // The engine now gives up what it has of other queues; should one come back, these are strays.
-    streams.keySet().retainAll(Set.copyOf(config.queues()));
+    Set<String> read = Set.copyOf(config.queues());
+    streams.keySet().stream().filter(queue -> !read.contains(queue)).forEach(former::add);
+    streams.keySet().retainAll(read);
   }
 
   @Override
@@ -78,7 +90,8 @@ final class StreamReceiver extends RedisReceiver {
   }
 
   @Override
-  protected List<Delivery> pull(String queue, int max, Duration wait) throws BrokerException {
+  protected List<Delivery> pull(String queue, int max, Duration wait)
+      throws BrokerException, InterruptedException {
     OpenConnections current = open;
     if (current == null) {
       return List.of();
@@ -96,11 +109,20 @@ final class StreamReceiver extends RedisReceiver {
 
   @Override
   protected void handedOver(List<Delivery> deliveries) {
-    mark(byQueue(deliveries), Stage.TAKEN);
+    mark(deliveries, Stage.TAKEN);
   }
 
-  private void mark(Map<String, List<Delivery>> shares, Stage stage) {
-    shares.forEach((queue, share) -> stream(queue).received().set(ids(share), stage));
+  private static void mark(List<Delivery> deliveries, Stage stage) {
+    deliveries.stream()
+        .map(StreamPull::receipt)
+        .forEach(one -> one.stream().set(one.entry().id(), stage));
+  }
+
+  /**
+   * Whether the entry's stream has not ended. Stays so while the caller holds {@link #settling}.
+   */
+  private boolean isThere(Delivery delivery) {
+    return StreamPull.receipt(delivery).stream() == stream(delivery.queue()).received();
   }
 
   @Override
@@ -110,10 +132,11 @@ final class StreamReceiver extends RedisReceiver {
 
   @Override
   public List<Unsettled> accept(List<Delivery> deliveries) throws BrokerException {
-    Map<String, List<Delivery>> shares = byQueue(deliveries);
-    mark(shares, Stage.DONE);
-    tell(shares, (stream, share) -> stream.acknowledge(ids(share)));
-    shares.forEach((queue, share) -> stream(queue).received().settled(ids(share)));
+    mark(deliveries, Stage.DONE);
+    tell(deliveries, StreamPull::acknowledge);
+    deliveries.stream()
+        .map(StreamPull::receipt)
+        .forEach(one -> one.stream().settled(one.entry().id()));
     return List.of();
   }
 
@@ -123,12 +146,15 @@ final class StreamReceiver extends RedisReceiver {
    */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {
-    Map<String, List<Delivery>> shares = byQueue(deliveries);
+    // Only the server could copy an entry that was too large to load.
+    Map<String, List<Delivery>> shares =
+        byQueue(
+            deliveries.stream().filter(one -> !entry(one).isSkipped() || isThere(one)).toList());
     Iterator<@Nullable Object> replies =
         tell(
                 shares,
                 (stream, share) -> share.stream().map(one -> stream.bury(entry(one))).toList(),
-                StreamReceiver::replyOrLackOfRoom)
+                (stream, connection) -> replyOrLackOfRoom(connection))
             .iterator();
     List<Delivery> copied = new ArrayList<>();
     List<Unsettled> refused = new ArrayList<>();
@@ -162,9 +188,11 @@ final class StreamReceiver extends RedisReceiver {
 
   @Override
   public List<Unsettled> release(List<Delivery> deliveries) throws BrokerException {
-    Map<String, List<Delivery>> shares = byQueue(deliveries);
-    mark(shares, Stage.RETURNED);
-    tell(shares, (stream, share) -> stream.handBack(ids(share)));
+    synchronized (settling) {
+      mark(deliveries, Stage.RETURNED);
+      deleted.add(deliveries.stream().filter(one -> !isThere(one)).count());
+      tell(deliveries, StreamPull::handBack);
+    }
     return List.of();
   }
 
@@ -176,22 +204,39 @@ final class StreamReceiver extends RedisReceiver {
   /** What is not pending any more is settled or deleted, so nobody else will get it either. */
   @Override
   public List<Unsettled> renew(List<Delivery> deliveries) throws BrokerException {
-    tell(byQueue(deliveries), (stream, share) -> stream.renew(ids(share)));
+    tell(deliveries, StreamPull::renew);
     return List.of();
   }
 
+  /** Leaves out the entries of streams that have ended, whose ids may now be those of others. */
   private void tell(
-      Map<String, List<Delivery>> shares,
-      BiFunction<StreamPull, List<Delivery>, List<CommandArguments>> telling)
+      List<Delivery> deliveries,
+      BiFunction<StreamPull, List<String>, List<CommandArguments>> telling)
       throws BrokerException {
-    tell(shares, telling, Connection::getOne);
+    synchronized (settling) {
+      tell(
+          byQueue(deliveries.stream().filter(this::isThere).toList()),
+          (stream, share) -> telling.apply(stream, ids(share)),
+          StreamReceiver::replyUnlessEnded);
+    }
+  }
+
+  private static @Nullable Object replyUnlessEnded(StreamPull stream, Connection connection) {
+    try {
+      return connection.getOne();
+    } catch (JedisDataException e) {
+      if (stream.isEnd(e)) {
+        return null;
+      }
+      throw e;
+    }
   }
 
   /** Sends the commands for all queues before it reads the first reply; returns the replies. */
   private List<@Nullable Object> tell(
       Map<String, List<Delivery>> shares,
       BiFunction<StreamPull, List<Delivery>, List<CommandArguments>> telling,
-      Function<Connection, @Nullable Object> reading)
+      BiFunction<StreamPull, Connection, @Nullable Object> reading)
       throws BrokerException {
     OpenConnections current = connected(open);
     synchronized (settling) {
@@ -201,7 +246,7 @@ final class StreamReceiver extends RedisReceiver {
             (queue, share) -> {
               for (CommandArguments command : telling.apply(stream(queue), share)) {
                 current.settling(queue).sendCommand(command);
-                asked.add(() -> reading.apply(current.settling(queue)));
+                asked.add(() -> reading.apply(stream(queue), current.settling(queue)));
               }
             });
         List<@Nullable Object> replies = Replies.read(asked);
@@ -214,7 +259,7 @@ final class StreamReceiver extends RedisReceiver {
   }
 
   private static StreamEntry entry(Delivery delivery) {
-    return (StreamEntry) delivery.handle();
+    return StreamPull.receipt(delivery).entry();
   }
 
   private static List<String> ids(List<Delivery> deliveries) {

@@ -1,0 +1,127 @@
+package com.babelqueue.connect.source.redis;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.babelqueue.connect.broker.redis.RedisFailures;
+import com.babelqueue.connect.broker.redis.StreamEntry;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.CommandArguments;
+import redis.clients.jedis.Connection;
+import redis.clients.jedis.exceptions.JedisDataException;
+
+/**
+ * Tells a stream that a wildcard found from a later one under the same key, whose entries may have
+ * the same ids. Redis gives a stream no id of its own. Used by one thread at a time.
+ */
+final class StreamOrigin {
+  /** Stands between a name and a stream's tag. */
+  static final String TAG = "@";
+
+  /** Lower ids are a producer's own numbers, which may begin again in each stream. */
+  private static final long FIRST_TIME = 1_000_000_000_000L;
+
+  private final StreamCommands commands;
+
+  /** An entry that no other stream has; null while none is known. */
+  private @Nullable Sample sample;
+
+  /** Empty for a stream that was first read without a tag. */
+  private String tag = "";
+
+  StreamOrigin(StreamCommands commands) {
+    this.commands = commands;
+  }
+
+  /** Whether the server says that the key is missing, has another type, or lacks the group. */
+  static boolean isGone(JedisDataException refusal) {
+    String said = RedisFailures.text(refusal);
+    return said.startsWith("NOGROUP")
+        || said.startsWith("WRONGTYPE")
+        || said.startsWith("UNBLOCKED the stream key")
+        || said.startsWith("ERR no such key")
+        || said.contains("requires the key to exist");
+  }
+
+  /** Remembers an entry by which to recognize the stream. */
+  void note(StreamEntry entry) {
+    long time = Long.parseUnsignedLong(entry.id().substring(0, entry.id().indexOf('-')));
+    sample = time < FIRST_TIME || entry.isSkipped() ? null : Sample.of(entry);
+  }
+
+  /** Remembers the stream's first entry, unless another is known. */
+  void noteFirst(Connection connection) {
+    if (sample == null) {
+      entries(connection, commands.next("0-0")).forEach(this::note);
+    }
+  }
+
+  /** Whether the key still holds the same stream; in doubt it does not, which loses no entry. */
+  boolean isSame(Connection connection) {
+    Sample known = sample;
+    return known != null
+        && entries(connection, commands.entry(known.id())).stream()
+            .anyMatch(entry -> Sample.of(entry).equals(known));
+  }
+
+  private static List<StreamEntry> entries(Connection connection, CommandArguments range) {
+    return ((List<?>) connection.executeCommand(range)).stream().map(StreamEntry::of).toList();
+  }
+
+  /** Whatever the key holds from now on is another stream. */
+  void end() {
+    sample = null;
+    tag = "";
+  }
+
+  /**
+   * Learns the stream's tag, or gives it one. The tag is kept for later tasks in the name of an
+   * idle consumer, which the server deletes with the stream.
+   */
+  void findTag(Connection connection) {
+    String own = commands.consumer();
+    List<String> names = consumers(connection);
+    if (names == null) {
+      return;
+    }
+    Optional<String> stored = names.stream().filter(name -> name.startsWith(own + TAG)).findAny();
+    if (stored.isPresent()) {
+      tag = stored.get().substring(own.length());
+    } else if (!names.contains(own)) {
+      // The group has delivered nothing to this connector, so no offset names its entries.
+      tag =
+          tag.isEmpty() ? TAG + Long.toHexString(UUID.randomUUID().getLeastSignificantBits()) : tag;
+      connection.executeCommand(commands.addConsumer(own + tag));
+    }
+  }
+
+  /** Null if the user may not ask, or the server lacks the command. */
+  private @Nullable List<String> consumers(Connection connection) {
+    try {
+      return ((List<?>) connection.executeCommand(commands.consumers()))
+          .stream().map(one -> new String((byte[]) ((List<?>) one).get(1), UTF_8)).toList();
+    } catch (JedisDataException e) {
+      String said = RedisFailures.text(e);
+      if (said.startsWith("NOPERM") || said.startsWith("ERR unknown")) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  /** What follows an entry's id in the identity by which exactly-once knows it. */
+  String tag() {
+    return tag;
+  }
+
+  private record Sample(String id, long checksum) {
+    static Sample of(StreamEntry entry) {
+      CRC32C checksum = new CRC32C();
+      entry.fields().forEach(checksum::update);
+      return new Sample(entry.id(), checksum.getValue());
+    }
+  }
+}
