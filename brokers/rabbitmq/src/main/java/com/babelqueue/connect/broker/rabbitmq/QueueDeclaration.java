@@ -77,6 +77,19 @@ public final class QueueDeclaration {
         .forEach((name, value) -> arguments.put(name, argument(String.valueOf(value).strip())));
   }
 
+  private QueueDeclaration(QueueDeclaration other, Mode mode) {
+    this.mode = mode;
+    this.type = other.type;
+    this.durable = other.durable;
+    this.bindings = other.bindings;
+    this.arguments = other.arguments;
+  }
+
+  /** The same for a queue that is never created, but still gets the bindings. */
+  public QueueDeclaration ofExisting() {
+    return declares() ? new QueueDeclaration(this, Mode.PASSIVE) : this;
+  }
+
   /** Adds the declaration's keys to a definition. */
   public static void define(ConfigDef def) {
     new ConfigSection(def, "RabbitMQ queues")

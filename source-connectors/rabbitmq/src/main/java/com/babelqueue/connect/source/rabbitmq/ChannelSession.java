@@ -126,7 +126,7 @@ final class ChannelSession implements PushReceiver.Session {
     try {
       Channel own = queues.size() == 1 ? null : connection.createChannel();
       config
-          .declaration()
+          .declarationOf(queue)
           .apply(
               own == null ? channels.of(queue) : own,
               queue,

@@ -295,7 +295,7 @@ final class QueueInspection {
         // A long name pushes the type out of the reply; taking it for a quorum queue loses nothing.
         return isStream || said.endsWith("rabbit_classic_queue") ? Kind.OTHER : Kind.QUORUM;
       }
-      if (RabbitMqFailures.isMissing(e) && config.declaration().declares()) {
+      if (RabbitMqFailures.isMissing(e) && config.declarationOf(queue).declares()) {
         return Kind.MISSING;
       }
       throw failures.queue(queue, RabbitMqSourceConfig.QUEUES.key(), e);

@@ -8,6 +8,7 @@ import com.babelqueue.connect.broker.QueueNames;
 import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqSettings;
 import com.babelqueue.connect.config.Setting;
+import com.babelqueue.connect.source.NamedQueues;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import java.util.List;
@@ -116,6 +117,11 @@ public final class RabbitMqSourceConfig extends SourceConfig {
 
   QueueDeclaration declaration() {
     return declaration;
+  }
+
+  /** A queue that a wildcard found stays gone once it is deleted. */
+  QueueDeclaration declarationOf(String queue) {
+    return NamedQueues.isMatch(this, queue) ? declaration.ofExisting() : declaration;
   }
 
   @Override

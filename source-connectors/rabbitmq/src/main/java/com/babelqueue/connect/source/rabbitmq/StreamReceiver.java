@@ -182,7 +182,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     Channel channel = consumer.getChannel();
     String setting = RabbitMqSourceConfig.QUEUES.key();
     try {
-      config.declaration().apply(channel, consumer.queue(), setting, failures);
+      config.declarationOf(consumer.queue()).apply(channel, consumer.queue(), setting, failures);
       channel.basicQos(window);
       consumer.begin();
     } catch (IOException | ShutdownSignalException e) {

@@ -2,9 +2,12 @@ package com.babelqueue.connect.source.rabbitmq;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.NamedQueues;
 import com.rabbitmq.client.AMQP;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -192,5 +195,47 @@ class RabbitMqReceiverTest extends ReceiverFixture {
     queue = dead;
     assertThat(remaining(1)).containsExactly("2");
     queue = work;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"classic", "stream"})
+  void aQueueThatAWildcardFoundIsBoundButNotDeclaredAgain(String type) throws Exception {
+    declare(type);
+    String events = queue + "-events";
+    channel.exchangeDeclare(events, "fanout", true);
+    Map<String, String> settings =
+        new HashMap<>(
+            Map.of(
+                NamedQueues.KEY,
+                "",
+                "rabbitmq.queue.declare",
+                "active",
+                "rabbitmq.queue.type",
+                type,
+                "rabbitmq.queue.bindings",
+                events));
+    if (type.equals("stream")) {
+      settings.put("rabbitmq.stream.offset", "first");
+    }
+    open(settings);
+    receiver.receive(1, PLENTY, WAIT);
+    channel.basicPublish(events, "", null, "one".getBytes(UTF_8));
+    assertThat(bodies(receive(1))).containsExactly("one");
+    receiver.close();
+
+    channel.queueDelete(queue);
+
+    assertThatThrownBy(
+            () -> {
+              receiver.open();
+              receiver.receive(1, PLENTY, WAIT);
+            })
+        .isInstanceOfSatisfying(BrokerException.class, e -> assertThat(e.isOfPlace()).isTrue());
+    receiver.close();
+    // A task that starts may have listed it just before.
+    assertThatThrownBy(() -> open(settings)).isInstanceOf(BrokerException.class);
+    assertThatThrownBy(() -> channel.getConnection().createChannel().queueDeclarePassive(queue))
+        .rootCause()
+        .hasMessageContaining("NOT_FOUND");
   }
 }

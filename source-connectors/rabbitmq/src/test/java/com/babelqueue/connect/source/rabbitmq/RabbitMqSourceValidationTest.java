@@ -1,8 +1,11 @@
 package com.babelqueue.connect.source.rabbitmq;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.harness.ConfigErrors;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.DefaultConsumer;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +29,26 @@ class RabbitMqSourceValidationTest extends ReceiverFixture {
     broker.channel().basicPublish(events, "", null, new byte[1]);
     broker.channel().waitForConfirmsOrDie();
     assertThat(ready()).isZero();
+  }
+
+  @Test
+  void aLookCreatesNoQueueAndDoesNotCompeteWithAnExclusiveConsumer() throws Exception {
+    declare("classic");
+    String missing = queue + "-missing";
+    Map<String, String> settings = broker.source(queue + "," + missing, broker.address());
+    settings.put("kafka.topic", "orders");
+    settings.put("value.converter", "org.apache.kafka.connect.converters.ByteArrayConverter");
+    settings.put("rabbitmq.queue.declare", "active");
+    settings.put("rabbitmq.queue.type", "classic");
+    try (Channel only = channel.getConnection().createChannel()) {
+      only.basicConsume(queue, false, "", false, true, null, new DefaultConsumer(only));
+
+      assertThat(ConfigErrors.of(new RabbitMqSourceConnector(), settings)).isEmpty();
+    }
+
+    assertThatThrownBy(() -> channel.getConnection().createChannel().queueDeclarePassive(missing))
+        .rootCause()
+        .hasMessageContaining("NOT_FOUND");
   }
 
   @ParameterizedTest
