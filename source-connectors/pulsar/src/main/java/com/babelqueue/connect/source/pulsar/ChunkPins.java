@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.pulsar;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.pulsar.PulsarClients;
 import com.babelqueue.connect.broker.pulsar.internal.EntryNote;
+import com.babelqueue.connect.broker.pulsar.internal.ExistingTopicsClient;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +52,10 @@ final class ChunkPins {
   void free(PulsarClients clients, PulsarClient client) {
     CompletableFuture<?>[] freed =
         List.copyOf(topics).stream()
-            .map(topic -> free(client, topic))
+            .map(
+                topic ->
+                    ExistingTopicsClient.lookUp(client, topic)
+                        .thenCompose(found -> free(client, topic)))
             .toArray(CompletableFuture<?>[]::new);
     try {
       clients.await(CompletableFuture.allOf(freed), LIMIT, "resetting the subscription type");

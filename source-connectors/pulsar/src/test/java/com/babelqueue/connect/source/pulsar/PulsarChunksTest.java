@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.pulsar;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.contract.SystemTest;
@@ -101,6 +102,27 @@ class PulsarChunksTest extends ReceiverFixture {
     assertThat(again.get(0).messageId()).isEqualTo(id.toString());
     acceptAll(again);
     assertThat(broker.unsettled(partitioned + "-partition-0")).isZero();
+  }
+
+  @Test
+  void aDeletedTopicOfAPatternStaysGone() throws Exception {
+    String deleted = topic + "-deleted";
+    broker.createQueue(deleted);
+    try (Producer<byte[]> producer = compressing(deleted).enableChunking(true).create()) {
+      byte[] body = new byte[2 * broker.maxMessageBytes()];
+      new Random(1).nextBytes(body);
+      producer.send(body);
+    }
+    open(Map.of("pulsar.topics", "", "pulsar.topics.pattern", topic + ".*"));
+    acceptAll(receive(1));
+
+    broker.admin().delete(deleted);
+    broker.send(topic, List.of("other"));
+    assertThat(bodies(receive(1))).containsExactly("other");
+    receiver.close();
+    receiver.open();
+
+    assertThatThrownBy(() -> broker.admin().stats(deleted)).hasMessageContaining("404");
   }
 
   @Test

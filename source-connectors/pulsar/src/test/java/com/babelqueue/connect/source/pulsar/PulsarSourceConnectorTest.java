@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.pulsar;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.SystemTest;
@@ -53,6 +54,23 @@ class PulsarSourceConnectorTest {
 
     assertThat(errors).singleElement().extracting(ConfigErrors::key).isEqualTo(fault);
     assertThat(errors.get(0).errors()).anyMatch(message -> message.contains(word));
+  }
+
+  @Test
+  void validationCreatesNoTopicAndNoSubscription() throws Exception {
+    assertThat(
+            errors(
+                "exists,to-create",
+                "pulsar.missing.topics",
+                "create",
+                "pulsar.subscription.name",
+                "looking",
+                "pulsar.subscription.type",
+                "Exclusive"))
+        .isEmpty();
+
+    assertThatThrownBy(() -> broker.admin().stats("to-create")).hasMessageContaining("404");
+    assertThat(broker.admin().stats("exists").path("subscriptions").has("looking")).isFalse();
   }
 
   @Test

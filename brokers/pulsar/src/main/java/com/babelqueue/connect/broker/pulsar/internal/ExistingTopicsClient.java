@@ -3,12 +3,14 @@ package com.babelqueue.connect.broker.pulsar.internal;
 import com.babelqueue.connect.broker.BoundedMap;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.ClientBuilder;
 import org.apache.pulsar.client.api.Producer;
+import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.impl.ClientBuilderImpl;
@@ -49,12 +51,16 @@ public final class ExistingTopicsClient extends PulsarClientImpl {
     return new ExistingTopicsClient(((ClientBuilderImpl) builder).getClientConfigurationData());
   }
 
+  /** Fails if a topic was deleted, which connecting to it by name would create again. */
+  public static CompletableFuture<List<String>> lookUp(PulsarClient client, String topic) {
+    // Of a partition, its topic is what exists or not.
+    return client.getPartitionsForTopic(TopicName.get(topic).getPartitionedTopicName(), false);
+  }
+
   @Override
   public CompletableFuture<Pair<ClientCnx, Boolean>> getConnection(String topic, int key) {
-    // Of a partition, its topic is what exists or not.
-    String whole = TopicName.get(topic).getPartitionedTopicName();
     return afterAnyDeletion(topic)
-        .thenCompose(waited -> getPartitionsForTopic(whole, false))
+        .thenCompose(waited -> lookUp(this, topic))
         .thenCompose(partitions -> super.getConnection(topic, key))
         .thenApply(
             connection -> {
