@@ -47,7 +47,7 @@ public final class ServiceBusClients {
   private static final String CHECK_SESSION = "babelqueue-connection-check";
 
   /** How much later than it was asked to Service Bus may end a wait for a session. */
-  private static final Duration SESSION_WAIT_MARGIN = Duration.ofMinutes(1);
+  public static final Duration SESSION_WAIT_MARGIN = Duration.ofMinutes(1);
 
   /** The response that opens a link may come behind the messages of other links. */
   private static final int TIMEOUTS_OF_A_LINK = 4;

@@ -4,11 +4,13 @@ import com.azure.messaging.servicebus.ServiceBusReceiverAsyncClient;
 import com.azure.messaging.servicebus.ServiceBusSessionReceiverAsyncClient;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
+import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
 import com.babelqueue.connect.broker.servicebus.ServiceBusFailures;
 import com.babelqueue.connect.broker.servicebus.internal.SdkInternals;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -53,6 +55,12 @@ final class SessionSource implements EntitySource {
   /** Null unless a session is waited for. */
   private @Nullable Disposable accepting;
 
+  /** Ticker value at which the latest accept was sent. */
+  private long askedAt;
+
+  /** Whether Service Bus has been seen to end a wait without a session when it was asked to. */
+  private boolean punctual;
+
   /** Before the next accept. */
   private Duration pause = Duration.ZERO;
 
@@ -83,6 +91,7 @@ final class SessionSource implements EntitySource {
     suspended = false;
     collect();
     long now = ticker.getAsLong();
+    requireResponse(now);
     sessions.forEach(session -> session.advance(now));
     release(session -> session.isOver(now));
     for (long excess = inSlots().count() - config.concurrentSessions(); excess > 0; excess--) {
@@ -93,6 +102,30 @@ final class SessionSource implements EntitySource {
     release(session -> session.isOver(now));
     acceptIfWanted(now);
     entityPause.reads(!sessions.isEmpty());
+  }
+
+  /**
+   * Service Bus responds also when it has no session. The SDK cannot close the link of an accept,
+   * which could lock a session for nobody, so the task settles what it has and reconnects.
+   */
+  private void requireResponse(long now) throws BrokerException {
+    Duration limit =
+        punctual
+            ? usualLimit()
+            : config.settings().operationTimeout().plus(ServiceBusClients.SESSION_WAIT_MARGIN);
+    if (accepting != null && accepted.get() == null && now - askedAt > limit.toNanos()) {
+      throw BrokerException.unavailable(
+          "accepting a session of %s failed: Service Bus did not respond within %d s"
+              .formatted(entity, limit.toSeconds()),
+          null);
+    }
+  }
+
+  /** The wait that the request asks for, and the time that any link may take to open. */
+  private Duration usualLimit() {
+    Duration margin =
+        Collections.min(List.of(entityPause.linkTimeout(), ServiceBusClients.SESSION_WAIT_MARGIN));
+    return config.settings().operationTimeout().plus(margin);
   }
 
   /** No event tells that a session has become quiet, or that its last message is settled. */
@@ -141,12 +174,13 @@ final class SessionSource implements EntitySource {
     if (accepting != null || !entityPause.isOver() || !wantsAnother(now)) {
       return;
     }
+    askedAt = now + pause.toNanos();
     accepting =
         SdkInternals.acceptOnce(acceptor)
             .delaySubscription(pause)
-            .map(client -> new Accepted(client, null))
-            .defaultIfEmpty(Accepted.NOTHING)
-            .subscribe(this::bring, cause -> bring(new Accepted(null, cause)));
+            .map(client -> new Accepted(client, null, false))
+            .defaultIfEmpty(Accepted.NO_SESSION)
+            .subscribe(this::bring, cause -> bring(new Accepted(null, cause, false)));
   }
 
   /** An SDK thread brings the outcome. */
@@ -174,6 +208,7 @@ final class SessionSource implements EntitySource {
       return;
     }
     accepting = null;
+    punctual |= result.timedOut() && ticker.getAsLong() - askedAt < usualLimit().toNanos();
     boolean inVain = ServiceBusFailures.isWithoutSession(result.failure());
     pause = inVain ? NEXT_ACCEPT : Duration.ZERO;
     if (result.failure() != null && !inVain) {
@@ -219,7 +254,10 @@ final class SessionSource implements EntitySource {
 
   /** The outcome of an accept: a client, why there is none, or nothing to tell. */
   private record Accepted(
-      @Nullable ServiceBusReceiverAsyncClient client, @Nullable Throwable failure) {
-    static final Accepted NOTHING = new Accepted(null, null);
+      @Nullable ServiceBusReceiverAsyncClient client,
+      @Nullable Throwable failure,
+      boolean timedOut) {
+    static final Accepted NOTHING = new Accepted(null, null, false);
+    static final Accepted NO_SESSION = new Accepted(null, null, true);
   }
 }

@@ -2,11 +2,13 @@ package com.babelqueue.connect.source.servicebus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.azure.messaging.servicebus.ServiceBusMessage;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusServer;
 import com.babelqueue.connect.harness.ConfigErrors;
+import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
 import java.net.InetSocketAddress;
@@ -134,6 +136,24 @@ class ServiceBusSourceConnectorTest {
               ServiceBusServer.connectionString(new InetSocketAddress("localhost", 1), "a", "b"))) {
         assertThat(connected(refused, "plain", "false"))
             .containsExactly("servicebus.connection.string");
+      }
+    }
+  }
+
+  @Test
+  void validationTakesNoSessionFromATask() throws Exception {
+    try (ServiceBusTestBroker broker = ServiceBusTestBroker.on(ServiceBusEmulator.start())) {
+      broker.createQueue("held", EntityOptions.standard().withSessions());
+      broker.send("held", new ServiceBusMessage("one").setSessionId("only"));
+      String there = broker.connection(broker.address()).get("servicebus.connection.string");
+      try (OpenReceiver task = OpenReceiver.of(broker, "held")) {
+        Delivery held = task.receiveOne();
+
+        assertThat(connected(there, "held", "false"))
+            .containsExactly("servicebus.sessions.enabled");
+        assertThat(connected(there, "held", "true")).isEmpty();
+
+        assertThat(task.get().accept(List.of(held))).isEmpty();
       }
     }
   }

@@ -3,8 +3,10 @@ package com.babelqueue.connect.source.servicebus;
 import static com.babelqueue.connect.source.servicebus.OpenReceiver.LIMIT;
 import static com.babelqueue.connect.source.servicebus.OpenReceiver.body;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.azure.messaging.servicebus.ServiceBusMessage;
+import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
@@ -165,6 +167,49 @@ class SessionTurnsTest {
 
     receive("a1");
     assertThat(emulator.sessionRequests(QUEUE)).isEqualTo(2);
+  }
+
+  @Test
+  void aRequestWithoutAResponseIsAnOutageThatClosesItsLink() throws Exception {
+    open("servicebus.operation.timeout.ms", "5000");
+    await("it asks", () -> emulator.sessionRequests(QUEUE) == 1);
+    // As long as Service Bus waits if it ignores the request's timeout.
+    pass(Duration.ofSeconds(61));
+    expectNothing();
+
+    pass(Duration.ofSeconds(5));
+
+    expectOutage("65 s");
+    receiver.get().close();
+    Await.until("the link is closed", OpenReceiver.LIMIT, () -> emulator.receivers(QUEUE) == 0);
+    send("a1");
+    receiver.get().open();
+    receive("a1");
+  }
+
+  @Test
+  void anIdleQueueStaysQuietAndItsResponsesShortenTheWait() throws Exception {
+    open("servicebus.operation.timeout.ms", "5000");
+    for (int request = 1; request < 10; request++) {
+      int sent = request;
+      await("it asks", () -> emulator.sessionRequests(QUEUE) == sent);
+      pass(Duration.ofSeconds(8));
+      emulator.endSessionWaits("com.microsoft:timeout");
+    }
+    await("it asks", () -> emulator.sessionRequests(QUEUE) == 10);
+
+    pass(Duration.ofSeconds(26));
+
+    expectOutage("25 s");
+  }
+
+  private void expectOutage(String limit) {
+    assertThatThrownBy(() -> receiver.receive(1, Duration.ZERO))
+        .hasMessageContainingAll("accepting a session of " + QUEUE, limit)
+        .isInstanceOfSatisfying(
+            BrokerException.class,
+            outage ->
+                assertThat(List.of(outage.isRetriable(), outage.isOfPlace())).containsOnly(true));
   }
 
   /** Returns the messages of the session {@code a}, unsettled. */

@@ -80,17 +80,13 @@ public final class SdkInternals {
 
   /**
    * Accepts the next session, or completes empty when Service Bus ends the wait without one. The
-   * SDK would ask again for ever, also when the caller no longer wants a session.
+   * SDK would ask again for ever, also when the caller no longer wants a session. The caller limits
+   * the wait for a response, since the SDK applies its own timeout only where it retries.
    */
   public static Mono<ServiceBusReceiverAsyncClient> acceptOnce(
       ServiceBusSessionReceiverAsyncClient client) {
-    Object acquirer = ACQUIRER.get(client);
-    ACQUIRES_ONCE.set(acquirer, true);
-    // The SDK applies its own timeout only where it retries.
-    return client
-        .acceptNextSession()
-        .timeout((Duration) ACQUIRE_TIMEOUT.get(acquirer))
-        .onErrorComplete(TimeoutException.class);
+    ACQUIRES_ONCE.set(ACQUIRER.get(client), true);
+    return client.acceptNextSession().onErrorComplete(TimeoutException.class);
   }
 
   /** The id in its AMQP type. The SDK gives the same text for the number 7 and the string "7". */
