@@ -58,8 +58,7 @@ public final class ConverterRules {
       needed.add(VALUE);
       refuse(VALUE, settings, Stream.of(NUMBERS, FRAMES), problems);
     }
-    String encoding = settings.text(ENCODING, "UTF-8");
-    if (uses(settings, VALUE, STRING) && !encoding.matches("(?i)UTF-?8")) {
+    if (uses(settings, VALUE, STRING) && !isUtf8(settings)) {
       problems.add(
           refusal(ENCODING, "would re-encode the message body", "remove it, or set UTF-8"));
     }
@@ -228,6 +227,8 @@ public final class ConverterRules {
     }
     if (!sink) {
       registries(settings, warnings);
+    } else if (!transforms && !settings.isReinjector()) {
+      needlessDecoding(settings).ifPresent(warnings::add);
     }
     if (!sink && uses(settings, VALUE, STRING) && settings.transforms().mayHideValue()) {
       warnings.add(
@@ -254,6 +255,27 @@ public final class ConverterRules {
               "To keep them, put it before the transform with behavior=route"));
     }
     return warnings;
+  }
+
+  /** For a sink without transforms, where nothing needs the value that a converter decodes. */
+  private static Optional<Finding> needlessDecoding(ConnectorSettings sink) {
+    String change;
+    if (uses(sink, VALUE, "JsonConverter") && sink.is(VALUE + ".schemas.enable", "false")) {
+      change =
+          "JsonConverter parses each body, which changes integers beyond 64 bits and rounds long decimals";
+    } else if (uses(sink, VALUE, STRING) && isUtf8(sink)) {
+      change =
+          "StringConverter replaces the bytes of a body that are not UTF-8, as in Latin-1 or gzip";
+    } else {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Finding.note(VALUE, change, "To send bodies unchanged, set " + VALUE + "=" + BYTES));
+  }
+
+  /** Whether StringConverter keeps its default encoding; another one is a conversion on purpose. */
+  private static boolean isUtf8(ConnectorSettings settings) {
+    return settings.text(ENCODING, "UTF-8").matches("(?i)UTF-?8");
   }
 
   private static void registries(ConnectorSettings settings, List<Finding> warnings) {

@@ -44,6 +44,30 @@ class ConverterRulesTest {
 
   @ParameterizedTest
   @CsvSource({
+    "StringConverter, topics=a, true",
+    "JsonConverter, topics=a value.converter.schemas.enable=false, true",
+    "JsonConverter, topics=a, false",
+    "ByteArrayConverter, topics=a, false",
+    "StringConverter, topics=a value.converter.converter.encoding=ISO-8859-1, false",
+    "JsonConverter, topics=a value.converter.schemas.enable=false transforms=t0, false",
+    "StringConverter, kafka.topic=a, false"
+  })
+  void notesAConverterThatMayChangeABodyWhichNothingNeedsDecoded(
+      String converter, String more, boolean noted) {
+    Map<String, String> props = settings("MaskField$Value", converter, "ByteArray");
+    props.remove("transforms");
+    for (String pair : more.split(" ", -1)) {
+      props.put(pair.split("=", -1)[0], pair.split("=", -1)[1]);
+    }
+
+    assertThat(SettingRules.of(new ConnectorSettings(props), false))
+        .filteredOn(finding -> finding.severity() == Finding.Severity.NOTE)
+        .hasSize(noted ? 1 : 0)
+        .allSatisfy(note -> assertThat(note.line()).contains(converter, "ByteArrayConverter"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "Filter, errors.tolerance=all, ''",
     "Filter, errors.tolerance=all dropped.records=settle, dropped.records",
     "Filter, errors.tolerance=all dropped.records=release, ''",
