@@ -96,6 +96,8 @@ class MigrationTest {
           """
     @nordstromSink sqs.queue.url=http://q/1/out.fifo | sqs.message.group.id=${key} message.group=${topic}
     @nordstromSink key.converter= | skip.empty.values=true headers.exclude=* sqs.message.group.id=
+    @nordstromSink | value.converter=org.apache.kafka.connect.converters.ByteArrayConverter
+    @nordstromSink value.converter.converter.encoding=ISO-8859-1 | value.converter=@text
     @nordstromSource tasks.max=2 | consumers.per.queue=2 transforms= sqs.unwrap.sns=false
     @nordstromSource sqs.message.attributes.partition.key=k | kafka.key=header:sqs.message.id
     @nordstromSource sqs.message.attributes.partition.key=k sqs.message.attributes.enabled=TRUE | kafka.key=header:k kafka.key.fallback=header:sqs.message.id

@@ -80,6 +80,11 @@ enum Converter {
 
   /** Names the converters that no key or value depends on, since our connectors want all three. */
   static void nameTheRest(Conversion conversion) {
+    if (!conversion.source && decodesTextNeedlessly(conversion)) {
+      conversion.set(VALUE, BYTES_CLASS);
+      conversion.note(
+          "value.converter is now ByteArrayConverter, which sends text unchanged, and also bytes that are not UTF-8.");
+    }
     if (conversion.get(KEY).isEmpty()) {
       conversion.set(KEY, BYTES_CLASS);
     }
@@ -94,5 +99,12 @@ enum Converter {
                     : ""));
       }
     }
+  }
+
+  /** An option of the converter may name another encoding, which is a conversion on purpose. */
+  private static boolean decodesTextNeedlessly(Conversion sink) {
+    return ConverterRules.isOne(sink.get(VALUE), "StringConverter")
+        && sink.get("transforms").isEmpty()
+        && sink.get(VALUE + ".converter.encoding").matches("(?i)|UTF-?8");
   }
 }
