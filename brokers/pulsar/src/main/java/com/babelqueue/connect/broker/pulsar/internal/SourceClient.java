@@ -133,7 +133,8 @@ public final class SourceClient extends PulsarClientImpl {
     ConsumerConfigurationData<T> alone = settings.clone();
     alone.setTopicsPattern(null);
     alone.setTopicNames(new TreeSet<>(Set.of(topic)));
-    return super.subscribeAsync(alone, schema, null)
+    return ExistingTopicsClient.lookUp(this, topic)
+        .thenCompose(found -> super.subscribeAsync(alone, schema, null))
         .thenCompose(Consumer::closeAsync)
         .exceptionally(failure -> skip(topic, failure));
   }
