@@ -85,4 +85,12 @@ public interface QueueListing {
   default boolean showsEmptyQueues() {
     return true;
   }
+
+  /**
+   * Whether a missing queue is gone although {@link #showsEmptyQueues} denies it. The task drops
+   * such a queue when it next reconnects for a new one, so that its end disturbs no other.
+   */
+  default boolean dropsMissingQueuesLater(SourceConfig config) {
+    return false;
+  }
 }

@@ -38,6 +38,12 @@ final class RedisQueueListing implements QueueListing {
     return false;
   }
 
+  /** Unlike a list, an empty stream keeps its key. */
+  @Override
+  public boolean dropsMissingQueuesLater(SourceConfig config) {
+    return ((RedisSourceConfig) config).readsStreams();
+  }
+
   @Override
   public Collection<String> list(SourceConfig config, String pattern) throws BrokerException {
     return list(config, pattern, (queue, reason) -> {});

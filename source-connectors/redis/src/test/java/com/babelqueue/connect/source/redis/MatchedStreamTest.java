@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.management.openmbean.TabularData;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -87,6 +88,13 @@ class MatchedStreamTest {
 
       assertThat(redis.client().keys("job:*")).containsOnly("job:7", "job:new");
       assertThat(TaskCounters.of("jobs").get("ConnectionsLost")).isEqualTo(0L);
+      Await.until(
+          "it has dropped the streams that are gone",
+          LIMIT,
+          () ->
+              TaskCounters.of("jobs").get("QueueDepth") instanceof TabularData depths
+                  && depths.size() <= 3
+                  && !depths.isEmpty());
     } finally {
       task.stop();
     }

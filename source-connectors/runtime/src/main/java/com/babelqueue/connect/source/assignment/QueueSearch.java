@@ -283,7 +283,11 @@ public final class QueueSearch implements AutoCloseable {
                         && !deadLetterQueues.contains(queue))
             .sorted()
             .toList();
+    int known = matches.size();
     checkForDeadLetters(due);
+    if (matches.size() > known && listing().dropsMissingQueuesLater(config)) {
+      matches.removeIf(queue -> !seen.contains(queue) && !before.contains(queue));
+    }
     checked.keySet().removeIf(queue -> !seen.contains(queue) && !before.contains(queue));
     checked.forEach(reasons::putIfAbsent);
     reportSkipped(reasons);
