@@ -10,15 +10,6 @@ import java.util.Set;
  * it fails on or turns into Base64. Stateless.
  */
 final class OperandRules {
-  private static final Set<String> NEED_FIELDS =
-      Set.of(
-          "ExtractField",
-          "InsertField",
-          "MaskField",
-          "ReplaceField",
-          "Flatten",
-          "HeaderFrom",
-          "SetSchemaMetadata");
   private static final Set<String> FAIL_ON_NULL = Set.of("MaskField", "HeaderFrom");
 
   private OperandRules() {}
@@ -74,7 +65,7 @@ final class OperandRules {
     if (key == Value.NONE && FAIL_ON_NULL.contains(kind(step))) {
       return "fails on a record without a key; put ParseJson and ValueToKey before it";
     }
-    if (isPlain(key) && (debezium || NEED_FIELDS.contains(kind(step)) || namesFields(step))) {
+    if (isPlain(key) && (debezium || step.has(Trait.NEEDS_KEY_FIELDS) || namesFields(step))) {
       return "fails on a key without fields; put HoistField$Key or ValueToKey before it";
     }
     return key == Value.BYTES && needsText(step)

@@ -12,6 +12,7 @@ enum Trait {
   /** Envelopes or events, which only the converter for bytes or text leaves intact. */
   WRITES_JSON,
   KEEPS_KEY,
+  NEEDS_KEY_FIELDS,
   SETS_KEY,
   GIVES_KEY_FIELDS,
   MAY_TAKE_KEY_FIELDS,
@@ -42,7 +43,12 @@ enum Trait {
       case "ValueToKey" ->
           row(value, KEEPS_VALUE, NEEDS_FIELDS, SETS_KEY, GIVES_KEY_FIELDS, ADDS_NO_HEADER);
       case "HoistField$Key" -> row(value, KEEPS_VALUE, SETS_KEY, GIVES_KEY_FIELDS, ADDS_NO_HEADER);
-      case "ExtractField$Key" -> row(value, KEEPS_VALUE, MAY_TAKE_KEY_FIELDS, ADDS_NO_HEADER);
+      case "ExtractField$Key" ->
+          row(value, KEEPS_VALUE, NEEDS_KEY_FIELDS, MAY_TAKE_KEY_FIELDS, ADDS_NO_HEADER);
+      case "InsertField$Key", "MaskField$Key", "ReplaceField$Key", "Flatten$Key" ->
+          row(value, KEEPS_VALUE, NEEDS_KEY_FIELDS, ADDS_NO_HEADER);
+      case "SetSchemaMetadata$Key" -> row(value, KEEPS_VALUE, NEEDS_KEY_FIELDS, ADDS_NO_HEADER);
+      case "HeaderFrom$Key" -> row(value, KEEPS_VALUE, NEEDS_KEY_FIELDS);
       case "ExtractField$Value" -> row(Value.UNKNOWN, NEEDS_FIELDS, KEEPS_KEY, ADDS_NO_HEADER);
       case "InsertField$Value", "MaskField$Value", "ReplaceField$Value", "Flatten$Value" ->
           row(edited, NEEDS_FIELDS, KEEPS_KEY, ADDS_NO_HEADER);
@@ -62,9 +68,8 @@ enum Trait {
           row(named(step.get("format", "text")), KEEPS_KEY)
               .with(ADDS_OUR_HEADERS, step.is("headers", "true", "true"));
       case "WrapPayload" -> {
-        Value unlessText = step.is("output", "", "bytes") ? Value.BYTES : wrapped;
-        yield row(
-            step.is("output", "", "string") ? Value.TEXT : unlessText, WRITES_JSON, KEEPS_KEY);
+        Value other = step.is("output", "", "bytes") ? Value.BYTES : wrapped;
+        yield row(step.is("output", "", "string") ? Value.TEXT : other, WRITES_JSON, KEEPS_KEY);
       }
       case "MeshEvent" ->
           row(wrapped, WRITES_JSON)

@@ -74,7 +74,7 @@ public final class TransformChain {
             step ->
                 step.name().equals("Cast$Value")
                     && step.is("spec", "", "string")
-                    && step.is("predicate", "", ""));
+                    && !step.has("predicate"));
   }
 
   /** Whether a transform of unknown behaviour is followed by no cast to a string. */
