@@ -7,10 +7,14 @@ import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.Stage;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.ConnectRest;
+import com.babelqueue.connect.harness.ConnectWorker;
 import com.babelqueue.connect.harness.OrdinaryClient;
 import com.babelqueue.connect.harness.OrdinaryMessage;
+import com.babelqueue.connect.harness.TaskCounters;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.harness.TopicReader;
+import com.babelqueue.connect.harness.WorkerSettings;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -24,8 +28,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -78,6 +84,20 @@ abstract class PreviewContract {
           "transforms.hide.type", KAFKAS + "ReplaceField$Value",
           "transforms.hide.exclude", "card");
 
+  /** Its transform fails on {@link #TEXT}, and Connect tolerates that. */
+  private static final Map<String, String> FAILING =
+      Map.of(
+          "errors.tolerance", "all",
+          "transforms", "json",
+          "transforms.json.type", OURS + "ParseJson",
+          "value.converter", "org.apache.kafka.connect.json.JsonConverter",
+          "value.converter.schemas.enable", "false");
+
+  private static final String TEXT = "no JSON";
+  private static final String LIMIT_BYTES = "16000";
+  private static final String ABOVE_LIMIT = "x".repeat(20_000);
+
+  private Path sourcePlugin;
   private TestBroker broker;
   private OrdinaryClient client;
   private Stage stage;
@@ -97,10 +117,10 @@ abstract class PreviewContract {
     broker = startBroker();
     client = broker.ordinary().orElseThrow();
     cli = new OfflineCommand(folder);
+    sourcePlugin = cli.install("plugins", "source-connectors/" + broker.name());
     stage =
         Stage.startWithoutCrashes(
-            cli.install("plugins", "source-connectors/" + broker.name()),
-            cli.install("plugins", "sink-connectors/" + broker.name()));
+            sourcePlugin, cli.install("plugins", "sink-connectors/" + broker.name()));
   }
 
   @AfterAll
@@ -188,6 +208,112 @@ abstract class PreviewContract {
         records.forEach(record -> assertSame(only(own, "value", text(record.value())), record));
       }
     }
+  }
+
+  @Test
+  void aMessageWithoutARecordMeetsTheFateThatThePreviewShows() throws Exception {
+    for (String queue : List.of("held", "requeued", "failed")) {
+      broker.createQueue(queue);
+    }
+    String kept = broker.administrator().createQueue("rejected");
+    ConnectRest worker = stage.rest();
+
+    assertFate("held", worker, "held", ABOVE_LIMIT, Map.of("max.record.bytes", LIMIT_BYTES));
+    assertFate("requeued", worker, "requeued", TEXT, with(FAILING, "dropped.records", "release"));
+    assertFate("rejected", worker, "rejected", TEXT, with(FAILING, "dropped.records", "reject"));
+    assertFate(
+        "failed",
+        worker,
+        "failed",
+        TEXT,
+        Map.of("message.format", "babelqueue", "poison.policy", "fail"));
+
+    Await.until("the broker keeps what was rejected", Stage.LIMIT, () -> broker.ready(kept) > 0);
+    worker.delete("requeued");
+  }
+
+  /** For a broker that has streams, given the settings that read one. Each name is a new stream. */
+  void assertFatesOnStreams(Map<String, String> reading, String large, String huge, String bad)
+      throws Exception {
+    ConnectRest worker = stage.rest();
+    Map<String, String> failing = with(FAILING, "poison.policy", "fail");
+    failing.putAll(reading);
+
+    assertFate(
+        "dead_letter", worker, large, ABOVE_LIMIT, with(reading, "max.record.bytes", LIMIT_BYTES));
+    assertFate(
+        "dead_letter", worker, huge, ABOVE_LIMIT, with(reading, "max.receive.bytes", LIMIT_BYTES));
+    assertFate("failed", worker, bad, TEXT, failing);
+  }
+
+  /** This takes a second worker, and no broker has a part in it, so one subclass runs it. */
+  void assertFatesWithExactlyOnce() throws Exception {
+    Map<String, String> once = with(FAILING, "exactly.once.support", "required");
+    broker.createQueue("replaced-once");
+    broker.administrator().createQueue("rejected-once");
+    try (ConnectWorker worker =
+        ConnectWorker.start(
+            WorkerSettings.of(stage.kafka())
+                .withPlugin(sourcePlugin)
+                .withLongSession()
+                .withExactlyOnce())) {
+      assertFate("dead_letter", worker.rest(), "replaced-once", TEXT, once);
+      assertFate(
+          "failed", worker.rest(), "rejected-once", TEXT, with(once, "poison.policy", "reject"));
+    }
+  }
+
+  private static Map<String, String> with(Map<String, String> settings, String key, String value) {
+    Map<String, String> changed = new HashMap<>(settings);
+    changed.put(key, value);
+    return changed;
+  }
+
+  /** Gives one message to a source that is named after its queue, and to its preview. */
+  private void assertFate(
+      String expected, ConnectRest worker, String queue, String body, Map<String, String> more)
+      throws Exception {
+    Map<String, String> settings = Stage.settings(broker.source(queue, broker.address()));
+    settings.put("message.format", "raw");
+    settings.put("kafka.topic", queue);
+    settings.putAll(more);
+    List.of(queue, queue + ".dlq").forEach(stage::createTopic);
+    worker.put(queue, settings);
+    worker.mayFail(queue);
+    OrdinaryMessage message = client.sendable(message(body, Map.of()));
+    client.send(queue, List.of(message));
+
+    JsonNode shown = preview(settings, List.of(sample(message))).get(0);
+    String real =
+        Await.value("source " + queue + " has decided", Stage.LIMIT, () -> fateAt(worker, queue));
+
+    assertThat(real).as("fate at %s", worker.status(queue)).isEqualTo(expected);
+    assertThat(shown.path("outcome").asText()).as("preview of %s", queue).isEqualTo(real);
+    List<String> letters =
+        shown.path("records").valueStream().map(one -> field(one, "value")).toList();
+    try (TopicReader reader = stage.kafka().reader(queue + ".dlq")) {
+      reader.read(letters.size(), Stage.LIMIT);
+      assertThat(reader.readToEnd(Stage.LIMIT))
+          .extracting(one -> text(one.value()))
+          .isEqualTo(letters);
+    }
+  }
+
+  private static Optional<String> fateAt(ConnectRest worker, String source) {
+    Optional<String> failure = worker.status(source).failure();
+    if (failure.isPresent()) {
+      return failure.map(trace -> trace.contains(" stops at ") ? "failed" : trace);
+    }
+    Predicate<String> counts = name -> (Long) TaskCounters.of(source).get(name) > 0;
+    // A task that fails releases its messages too, but has not heard of their drop.
+    return Stream.of(
+            Map.entry("held", counts.test("Held")),
+            Map.entry("rejected", counts.test("Rejected")),
+            Map.entry("requeued", counts.test("Released") && counts.test("Dropped")),
+            Map.entry("dead_letter", counts.test("DeadLettered")))
+        .filter(Map.Entry::getValue)
+        .map(Map.Entry::getKey)
+        .findFirst();
   }
 
   private Map<String, String> source(String queue, Map<String, String> more) throws Exception {

@@ -3,6 +3,7 @@ package com.babelqueue.connect.interop;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.redis.RedisStreamBroker;
+import org.junit.jupiter.api.Test;
 
 @SystemTest
 class RedisStreamPreviewIT extends PreviewContract {
@@ -14,5 +15,10 @@ class RedisStreamPreviewIT extends PreviewContract {
   @Override
   Object signature() {
     return "text";
+  }
+
+  @Test
+  void withExactlyOnceARefusedMessageMeetsTheFateThatThePreviewShows() throws Exception {
+    assertFatesWithExactlyOnce();
   }
 }

@@ -8,12 +8,15 @@ import com.babelqueue.connect.envelope.PutAsideHeaders;
 import com.babelqueue.connect.source.mapping.Poison;
 import com.babelqueue.connect.source.mapping.RecordMapper;
 import com.babelqueue.connect.source.mapping.RecordMappingResult;
+import com.babelqueue.connect.source.watch.Fate;
+import com.babelqueue.connect.source.watch.Fate.Cause;
 import com.babelqueue.connect.source.watch.MessageRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -58,17 +61,24 @@ final class PreviewedDelivery {
     } else if (result instanceof RecordMappingResult.InParts parts) {
       return write(parts.records());
     } else if (result instanceof RecordMappingResult.Reject reject) {
-      return of("rejected", reject.poison());
+      return of(Fate.REJECTED, reject.poison());
     } else if (result instanceof RecordMappingResult.Hold hold) {
-      return of("held", hold.poison());
+      Fate fate = fate(Cause.TOO_LARGE, config.hasLogs());
+      return fate == Fate.POISON
+          ? of(mapper.afterHold(delivery, hold.poison()))
+          : of(fate, hold.poison());
     } else if (result instanceof RecordMappingResult.Return back) {
-      return of("requeued", back.poison());
+      return of(fate(Cause.UNWRITABLE, config.hasLogs()), back.poison());
     }
-    return of("failed", ((RecordMappingResult.Fail) result).poison());
+    return of(Fate.FAILED, ((RecordMappingResult.Fail) result).poison());
   }
 
-  private static Map<String, Object> of(String kind, Poison poison) {
-    return Preview.outcome(kind, poison.code(), poison.detail());
+  private static Map<String, Object> of(Fate fate, Poison poison) {
+    return Preview.outcome(fate.name().toLowerCase(Locale.ROOT), poison.code(), poison.detail());
+  }
+
+  private Fate fate(Cause cause, boolean offsetsPass) {
+    return Fate.of(cause, config.droppedRecords(), offsetsPass);
   }
 
   private Map<String, Object> write(List<SourceRecord> records) {
@@ -84,7 +94,7 @@ final class PreviewedDelivery {
         return "dropped".equals(sent.get(Preview.OUTCOME)) ? dropped(sent) : refused(record, sent);
       }
       if (record.progress().isHidden()) {
-        return of("failed", Poison.OF_REFUSED);
+        return of(Fate.FAILED, Poison.OF_REFUSED);
       }
       if (PutAsideHeaders.areOf(transformed)) {
         outcome =
@@ -107,10 +117,11 @@ final class PreviewedDelivery {
   private Map<String, Object> dropped(Map<String, Object> sent) {
     sent.put(
         Preview.DETAIL,
-        switch (config.droppedRecords()) {
-          case SETTLE -> "The source acknowledges the message, and nothing reaches Kafka";
-          case REJECT -> "The source rejects the message, so the broker dead-letters or deletes it";
-          case RELEASE -> "The source requeues the message";
+        switch (fate(Cause.FILTERED, false)) {
+          case ACKNOWLEDGED -> "The source acknowledges the message, and nothing reaches Kafka";
+          case REJECTED ->
+              "The source rejects the message, so the broker dead-letters or deletes it";
+          default -> "The source requeues the message";
         });
     return sent;
   }
@@ -124,17 +135,12 @@ final class PreviewedDelivery {
       refusal.putAll(failure);
       refusal.remove(Preview.OUTCOME);
     }
-    if (config.droppedRecords() != SourceConfig.DroppedRecords.SETTLE) {
-      return of(
-          config.droppedRecords() == SourceConfig.DroppedRecords.REJECT ? "rejected" : "requeued",
-          Poison.OF_REFUSED);
-    }
-    MessageRecord letter = record.replacement();
+    MessageRecord letter = fate(Cause.REFUSED, false) == Fate.POISON ? record.replacement() : null;
     if (letter != null) {
       return write(List.of(letter));
     }
-    return PutAsideHeaders.areOf(record)
-        ? of("held", Poison.OF_REFUSED)
-        : of(mapper.refused(delivery));
+    Cause cause = PutAsideHeaders.areOf(record) ? Cause.LETTER_REFUSED : Cause.REFUSED;
+    Fate fate = fate(cause, config.isExactlyOnce() || config.hasLogs());
+    return fate == Fate.POISON ? of(mapper.refused(delivery)) : of(fate, Poison.OF_REFUSED);
   }
 }

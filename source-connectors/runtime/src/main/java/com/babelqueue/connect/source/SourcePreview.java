@@ -140,6 +140,9 @@ public class SourcePreview {
         config,
         new SampleMessage(queue, (byte[]) sample.get("body"), key, head.properties(), headers),
         reading);
+    if (config.hasLogs()) {
+      reading.position(0);
+    }
     if (reading.body.length > config.largestMessage()) {
       reading.tooLarge(reading.body.length);
     }

@@ -10,6 +10,8 @@ import com.babelqueue.connect.source.mapping.Poison;
 import com.babelqueue.connect.source.mapping.RecordMapper;
 import com.babelqueue.connect.source.mapping.RecordMappingResult;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
+import com.babelqueue.connect.source.watch.Fate;
+import com.babelqueue.connect.source.watch.Fate.Cause;
 import com.babelqueue.connect.source.watch.WatchedMessage.Drop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -229,7 +231,7 @@ final class DeliveryProcessor {
 
   /** Whether a refused record is tried again; otherwise {@code dropped.records} decides. */
   boolean awaitsKafka() {
-    return drops == DroppedRecords.SETTLE;
+    return Fate.of(Cause.REFUSED, drops, false) == Fate.POISON;
   }
 
   /** Gives Connect new records for messages of a stopped queue. */
@@ -345,7 +347,9 @@ final class DeliveryProcessor {
    * Kafka will never have the record: it was filtered, or its failure was tolerated (CONNECT-5).
    */
   private void dropped(InFlightMessage message) {
-    if (drops == DroppedRecords.SETTLE && !message.isRefused()) {
+    // RecordWatch has stopped the task if offsets could pass, and blamed() takes what is poison.
+    Fate fate = Fate.of(message.isRefused() ? Cause.LETTER_REFUSED : Cause.FILTERED, drops, false);
+    if (fate == Fate.ACKNOWLEDGED) {
       if (message.drop == Drop.UNKNOWN) {
         warnings.warn(
             "unknown drop",
@@ -355,7 +359,7 @@ final class DeliveryProcessor {
       }
       settlements.acknowledge(message);
     } else if (settlements.isCurrent(message)) {
-      retryOrReject(message);
+      retryOrReject(message, fate);
     }
   }
 
@@ -369,13 +373,13 @@ final class DeliveryProcessor {
     }
   }
 
-  private void retryOrReject(InFlightMessage message) {
+  private void retryOrReject(InFlightMessage message, Fate fate) {
     if (message.isRefused() && !message.isRefusedAlone()) {
       message.alone = true;
       writeLetterAgain(message);
-    } else if (drops == DroppedRecords.REJECT) {
+    } else if (fate == Fate.REJECTED) {
       settlements.reject(message, "dropped");
-    } else if (drops == DroppedRecords.SETTLE) {
+    } else if (fate == Fate.HELD) {
       metrics.droppedForNow(held.backOff(message, Reason.LETTER_REFUSED));
       warn(
           message,
@@ -507,13 +511,10 @@ final class DeliveryProcessor {
     return result instanceof RecordMappingResult.InParts parts ? parts.records() : List.of();
   }
 
-  /**
-   * A stream's message is never held, since Connect would store the positions of later ones
-   * meanwhile.
-   */
   private void hold(InFlightMessage message, Poison tooLarge, List<InFlightMessage> mapped) {
     Delivery delivery = message.delivery();
-    if (delivery.position() != null || !DeliveryBudget.allowsOversizeHold(delivery)) {
+    Fate fate = Fate.of(Cause.TOO_LARGE, drops, delivery.position() != null);
+    if (fate == Fate.POISON || !DeliveryBudget.allowsOversizeHold(delivery)) {
       process(message, mapper.afterHold(delivery, tooLarge), mapped);
       return;
     }
@@ -533,7 +534,7 @@ final class DeliveryProcessor {
   private void requeue(InFlightMessage message, Poison poison, List<InFlightMessage> mapped) {
     Delivery delivery = message.delivery();
     message.poison = poison;
-    if (delivery.position() != null) {
+    if (Fate.of(Cause.UNWRITABLE, drops, delivery.position() != null) == Fate.FAILED) {
       fail(message, poison, mapped);
     } else if (hasHeldUpItsGroupEnough(message)) {
       process(message, new RecordMappingResult.Reject(poison), mapped);

@@ -38,7 +38,7 @@ public final class RecordWatch {
   /** Whether the settings call for following each record through the transforms. */
   private final boolean followsRecords;
 
-  private final boolean settlesDrops;
+  private final DroppedRecords drops;
   private final boolean readsLogs;
 
   /**
@@ -85,7 +85,7 @@ public final class RecordWatch {
             || (mayGarble && config.hasTransforms())
             || ConverterRules.isGlue(settings)
             || (!config.hasTransforms() && maySkipUncounted());
-    this.settlesDrops = config.droppedRecords() == DroppedRecords.SETTLE;
+    this.drops = config.droppedRecords();
     this.hasExplicitDropPolicy = settings.has(Keys.DROPPED_RECORDS);
     this.readsLogs = config.hasLogs();
     this.offsetsPass = config.isExactlyOnce() || readsLogs;
@@ -223,7 +223,8 @@ public final class RecordWatch {
     boolean failed = !errorsSeen.equals(errorsBefore);
     if (step != Step.TRANSFORMS || failed || (dropped && !failuresSeen.equals(failuresBefore))) {
       // A converter or Kafka may have an outage, which is better waited for where that is possible.
-      if (settlesDrops && (offsetsPass || (step == Step.TRANSFORMS && failed))) {
+      boolean atOnce = offsetsPass || (step == Step.TRANSFORMS && failed);
+      if (atOnce && Fate.of(Fate.Cause.REFUSED, drops, false) == Fate.POISON) {
         replacement = record.replace();
       }
       if (replacement == null) {
@@ -243,7 +244,7 @@ public final class RecordWatch {
 
   private void refused(BridgeSourceRecord record, Drop cause) {
     record.message().drop = cause;
-    if (offsetsPass) {
+    if (Fate.of(Fate.Cause.REFUSED, drops, offsetsPass) == Fate.FAILED) {
       stop(
           record,
           "a transform, a converter or Kafka refused its record, and no dead letter could take its"
