@@ -95,7 +95,7 @@ public final class ArtemisSettings {
   /** Adds the connection's keys to a definition. */
   public static void define(ConfigDef def) {
     new ConfigSection(def, "Artemis connection").add(URI, USERNAME, PASSWORD, CONNECT_TIMEOUT);
-    TLS.define(def, URI, "amqps:");
+    TLS.define(def, URI, "(amqps|amqpwss|amqp\\+ssl):");
   }
 
   /**

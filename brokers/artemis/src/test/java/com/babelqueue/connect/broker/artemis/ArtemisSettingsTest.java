@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.RotatableConfig;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
@@ -46,6 +47,17 @@ class ArtemisSettingsTest {
     assertThat(settings.clientUri()).startsWith("amqp://mq.example:5673?").doesNotContain("sh");
     assertThat(settings.passwordKey()).isEqualTo(URI);
     assertThat(settings.usernameKey()).isEqualTo(URI);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"amqps, 0", "amqpwss, 0", "amqp+ssl, 0", "amqp, 1", "amqpws, 1"})
+  void aTrustStoreHasAnEffectWithEverySchemeForTls(String scheme, int warnings) {
+    ConfigDef def = new ConfigDef();
+    ArtemisSettings.define(def);
+    Map<String, String> props =
+        Map.of(URI, scheme + "://mq.example", "artemis.ssl.truststore.location", "ca.pem");
+
+    assertThat(ConfigSection.ignored(def, props)).hasSize(warnings);
   }
 
   @Test

@@ -11,6 +11,7 @@ import org.apache.qpid.jms.provider.amqp.AmqpProviderFactory;
 import org.apache.qpid.jms.transports.Transport;
 import org.apache.qpid.jms.transports.TransportFactory;
 import org.apache.qpid.jms.transports.TransportOptions;
+import org.apache.qpid.jms.transports.netty.NettyWsTransport;
 import org.apache.qpid.jms.util.PropertyUtil;
 
 /**
@@ -44,6 +45,9 @@ public final class TolerantProviderFactory extends AmqpProviderFactory {
       if (!options.containsKey("transport." + buffer)) {
         letGrow(transport.getTransportOptions(), buffer);
       }
+    }
+    if (transport instanceof NettyWsTransport) {
+      transport = new SlicingWebSocket(transport);
     }
     AmqpProvider provider = new TolerantProvider(address, transport, chosen);
     if (!PropertyUtil.setProperties(provider, ours).isEmpty()

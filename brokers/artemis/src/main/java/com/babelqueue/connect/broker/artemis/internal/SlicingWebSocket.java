@@ -1,0 +1,34 @@
+package com.babelqueue.connect.broker.artemis.internal;
+
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import org.apache.qpid.jms.transports.Transport;
+import org.apache.qpid.jms.transports.netty.NettyWsTransport;
+
+/**
+ * Writes in WebSocket frames that a broker takes by default. The client puts all that it has to
+ * write into one, and Artemis ends the connection at a frame above 64 KiB. A lower {@code
+ * amqp.maxFrameSize} would also limit the frames that the client takes from the broker.
+ */
+final class SlicingWebSocket extends NettyWsTransport {
+  private static final int LARGEST_FRAME = 60_000;
+
+  /** Takes the place of a transport that has not connected yet. */
+  SlicingWebSocket(Transport original) {
+    super(original.getRemoteLocation(), original.getTransportOptions(), original.isSecure());
+  }
+
+  @Override
+  public void write(ByteBuf output) throws IOException {
+    while (output.readableBytes() > LARGEST_FRAME) {
+      super.write(output.readRetainedSlice(LARGEST_FRAME));
+    }
+    super.write(output);
+  }
+
+  @Override
+  public void writeAndFlush(ByteBuf output) throws IOException {
+    write(output);
+    flush();
+  }
+}
