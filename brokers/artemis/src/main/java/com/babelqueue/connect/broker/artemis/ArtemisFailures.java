@@ -36,6 +36,9 @@ public final class ArtemisFailures {
   /** How it says that a message's properties do not fit into its journal's buffer. */
   private static final String TOO_LARGE = "AMQ149005";
 
+  /** How it refuses a consumer beyond a queue's {@code max-consumers}. */
+  private static final String ALL_CONSUMERS = "AMQ229200";
+
   /** How it refuses an address that is a topic's where a queue is meant, or the other way round. */
   private static final List<String> OTHER_KIND =
       List.of("amqp:illegal-state", "Incorrect Routing Type");
@@ -102,6 +105,11 @@ public final class ArtemisFailures {
   public static boolean isOtherKind(Throwable failure) {
     String said = String.valueOf(failure.getMessage());
     return OTHER_KIND.stream().anyMatch(said::contains);
+  }
+
+  /** Whether a consumer is refused since its queue has as many as it may have. */
+  public static boolean hasAllConsumers(Throwable failure) {
+    return String.valueOf(failure.getMessage()).contains(ALL_CONSUMERS);
   }
 
   /**

@@ -8,8 +8,9 @@
  * com.babelqueue.connect.broker.artemis.ArtemisHeaders} and {@link
  * com.babelqueue.connect.broker.artemis.ArtemisMetadata} turn the client's messages into plain
  * types, {@link com.babelqueue.connect.broker.artemis.ArtemisProjection} makes messages of
- * envelopes, and {@link com.babelqueue.connect.broker.artemis.ArtemisFailures} says which failures
- * pass.
+ * envelopes, {@link com.babelqueue.connect.broker.artemis.QueueLookup} tells what the broker has
+ * under a name, and {@link com.babelqueue.connect.broker.artemis.ArtemisFailures} says which
+ * failures pass.
  */
 @NullMarked
 package com.babelqueue.connect.broker.artemis;

@@ -5,15 +5,18 @@ import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.artemis.ArtemisFailures;
 import com.babelqueue.connect.broker.artemis.OutboundHeaders;
 import com.babelqueue.connect.broker.artemis.OutboundHeadersMXBean;
-import com.babelqueue.connect.broker.artemis.internal.WriteBatch;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
+import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.Send;
 import com.babelqueue.connect.sink.Sender;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +40,12 @@ final class ArtemisSender implements Sender {
 
   private static final int MOST_PATIENCE = 4;
 
+  /** Records may name any number of destinations. */
+  private static final int MOST_WARNINGS = 100;
+
   private final ArtemisSinkConfig config;
   private final ArtemisConnections connections;
+  private final LongSupplier ticker;
   private final OutboundHeaders headers = new OutboundHeaders();
 
   /** How many times longer than usual the broker has to answer. */
@@ -54,7 +61,18 @@ final class ArtemisSender implements Sender {
 
   private boolean warnedOfClassic;
 
+  /** What was logged of destinations; the task's thread's. */
+  private final Set<Finding> warned = new HashSet<>();
+
   ArtemisSender(ArtemisSinkConfig config) {
+    this(config, System::nanoTime);
+  }
+
+  /**
+   * @param ticker nanoseconds that only grow
+   */
+  ArtemisSender(ArtemisSinkConfig config, LongSupplier ticker) {
+    this.ticker = ticker;
     this.config = config;
     this.connections =
         new ArtemisConnections(config.broker(), config.connectorName() + "-" + config.taskId());
@@ -62,7 +80,13 @@ final class ArtemisSender implements Sender {
 
   @Override
   public void open(Consumer<BrokerException> lost) throws BrokerException {
-    connection = SendingConnection.open(config, connections, headers, lost, patience);
+    connection = SendingConnection.open(config, connections, headers, this::warn, lost, patience);
+    try {
+      connection.attachFixed(true, ticker.getAsLong());
+    } catch (BrokerException | RuntimeException e) {
+      close();
+      throw e;
+    }
     if (connection.isClassic() && !warnedOfClassic) {
       warnedOfClassic = true;
       // The broker does not tell its transformer, and no message can choose another.
@@ -78,11 +102,14 @@ final class ArtemisSender implements Sender {
 
   @Override
   public void send(List<Send> sends) throws BrokerException, InterruptedException {
-    WriteBatch batch = WriteBatch.open();
-    try {
-      Objects.requireNonNull(connection).send(sends);
-    } finally {
-      batch.close();
+    Objects.requireNonNull(connection).send(sends, ticker.getAsLong());
+  }
+
+  private void warn(Finding finding) {
+    if (finding.severity() != Finding.Severity.NOTE
+        && warned.size() < MOST_WARNINGS
+        && warned.add(finding)) {
+      LOG.warn("{}", finding.line());
     }
   }
 

@@ -5,9 +5,11 @@ import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.artemis.ArtemisProperties;
 import com.babelqueue.connect.broker.artemis.ArtemisSettings;
+import com.babelqueue.connect.broker.artemis.RoutingType;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.NativeFields;
 import com.babelqueue.connect.broker.settings.ValueCheck;
+import com.babelqueue.connect.config.AllowedNames;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.sink.SinkConfig;
@@ -159,14 +161,14 @@ public final class ArtemisSinkConfig extends SinkConfig {
     return group;
   }
 
-  boolean multicast() {
-    return ROUTING_TYPE.of(this) == RoutingType.MULTICAST;
+  /** For names that have no prefix. */
+  RoutingType routingType() {
+    return ROUTING_TYPE.of(this);
   }
 
-  /** Artemis' two ways to hand a message on. */
-  enum RoutingType {
-    ANYCAST,
-    MULTICAST
+  /** Whether a name is the broker's own, and comes from a template. */
+  boolean isReserved(String name) {
+    return !destination.isFixed() && !AllowedNames.allBut(reservedNames()).allow(name);
   }
 
   private static void checkQueue(String setting, String text) {

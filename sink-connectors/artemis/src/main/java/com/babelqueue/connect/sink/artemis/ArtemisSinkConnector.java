@@ -5,11 +5,14 @@ import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.artemis.ArtemisSettings;
 import com.babelqueue.connect.broker.artemis.OutboundHeaders;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.sink.BridgeSinkConnector;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.SinkConfig.Delivery;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 
@@ -48,7 +51,30 @@ public final class ArtemisSinkConnector extends BridgeSinkConnector {
     ArtemisSinkConfig config = (ArtemisSinkConfig) parsed;
     ArtemisConnections connections =
         new ArtemisConnections(config.broker(), config.connectorName() + "-validation");
-    SendingConnection.open(config, connections, new OutboundHeaders(), failure -> {}, 1).close();
+    Consumer<Finding> findings =
+        finding -> {
+          // The task logs them itself.
+          if (PluginFindings.areWanted(config)) {
+            PluginFindings.report(config, finding);
+          }
+        };
+    SendingConnection trial =
+        SendingConnection.open(config, connections, new OutboundHeaders(), findings, lost -> {}, 1);
+    try {
+      trial.attachFixed(false, 0);
+      if (!config.destination().isFixed() && PluginFindings.areWanted(config)) {
+        trial.checkLookups();
+      }
+    } catch (BrokerException e) {
+      // A task waits for a queue that is disabled, so a worker has to start it.
+      if (!e.isRetriable() || !e.isOfPlace() || e.getCause() != null) {
+        throw e;
+      }
+      findings.accept(
+          Finding.warning(ArtemisSinkConfig.QUEUE.key(), "The sink waits: " + e.getMessage(), ""));
+    } finally {
+      trial.close();
+    }
   }
 
   @Override

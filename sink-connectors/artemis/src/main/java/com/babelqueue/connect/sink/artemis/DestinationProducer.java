@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink.artemis;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.artemis.ArtemisFailures;
 import com.babelqueue.connect.broker.artemis.ArtemisFailures.Undelivered;
+import com.babelqueue.connect.broker.artemis.RoutingType;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.Send;
@@ -36,11 +37,14 @@ final class DestinationProducer {
   private final Session session;
   private final MessageProducer producer;
 
+  private Routes.Found found;
+
   /** Sends without an answer; counted up by the task's thread, down by the session's. */
   private final AtomicInteger pending = new AtomicInteger();
 
   private DestinationProducer(
       String name,
+      Routes.Found found,
       ArtemisSinkConfig config,
       ArtemisFailures failures,
       Losses losses,
@@ -51,9 +55,13 @@ final class DestinationProducer {
     this.failures = failures;
     this.losses = losses;
     this.session = session;
+    this.found = found;
+    Route route = found.route();
     this.producer =
         session.createProducer(
-            config.multicast() ? session.createTopic(name) : session.createQueue(name));
+            route.type() == RoutingType.MULTICAST
+                ? session.createTopic(route.name())
+                : session.createQueue(route.name()));
   }
 
   /**
@@ -64,6 +72,7 @@ final class DestinationProducer {
   static DestinationProducer open(
       JmsConnection connection,
       String name,
+      Routes.Found found,
       ArtemisSinkConfig config,
       ArtemisFailures failures,
       Losses losses)
@@ -71,10 +80,12 @@ final class DestinationProducer {
     Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
     boolean opened = false;
     try {
-      if (!config.multicast()) {
-        findQueue(session, name);
+      Route route = found.route();
+      if (route.unchecked() && route.type() == RoutingType.ANYCAST) {
+        findQueue(session, route.name());
       }
-      DestinationProducer made = new DestinationProducer(name, config, failures, losses, session);
+      DestinationProducer made =
+          new DestinationProducer(name, found, config, failures, losses, session);
       opened = true;
       return made;
     } finally {
@@ -105,6 +116,20 @@ final class DestinationProducer {
   /** What makes messages for {@link #send}. */
   Session session() {
     return session;
+  }
+
+  /** Whether its route was looked up lately. */
+  boolean isCurrent(long now) {
+    return found.isCurrent(now);
+  }
+
+  /** Takes a newer lookup; false if that needs another producer. */
+  boolean renew(Routes.Found newer) {
+    boolean same = found.route().leadsTo(newer.route());
+    if (same) {
+      found = newer;
+    }
+    return same;
   }
 
   boolean isIdle() {

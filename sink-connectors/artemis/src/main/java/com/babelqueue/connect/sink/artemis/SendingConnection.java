@@ -6,14 +6,17 @@ import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.amqp.AmqpValues;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.artemis.ArtemisFailures;
+import com.babelqueue.connect.broker.artemis.ArtemisFailures.Undelivered;
 import com.babelqueue.connect.broker.artemis.ArtemisProjection;
 import com.babelqueue.connect.broker.artemis.ArtemisProjection.Fields;
 import com.babelqueue.connect.broker.artemis.ArtemisProperties;
 import com.babelqueue.connect.broker.artemis.OutboundHeaders;
+import com.babelqueue.connect.broker.artemis.internal.WriteBatch;
 import com.babelqueue.connect.broker.kafka.PartitionIds;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.RecordOrigin;
 import com.babelqueue.connect.sink.Send;
@@ -55,6 +58,7 @@ final class SendingConnection {
   private final ArtemisProjection projection;
   private final Losses losses;
   private final JmsConnection connection;
+  private final Routes routes;
 
   /** Null where records may arrive more than once. */
   private final @Nullable PartitionIds partitions;
@@ -68,7 +72,9 @@ final class SendingConnection {
       OutboundHeaders headers,
       Losses losses,
       JmsConnection connection,
+      Consumer<Finding> findings,
       @Nullable PartitionIds partitions) {
+    this.routes = new Routes(config, connection, findings);
     this.partitions = partitions;
     this.config = config;
     this.failures = failures;
@@ -78,8 +84,9 @@ final class SendingConnection {
   }
 
   /**
-   * Connects, and attaches to the destination where the settings fix one.
+   * Connects.
    *
+   * @param findings takes what the user should know of a destination, on the task's thread
    * @param lost takes the first failure outside of any call
    * @param patience how many times longer than usual the broker has to answer
    */
@@ -87,6 +94,7 @@ final class SendingConnection {
       ArtemisSinkConfig config,
       ArtemisConnections connections,
       OutboundHeaders headers,
+      Consumer<Finding> findings,
       Consumer<BrokerException> lost,
       int patience)
       throws BrokerException {
@@ -97,12 +105,11 @@ final class SendingConnection {
               factory.setSendTimeout(patience * SinkConfig.SEND_TIMEOUT.of(config).toMillis());
               // Queues are looked for, and nothing is read from them.
               JmsDefaultPrefetchPolicy nothing = new JmsDefaultPrefetchPolicy();
-              nothing.setAll(0);
+              nothing.setQueueBrowserPrefetch(0);
               factory.setPrefetchPolicy(nothing);
             },
             losses);
     SendingConnection opened = null;
-    boolean attached = false;
     try {
       PartitionIds partitions = null;
       if (config.delivery() != Delivery.AT_LEAST_ONCE) {
@@ -115,33 +122,66 @@ final class SendingConnection {
       }
       opened =
           new SendingConnection(
-              config, connections.failures(), headers, losses, connection, partitions);
-      if (config.destination().isFixed()) {
-        opened.attachFixed(config.destination().render(""));
-      }
-      attached = true;
+              config, connections.failures(), headers, losses, connection, findings, partitions);
       return opened;
     } finally {
-      if (!attached) {
-        if (opened == null) {
-          ArtemisConnections.close(connection);
-        } else {
-          opened.close();
-        }
+      if (opened == null) {
+        ArtemisConnections.close(connection);
       }
     }
   }
 
-  private void attachFixed(String queue) throws BrokerException {
+  /**
+   * Attaches to the destination where the settings fix one.
+   *
+   * @param mayCreate false for a validation, which then leaves out a destination that is missing
+   * @param now a ticker's value
+   */
+  void attachFixed(boolean mayCreate, long now) throws BrokerException {
+    if (!config.destination().isFixed()) {
+      return;
+    }
+    String queue = config.destination().render("");
     try {
-      attach(queue);
+      Routes.Found found = routes.find(queue, now);
+      if (mayCreate || !found.route().creates()) {
+        attach(queue, found);
+      }
     } catch (JMSException e) {
       throw failures.queue(queue, ArtemisSinkConfig.QUEUE.key(), e);
+    } finally {
+      routes.endLookups();
     }
   }
 
-  /** See {@link com.babelqueue.connect.sink.Sender#send}. */
-  void send(List<Send> sends) throws BrokerException, InterruptedException {
+  /** Reports a user who may not look up the queues that a template will name. */
+  void checkLookups() throws BrokerException {
+    try {
+      routes.checkPermission();
+    } catch (JMSException e) {
+      throw failures.inUse("cannot look up queues", e);
+    } finally {
+      routes.endLookups();
+    }
+  }
+
+  /**
+   * See {@link com.babelqueue.connect.sink.Sender#send}.
+   *
+   * @param now a ticker's value
+   */
+  void send(List<Send> sends, long now) throws BrokerException, InterruptedException {
+    WriteBatch batch = WriteBatch.open();
+    try {
+      sendEach(sends, now);
+    } finally {
+      // First, since it also holds the acknowledgements of the lookups' answers.
+      batch.close();
+      routes.endLookups();
+    }
+  }
+
+  private void sendEach(List<Send> sends, long now) throws BrokerException, InterruptedException {
     // What follows a message that got no credit must not overtake it.
     Set<String> withoutCredit = new HashSet<>();
     Map<String, String> refusals = new HashMap<>();
@@ -156,7 +196,7 @@ final class SendingConnection {
       } else if (refusals.containsKey(message.destination())) {
         send.refused("refused", refusals.get(message.destination()));
       } else if (isTakable(config, isClassic(), send)) {
-        DestinationProducer producer = producer(send, refusals);
+        DestinationProducer producer = producer(send, refusals, now);
         if (producer != null && !transmit(producer, send)) {
           withoutCredit.add(message.destination());
         }
@@ -207,40 +247,60 @@ final class SendingConnection {
    *
    * @param refusals receives the broker's reason where it refuses the destination for now
    */
-  private @Nullable DestinationProducer producer(Send send, Map<String, String> refusals)
+  private @Nullable DestinationProducer producer(Send send, Map<String, String> refusals, long now)
       throws BrokerException, InterruptedException {
     String name = send.message().destination();
     DestinationProducer known = producers.get(name);
-    if (known != null) {
+    if (known != null && known.isCurrent(now)) {
       return known;
     }
-    closeIdleProducers();
+    BrokerException failure;
     try {
-      return attach(name);
+      return renewOrAttach(name, known, routes.find(name, now));
+    } catch (BrokerException e) {
+      failure = e;
     } catch (JMSException e) {
       throwIfInterrupted(e);
-      boolean ofQueue =
-          switch (ArtemisFailures.undelivered(e)) {
-            case NO_DESTINATION, FORBIDDEN -> true;
-            default -> ArtemisFailures.isOtherKind(e);
-          };
-      if (ofQueue && !config.destination().isFixed()) {
+      routes.forget(name);
+      failure = failures.queue(name, ArtemisSinkConfig.QUEUE.key(), e);
+      if (ArtemisFailures.undelivered(e) == Undelivered.NO_DESTINATION
+          && !config.destination().isFixed()) {
         send.rejected("destination", String.valueOf(e.getMessage()));
         return null;
       }
-      BrokerException failure = failures.queue(name, ArtemisSinkConfig.QUEUE.key(), e);
-      if (failure.isOfPlace() && !config.destination().isFixed()) {
-        refusals.put(name, failure.getMessage());
-        send.refused("refused", failure.getMessage());
-        return null;
-      }
+    }
+    if (!failure.isOfPlace() || config.destination().isFixed()) {
       throw failure;
     }
+    if (failure.isRetriable()) {
+      refusals.put(name, failure.getMessage());
+      send.refused("refused", failure.getMessage());
+    } else {
+      send.rejected("destination", failure.getMessage());
+    }
+    return null;
   }
 
-  private DestinationProducer attach(String name) throws JMSException {
+  private DestinationProducer renewOrAttach(
+      String name, @Nullable DestinationProducer known, Routes.Found found)
+      throws BrokerException, JMSException {
+    if (known != null) {
+      if (known.renew(found)) {
+        return known;
+      }
+      if (!known.isIdle()) {
+        throw BrokerException.unavailable("queue " + name + " has moved to another address", null);
+      }
+      producers.remove(name);
+      known.close();
+    }
+    closeIdleProducers();
+    return attach(name, found);
+  }
+
+  private DestinationProducer attach(String name, Routes.Found found) throws JMSException {
     DestinationProducer producer =
-        DestinationProducer.open(connection, name, config, failures, losses);
+        DestinationProducer.open(connection, name, found, config, failures, losses);
     producers.put(name, producer);
     return producer;
   }

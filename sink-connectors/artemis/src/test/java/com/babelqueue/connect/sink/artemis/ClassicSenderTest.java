@@ -20,6 +20,7 @@ import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.testbroker.artemis.ClassicTestBroker;
 import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,6 +70,20 @@ class ClassicSenderTest {
     assertThat(queue.outcome(LIMIT).kind()).isEqualTo(Kind.SENT);
     assertThat(broker.ready("payments")).isZero();
     sender.close();
+  }
+
+  @Test
+  void aPrefixChoosesBetweenQueueAndTopic() throws Exception {
+    try (MessageConsumer subscriber =
+            broker.session().createConsumer(broker.session().createTopic("news"));
+        ArtemisSender sender = sender("${topic}", "message.format", "raw")) {
+      sender.open(failure -> {});
+
+      sender.send(List.of(probe("topic://news"), probe("queue://prefixed")));
+
+      assertThat(broker.take("prefixed", 1, LIMIT)).hasSize(1);
+      assertThat(subscriber.receive(Duration.ofSeconds(20).toMillis())).isNotNull();
+    }
   }
 
   private static SendProbe probe(String queue) {

@@ -50,8 +50,7 @@ final class ArtemisReceiver extends PushReceiver<ArtemisSourceConfig, String, Qu
   @Override
   protected QueueSession connect() throws BrokerException {
     try {
-      return new QueueSession(
-          config, config.attachment(), connections, limits, credit, epoch(), ticker);
+      return new QueueSession(config, connections, limits, credit, epoch(), ticker);
     } catch (BrokerException e) {
       if (Causes.find(e, InvalidClientIDException.class).isPresent()) {
         id.refused(ticker.getAsLong());
@@ -63,9 +62,9 @@ final class ArtemisReceiver extends PushReceiver<ArtemisSourceConfig, String, Qu
   @Override
   protected void check(QueueSession opened) throws BrokerException {
     id.connected();
-    opened.check();
+    opened.check(false);
     if (!opened.isClassic()) {
-      limits.lookUp(config);
+      limits.lookUp(config, opened.attachment());
     }
   }
 

@@ -81,6 +81,6 @@ public final class ArtemisSourceConfig extends SourceConfig {
 
   Attachment attachment() {
     String subscription = SUBSCRIPTION.of(this);
-    return new Attachment(subscription != null, subscription, SELECTOR.of(this));
+    return new Attachment(subscription != null, subscription, SELECTOR.of(this), Map.of());
   }
 }

@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.artemis.ArtemisSettings;
+import com.babelqueue.connect.broker.artemis.DestinationName;
 import com.babelqueue.connect.source.BridgeSourceConnector;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
@@ -42,19 +43,23 @@ public final class ArtemisSourceConnector extends BridgeSourceConnector {
 
   @Override
   protected void tryConnection(SourceConfig parsed) throws BrokerException {
+    QueueCheck.run((ArtemisSourceConfig) parsed);
+  }
+
+  @Override
+  protected void probeQueues(SourceConfig parsed) throws BrokerException {
     ArtemisSourceConfig config = (ArtemisSourceConfig) parsed;
     ArtemisConnections connections =
         new ArtemisConnections(config.broker(), config.connectorName() + "-validation");
     try (QueueSession trial =
         new QueueSession(
             config,
-            config.attachment().forTrial(),
             connections,
             new DeliveryLimits(),
             CreditAllocator.of(config, ArtemisPrefetch.TERMS),
             0,
             System::nanoTime)) {
-      trial.check();
+      trial.check(true);
     }
   }
 
@@ -105,7 +110,8 @@ public final class ArtemisSourceConnector extends BridgeSourceConnector {
       return described;
     }
     List<String> queues = config.queues();
-    List<String> names = queues.stream().map(queue -> queue.replaceFirst(".*?::", "")).toList();
+    List<String> names =
+        queues.stream().map(queue -> DestinationName.parse(queue).queue()).toList();
     List<JsonNode> found =
         BrokerManagement.ask(config, management -> management.queuesNamed(names));
     for (int i = 0; i < queues.size(); i++) {

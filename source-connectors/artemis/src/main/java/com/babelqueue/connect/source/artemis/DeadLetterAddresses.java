@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.artemis;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
+import com.babelqueue.connect.broker.artemis.ManagementClient;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.settings.PluginFindings;
@@ -9,7 +10,6 @@ import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.SourceConfig;
 import com.fasterxml.jackson.databind.JsonNode;
 import jakarta.jms.JMSException;
-import jakarta.jms.Session;
 import java.util.List;
 import org.apache.qpid.jms.JmsConnection;
 
@@ -28,16 +28,16 @@ final class DeadLetterAddresses {
    *
    * @throws BrokerException naming the policy, when a queue has none
    */
-  static void check(JmsConnection connection, ArtemisSourceConfig config) throws BrokerException {
+  static void check(JmsConnection connection, ArtemisSourceConfig config, Attachment attachment)
+      throws BrokerException {
     // Classic has one for all queues, unless told otherwise.
     if (!config.rejects() || ArtemisConnections.isClassic(connection)) {
       return;
     }
     List<String> queues = config.queues();
-    try (Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
-        BrokerManagement management = new BrokerManagement(session)) {
+    try (BrokerManagement management = new BrokerManagement(connection)) {
       List<JsonNode> settings =
-          management.settings(queues.stream().map(ArtemisQueueListing::address).toList());
+          management.settings(queues.stream().map(attachment::addressOf).toList());
       for (int i = 0; i < queues.size(); i++) {
         if (!management.keepsDeadLetters(settings.get(i))) {
           throw BrokerException.unusable(
@@ -55,7 +55,7 @@ final class DeadLetterAddresses {
           Finding.warning(
               Keys.POISON_POLICY,
               "The user may not ask "
-                  + BrokerManagement.ADDRESS
+                  + ManagementClient.ADDRESS
                   + " for the dead-letter addresses of "
                   + queues,
               "where there is none, Artemis throws away what is rejected"));

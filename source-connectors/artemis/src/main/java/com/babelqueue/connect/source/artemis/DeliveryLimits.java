@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.artemis;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.artemis.ManagementClient;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.fasterxml.jackson.databind.JsonNode;
 import jakarta.jms.JMSException;
@@ -29,13 +30,14 @@ final class DeliveryLimits {
   }
 
   /** Looks up the queues that are new. Never throws: reading needs no management permission. */
-  void lookUp(ArtemisSourceConfig config) {
+  void lookUp(ArtemisSourceConfig config, Attachment attachment) {
     List<String> queues = config.queues().stream().filter(q -> !limits.containsKey(q)).toList();
     if (queues.isEmpty()) {
       return;
     }
     try {
-      limits.putAll(BrokerManagement.ask(config, management -> ask(management, queues)));
+      limits.putAll(
+          BrokerManagement.ask(config, management -> ask(management, queues, attachment)));
     } catch (BrokerException e) {
       queues.forEach(queue -> limits.put(queue, new Limit(DEFAULT_ATTEMPTS, false)));
       LOG.info(
@@ -43,7 +45,7 @@ final class DeliveryLimits {
               + " connection counts as an attempt; make sure that they have a dead-letter-address"
               + " with a queue, or Artemis drops a message after the last",
           named(queues),
-          BrokerManagement.ADDRESS,
+          ManagementClient.ADDRESS,
           DEFAULT_ATTEMPTS);
       LOG.debug("This is what the broker says", e);
       return;
@@ -59,10 +61,10 @@ final class DeliveryLimits {
     }
   }
 
-  private static Map<String, Limit> ask(BrokerManagement management, List<String> queues)
-      throws JMSException {
+  private static Map<String, Limit> ask(
+      BrokerManagement management, List<String> queues, Attachment attachment) throws JMSException {
     List<JsonNode> settings =
-        management.settings(queues.stream().map(ArtemisQueueListing::address).toList());
+        management.settings(queues.stream().map(attachment::addressOf).toList());
     Map<String, Limit> found = new HashMap<>();
     for (int i = 0; i < queues.size(); i++) {
       int attempts = settings.get(i).path("maxDeliveryAttempts").asInt(DEFAULT_ATTEMPTS);

@@ -58,7 +58,6 @@ final class QueueConsumers {
   private static final int TURN = 10;
 
   private final List<String> queues;
-  private final Attachment attachment;
   private final Function<String, Session> sessions;
   private final SessionSignals signals;
   private final ArtemisPrefetch prefetch;
@@ -76,6 +75,9 @@ final class QueueConsumers {
 
   /** Paused queues whose consumer may have something. */
   private final Set<Link> skipped = new HashSet<>();
+
+  /** The settings' own until {@link #probe}. */
+  private Attachment attachment;
 
   private boolean open;
 
@@ -166,7 +168,7 @@ final class QueueConsumers {
       if (link.consumer == null || link.unsettled > 0) {
         return;
       }
-      prefetch.withdraw(link.queue);
+      prefetch.withdraw(attachment.nameOf(link.queue));
       close(link.consumer);
       byConsumer.remove(link.consumer);
       link.consumer = null;
@@ -174,7 +176,7 @@ final class QueueConsumers {
       credit.ended(link.queue);
     }
     int window = Math.max(1, grant.window());
-    prefetch.set(link.queue, window);
+    prefetch.set(attachment.nameOf(link.queue), window);
     credit.granted(link.queue, window, now);
   }
 
@@ -195,13 +197,24 @@ final class QueueConsumers {
     return attachment.toTopics() && now - openFrom < LONGEST_DETACH.toNanos();
   }
 
+  Attachment attachment() {
+    return attachment;
+  }
+
   /** Whether each message has to be asked for. */
   boolean areWithoutPrefetch() {
     return asking;
   }
 
-  /** Creates a consumer on each queue and closes it, without receiving anything. */
-  void probe() throws BrokerException {
+  /**
+   * Creates a consumer on each queue and closes it, without receiving anything.
+   *
+   * @param resolved how all consumers attach from now on
+   */
+  void probe(Attachment resolved) throws BrokerException {
+    attachment = resolved;
+    // The answers of the lookup went through the same count, and are no requeued messages.
+    prefetch.takeBuffered();
     asking = true;
     open = true;
     consume(List.copyOf(links.values()));
@@ -226,7 +239,7 @@ final class QueueConsumers {
 
   /** Closes the consumers, which requeues what the client has buffered. */
   void close() throws BrokerException {
-    queues.forEach(prefetch::withdraw);
+    queues.forEach(queue -> prefetch.withdraw(attachment.nameOf(queue)));
     if (!byConsumer.isEmpty()) {
       SideBySide.ask(
           List.copyOf(byConsumer.keySet()),

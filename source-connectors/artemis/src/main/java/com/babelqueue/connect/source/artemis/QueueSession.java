@@ -61,13 +61,11 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
   /**
    * Connects.
    *
-   * @param attachment the configuration's own, or the one for a trial
    * @param epoch the number of the session
    * @param ticker nanoseconds that only grow
    */
   QueueSession(
       ArtemisSourceConfig config,
-      Attachment attachment,
       ArtemisConnections connections,
       DeliveryLimits limits,
       CreditAllocator<String> credit,
@@ -85,7 +83,7 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     this.consumers =
         new QueueConsumers(
             config.queues(),
-            attachment,
+            config.attachment(),
             queue -> sessions.get(Math.floorMod(queue.hashCode(), sessions.size())),
             signals,
             prefetch,
@@ -103,12 +101,13 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     }
   }
 
-  /** Checks every queue, without receiving anything. Comes before all other calls. */
-  void check() throws BrokerException {
-    if (config.attachment().toTopics()) {
-      ArtemisConnections.needArtemis(
-          connection, ArtemisSourceConfig.SUBSCRIPTION.key(), "shares no subscriptions over AMQP");
-    }
+  /**
+   * Checks every queue, without receiving anything. Comes before all other calls.
+   *
+   * @param trial whether it is only to find out if they can be read
+   */
+  void check(boolean trial) throws BrokerException {
+    Attachment attachment = Prefixes.resolve(connection, config, failures);
     try {
       do {
         sessions.add(connection.createSession(false, INDIVIDUAL_ACKNOWLEDGE));
@@ -117,12 +116,17 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     } catch (JMSException e) {
       throw failures.inUse("cannot open a session", e);
     }
-    consumers.probe();
+    consumers.probe(trial ? attachment.forTrial() : attachment);
     if (epoch > 1) {
       // The broker may still be requeuing what the last session had buffered.
       consumers.postpone();
     }
-    DeadLetterAddresses.check(connection, config);
+    DeadLetterAddresses.check(connection, config, attachment);
+  }
+
+  /** With the broker's names for the queues, once they are checked. */
+  Attachment attachment() {
+    return consumers.attachment();
   }
 
   boolean isClassic() {

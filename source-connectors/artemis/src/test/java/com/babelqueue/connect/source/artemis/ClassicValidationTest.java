@@ -31,6 +31,8 @@ class ClassicValidationTest {
   @ParameterizedTest
   @CsvSource({
     "artemis.queues, orders-*, artemis.queues",
+    "artemis.queues, queue://orders,",
+    "artemis.queues, topic://orders, artemis.queues",
     "artemis.subscription, to-kafka, artemis.subscription",
     "artemis.password, wrong, artemis.password",
     "artemis.selector, region =, artemis.selector",

@@ -2,9 +2,11 @@ package com.babelqueue.connect.testbroker.artemis;
 
 import com.babelqueue.connect.harness.Administrator;
 import com.babelqueue.connect.harness.BrokerChoice;
+import com.babelqueue.connect.harness.FreePorts;
 import com.babelqueue.connect.harness.HarnessException;
 import com.babelqueue.connect.harness.TlsEndpoint;
 import com.babelqueue.connect.harness.TlsListener;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -12,6 +14,8 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +26,7 @@ import org.apache.activemq.artemis.api.core.client.ClientMessage;
 import org.apache.activemq.artemis.api.core.client.ClientSession;
 import org.apache.activemq.artemis.api.core.client.ClientSessionFactory;
 import org.apache.activemq.artemis.api.core.client.ServerLocator;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
 
 /**
  * An ActiveMQ Artemis broker and Qpid JMS, the client that an application would use over AMQP 1.0.
@@ -161,6 +166,65 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
                 true));
     management.call("createQueue", queue, true);
     management.callOn("queue." + queue(name), "removeAllMessages");
+  }
+
+  /**
+   * Creates a queue of an address.
+   *
+   * @param routingType ANYCAST or MULTICAST
+   * @param more by the names that the broker's management has for them, such as {@code
+   *     max-consumers}
+   */
+  public void createQueue(String address, String name, String routingType, Map<String, Object> more)
+      throws JMSException {
+    Map<String, Object> queue = new HashMap<>(more);
+    queue.putAll(Map.of("name", name, "address", address, "routing-type", routingType));
+    queue.put("auto-create-address", true);
+    management.call("createQueue", json(queue), false);
+  }
+
+  /** Has the broker create addresses and queues by use, as it does by default. */
+  public void createByUse() throws JMSException {
+    configure(
+        "#",
+        Map.of(
+            "autoCreateQueues", true,
+            "autoCreateAddresses", true,
+            "autoDeleteQueues", false,
+            "autoDeleteAddresses", false,
+            "deadLetterAddress", DEAD_LETTER_QUEUE));
+  }
+
+  /** The addresses, with their routing types, and the queues whose names contain this text. */
+  public List<String> inventory(String part) throws JMSException {
+    String filter = json(Map.of("field", "name", "operation", "CONTAINS", "value", part));
+    List<String> found = new ArrayList<>();
+    for (String list : List.of("listAddresses", "listQueues")) {
+      String page = management.call(list, filter, 1, Integer.MAX_VALUE).textValue();
+      for (JsonNode one : ArtemisManagement.parse(page).path("data")) {
+        found.add(list + " " + one.path("name").asText() + one.path("routingTypes").asText());
+      }
+    }
+    return found.stream().sorted().toList();
+  }
+
+  /** Moves whatever is sent to an address on to the anycast queues of another. */
+  public void divert(String from, String to) throws JMSException {
+    management.call("createDivert", from + "-divert", from, from, to, true, "", null, "ANYCAST");
+  }
+
+  /**
+   * Opens one more listener; see {@link #startEmbedded}.
+   *
+   * @param options such as {@code anycastPrefix=jms.queue.}
+   */
+  public InetSocketAddress listen(String options) throws Exception {
+    int port = FreePorts.next();
+    String uri = "tcp://" + server.host() + ":" + port + "?" + options;
+    ActiveMQServer running = server.embedded().orElseThrow().getActiveMQServer();
+    running.getConfiguration().addAcceptorConfiguration("port-" + port, uri);
+    running.getRemotingService().createAcceptor("port-" + port, uri).start();
+    return InetSocketAddress.createUnresolved(server.host(), port);
   }
 
   /** The broker's own name for a queue. */

@@ -1,0 +1,215 @@
+package com.babelqueue.connect.broker.artemis;
+
+import com.babelqueue.connect.broker.artemis.ArtemisFailures.Undelivered;
+import com.babelqueue.connect.logging.EscapingLogger;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.InvalidDestinationException;
+import jakarta.jms.JMSException;
+import jakarta.jms.JMSSecurityException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import jakarta.jms.TemporaryQueue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.qpid.jms.JmsConnection;
+
+/**
+ * Asks the broker's management address for what AMQP has no words for, such as the names of queues.
+ * Every method throws a {@link JMSException} when the user may not ask, or nobody answers within
+ * five seconds. For one thread, which owns the connection too.
+ */
+public final class ManagementClient implements AutoCloseable {
+  public static final String ADDRESS = "activemq.management";
+
+  private static final EscapingLogger LOG = EscapingLogger.of(ManagementClient.class);
+
+  private static final int FIRST_PAGE = 1;
+
+  /** More than a broker holds. */
+  private static final int PAGE = 1_000_000;
+
+  private static final long ANSWER_MILLIS = 5_000;
+
+  /** Artemis has queued its answer before it confirms a request. */
+  private static final long CONFIRMED_ANSWER_MILLIS = 1_000;
+
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final Session session;
+  private final MessageProducer asking;
+  private final TemporaryQueue answers;
+  private final MessageConsumer listening;
+
+  private ManagementClient(Session session) throws JMSException {
+    this.session = session;
+    this.asking = session.createProducer(session.createQueue(ADDRESS));
+    this.asking.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+    this.answers = session.createTemporaryQueue();
+    try {
+      this.listening = session.createConsumer(answers);
+    } catch (JMSException e) {
+      answers.delete();
+      throw e;
+    }
+  }
+
+  /**
+   * Opens a session, and finds out whether the user gets answers.
+   *
+   * @throws JMSException which {@link #isRefusal} judges
+   */
+  public static ManagementClient open(JmsConnection connection) throws JMSException {
+    Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
+    ManagementClient client = null;
+    try {
+      client = new ManagementClient(session);
+      client.greet(connection);
+      return client;
+    } catch (JMSException e) {
+      if (client == null) {
+        session.close();
+      } else {
+        client.close();
+      }
+      throw e;
+    }
+  }
+
+  /** Whether the broker will not tell this user, as opposed to a connection that has failed. */
+  public static boolean isRefusal(JMSException failure) {
+    Undelivered meaning = ArtemisFailures.undelivered(failure);
+    return meaning != Undelivered.LOST && meaning != Undelivered.TIMED_OUT;
+  }
+
+  /** Only a send that waits for its outcome hears at once that the user may not manage. */
+  private void greet(JmsConnection connection) throws JMSException {
+    if (connection.getSendTimeout() <= 0) {
+      connection.setSendTimeout(ANSWER_MILLIS);
+    }
+    boolean synchronous = connection.isForceSyncSend();
+    connection.setForceSyncSend(true);
+    try {
+      request("getAddressSettingsAsJSON", ADDRESS);
+    } finally {
+      connection.setForceSyncSend(synchronous);
+    }
+    if (listening.receive(CONFIRMED_ANSWER_MILLIS) == null) {
+      throw new InvalidDestinationException(ADDRESS + " is not the broker's management address");
+    }
+  }
+
+  /** All queues, each with its {@code name}, {@code address} and {@code routingType}. */
+  public JsonNode queues() throws JMSException {
+    return list("listQueues", "");
+  }
+
+  /** The queues of an address. */
+  public JsonNode queuesOf(String address) throws JMSException {
+    return list("listQueues", filter("address", address));
+  }
+
+  /** The queue of each name, in order, without a round trip for each; a missing node for none. */
+  public List<JsonNode> queuesNamed(List<String> names) throws JMSException {
+    for (String name : names) {
+      request("listQueues", filter("name", name), FIRST_PAGE, 1);
+    }
+    return answers(names.size()).stream().map(page -> page.path("data").path(0)).toList();
+  }
+
+  /** The settings that hold for each address, in order, without a round trip for each. */
+  public List<JsonNode> settings(List<String> addresses) throws JMSException {
+    for (String address : addresses) {
+      request("getAddressSettingsAsJSON", address);
+    }
+    return answers(addresses.size());
+  }
+
+  /** A missing node where there is no such address. */
+  JsonNode address(String name) throws JMSException {
+    return list("listAddresses", filter("name", name)).path(0);
+  }
+
+  /** The names of the queues, diverts and other nodes' queues that an existing address feeds. */
+  JsonNode bindings(String address) throws JMSException {
+    send("address." + address, "getBindingNames");
+    return result();
+  }
+
+  /** With their options, among which are secrets. */
+  JsonNode acceptors() throws JMSException {
+    request("getAcceptorsAsJSON");
+    return answer();
+  }
+
+  private static String filter(String field, String value) {
+    return JSON.valueToTree(Map.of("field", field, "operation", "EQUALS", "value", value))
+        .toString();
+  }
+
+  private JsonNode list(String operation, String filter) throws JMSException {
+    request(operation, filter, FIRST_PAGE, PAGE);
+    return answer().path("data");
+  }
+
+  private List<JsonNode> answers(int count) throws JMSException {
+    List<JsonNode> all = new ArrayList<>(count);
+    while (all.size() < count) {
+      all.add(answer());
+    }
+    return all;
+  }
+
+  private void request(String operation, Object... arguments) throws JMSException {
+    send("broker", operation, arguments);
+  }
+
+  private void send(String resource, String operation, Object... arguments) throws JMSException {
+    Message question = session.createTextMessage(JSON.valueToTree(arguments).toString());
+    question.setStringProperty("_AMQ_ResourceName", resource);
+    question.setStringProperty("_AMQ_OperationName", operation);
+    question.setJMSReplyTo(answers);
+    asking.send(question);
+  }
+
+  /** A result that is a text, which is JSON once more. */
+  private JsonNode answer() throws JMSException {
+    return parse(result().asText());
+  }
+
+  private JsonNode result() throws JMSException {
+    Message answer = listening.receive(ANSWER_MILLIS);
+    if (answer == null) {
+      throw new JMSException(ADDRESS + " does not answer");
+    }
+    if (!answer.getBooleanProperty("_AMQ_OperationSucceeded")) {
+      throw new JMSSecurityException(ADDRESS + " refuses: " + answer.getBody(String.class));
+    }
+    // A list of one.
+    return parse(answer.getBody(String.class)).path(0);
+  }
+
+  private static JsonNode parse(String json) throws JMSException {
+    try {
+      return JSON.readTree(json);
+    } catch (JsonProcessingException e) {
+      throw new InvalidDestinationException(ADDRESS + " does not answer with JSON");
+    }
+  }
+
+  /** Never throws. */
+  @Override
+  public void close() {
+    try (session) {
+      listening.close();
+      answers.delete();
+    } catch (JMSException e) {
+      LOG.debug("A management session did not close cleanly", e);
+    }
+  }
+}

@@ -1,0 +1,17 @@
+package com.babelqueue.connect.sink.artemis;
+
+import com.babelqueue.connect.broker.artemis.RoutingType;
+
+/**
+ * How a producer reaches what the user has named.
+ *
+ * @param name what the producer attaches to
+ * @param unchecked whether it is unknown if the address has a queue of that type
+ * @param creates whether attaching is known to change the broker's addresses or queues
+ */
+record Route(String name, RoutingType type, boolean unchecked, boolean creates) {
+  /** Whether a producer of one serves the other. */
+  boolean leadsTo(Route other) {
+    return name.equals(other.name) && type == other.type;
+  }
+}

@@ -1,0 +1,190 @@
+package com.babelqueue.connect.sink.artemis;
+
+import static com.babelqueue.connect.broker.artemis.RoutingType.ANYCAST;
+import static com.babelqueue.connect.broker.artemis.RoutingType.MULTICAST;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.artemis.DestinationName;
+import com.babelqueue.connect.broker.artemis.QueueDescription;
+import com.babelqueue.connect.broker.artemis.QueueLookup;
+import com.babelqueue.connect.broker.artemis.RoutingType;
+import com.babelqueue.connect.broker.rules.Finding;
+import jakarta.jms.JMSException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the route to a name from what the broker has. A producer sends to an address with a routing
+ * type, and Artemis confirms a message even if that address has no queue of that type. Whatever may
+ * deliver is kept as it is written. For the lookup's thread.
+ */
+final class RouteRules {
+  private static final String SETTING = ArtemisSinkConfig.QUEUE.key();
+
+  private final QueueLookup lookup;
+  private final RoutingType configured;
+  private final Consumer<Finding> findings;
+
+  RouteRules(QueueLookup lookup, RoutingType configured, Consumer<Finding> findings) {
+    this.lookup = lookup;
+    this.configured = configured;
+    this.findings = findings;
+  }
+
+  /**
+   * The route to a name as the settings or a record have it.
+   *
+   * @throws BrokerException when no message would arrive; retriable if that may pass
+   */
+  Route route(String written) throws JMSException, BrokerException {
+    DestinationName name = lookup.resolve(written);
+    QueueLookup.keptPrefix(SETTING, name).ifPresent(findings);
+    RoutingType type = Objects.requireNonNullElse(name.type(), configured);
+    if (name.isQualified()) {
+      return toQualified(name, type);
+    }
+    List<QueueDescription> receivers =
+        lookup.queuesOf(name.address()).stream().filter(one -> one.routingType() == type).toList();
+    QueueDescription named = lookup.queue(name.queue()).orElse(null);
+    if (!receivers.isEmpty()) {
+      if (type == ANYCAST
+          && named != null
+          && receivers.stream().anyMatch(one -> !one.name().equals(named.name()))) {
+        warnOfOthers(name, named);
+      }
+      return toQueues(name.name(), receivers);
+    }
+    if (lookup.forwards(name.address(), type)) {
+      if (named != null && !named.address().equals(name.address())) {
+        warnOfOthers(name, named);
+      }
+      return new Route(name.name(), type, true, true);
+    }
+    return type == ANYCAST ? toQueueWithoutAddress(name, named) : toEmptyTopic(name, named);
+  }
+
+  private Route toQualified(DestinationName name, RoutingType type)
+      throws JMSException, BrokerException {
+    QueueDescription queue = lookup.queue(name.queue()).orElse(null);
+    if (queue == null) {
+      return toMissingQueue(name, type);
+    }
+    if (queue.address().equals(name.address())) {
+      return toQueues(name.name(), List.of(queue));
+    }
+    if (lookup.forwards(name.address(), type)) {
+      warnOfOthers(name, queue);
+      return new Route(name.name(), type, true, true);
+    }
+    throw refusal(
+        "queue %s belongs to the address %s; write %s"
+            .formatted(queue.name(), queue.address(), queue.qualifiedName()));
+  }
+
+  /** The address of this name has no anycast queue. */
+  private Route toQueueWithoutAddress(DestinationName name, @Nullable QueueDescription named)
+      throws JMSException, BrokerException {
+    if (named != null && named.routingType() == ANYCAST) {
+      return toQueues(named.qualifiedName(), List.of(named));
+    }
+    if (named != null) {
+      throw refusal(
+          "%s is a subscription of the topic %s; write %s for it alone, or topic://%2$s for all"
+              .formatted(named.name(), named.address(), named.qualifiedName()));
+    }
+    if (!lookup.queuesOf(name.address()).isEmpty()
+        || lookup.routingTypes(name.address()).equals(Set.of(MULTICAST))) {
+      throw refusal(
+          "%s is a topic; write topic://%1$s, or set artemis.routing.type=multicast"
+              .formatted(name.name()));
+    }
+    return toMissingQueue(name, ANYCAST);
+  }
+
+  private Route toMissingQueue(DestinationName name, RoutingType type)
+      throws JMSException, BrokerException {
+    boolean creates = lookup.createsQueue(name.address());
+    if (creates) {
+      findings.accept(
+          Finding.note(
+              SETTING,
+              "Queue " + name.name() + " does not exist",
+              "the broker creates it when the task starts, if the user may create queues"));
+    } else if (lookup.createsAddress(name.address())) {
+      // The broker would create the address, and then refuse.
+      throw refusal("queue " + name.name() + " does not exist; create it, or correct the name");
+    }
+    return new Route(name.name(), type, false, creates);
+  }
+
+  /** Subscribers come and go, so a topic without any is refused only where a queue was meant. */
+  private Route toEmptyTopic(DestinationName name, @Nullable QueueDescription named)
+      throws JMSException, BrokerException {
+    boolean isTopic = lookup.routingTypes(name.address()).contains(MULTICAST);
+    List<QueueDescription> queues = lookup.queuesOf(name.address());
+    String cause = "Topic " + name.name() + " has no subscription, so the broker discards messages";
+    if (named == null && queues.isEmpty()) {
+      findings.accept(Finding.warning(SETTING, cause, "Subscribe before the sink starts."));
+    } else {
+      String remedy =
+          named != null && !named.address().equals(name.address())
+              ? "write " + named.qualifiedName()
+              : "write queue://" + name.name() + ", or set artemis.routing.type=anycast";
+      if (!isTopic) {
+        throw refusal(name.name() + " is a queue and no topic; " + remedy);
+      }
+      // A sink that had this mistake has made it a topic too.
+      findings.accept(
+          Finding.problem(SETTING, cause, "for the queue of that name, " + remedy)
+              .warningIf(name.type() != null));
+    }
+    return new Route(
+        name.name(), MULTICAST, false, !isTopic && lookup.createsAddress(name.address()));
+  }
+
+  /**
+   * @param queues of one address and one routing type
+   */
+  private Route toQueues(String name, List<QueueDescription> queues)
+      throws JMSException, BrokerException {
+    QueueDescription first = queues.get(0);
+    RoutingType type = first.routingType();
+    if (queues.stream().noneMatch(QueueDescription::isEnabled)
+        && !lookup.forwards(first.address(), type)) {
+      throw BrokerException.unavailable(
+          "queue " + first.name() + " is disabled and would get no message; enable it", null);
+    }
+    // That a subscription chooses its messages is the ordinary thing.
+    boolean chosen = type == ANYCAST || name.equals(first.qualifiedName());
+    if (chosen && queues.stream().allMatch(QueueDescription::hasFilter)) {
+      warnOfDiscards(first, "has a filter", "that do not match");
+    } else if (chosen && queues.stream().allMatch(QueueDescription::purgesOnNoConsumers)) {
+      warnOfDiscards(first, "has purge-on-no-consumers", "while it has no consumer");
+    }
+    return new Route(name, type, false, false);
+  }
+
+  private void warnOfDiscards(QueueDescription queue, String trait, String which) {
+    findings.accept(
+        Finding.warning(
+            SETTING,
+            "Queue " + queue.name() + " " + trait,
+            "the broker confirms messages " + which + ", and this queue does not get them"));
+  }
+
+  private void warnOfOthers(DestinationName name, QueueDescription named) {
+    findings.accept(
+        Finding.warning(
+            SETTING,
+            "The address %s gives messages to others than the queue %s"
+                .formatted(name.address(), named.name()),
+            "If that queue is to get them all, write " + named.qualifiedName() + "."));
+  }
+
+  private static BrokerException refusal(String why) {
+    return BrokerException.unusable(SETTING, why, null);
+  }
+}

@@ -1,0 +1,116 @@
+package com.babelqueue.connect.source.artemis;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.artemis.ArtemisConnections;
+import com.babelqueue.connect.broker.artemis.ArtemisFailures;
+import com.babelqueue.connect.broker.artemis.DestinationName;
+import com.babelqueue.connect.broker.artemis.ManagementClient;
+import com.babelqueue.connect.broker.artemis.QueueLookup;
+import com.babelqueue.connect.broker.artemis.RoutingType;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.settings.PluginFindings;
+import jakarta.jms.JMSException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.qpid.jms.JmsConnection;
+
+/** Finds out what {@code queue://} and {@code topic://} mean in a source's names. Stateless. */
+final class Prefixes {
+  private static final String SETTING = ArtemisSourceConfig.QUEUES.key();
+
+  private Prefixes() {}
+
+  /**
+   * The settings' attachment, with the broker's names. Asks only if a name has such a prefix.
+   *
+   * @throws BrokerException when the settings ask for a kind of destination that cannot be read
+   */
+  static Attachment resolve(
+      JmsConnection connection, ArtemisSourceConfig config, ArtemisFailures failures)
+      throws BrokerException {
+    Attachment attachment = config.attachment();
+    if (attachment.toTopics()) {
+      ArtemisConnections.needArtemis(
+          connection, ArtemisSourceConfig.SUBSCRIPTION.key(), "shares no subscriptions over AMQP");
+    }
+    List<String> prefixed =
+        config.queues().stream().filter(one -> DestinationName.parse(one).type() != null).toList();
+    for (String name : prefixed) {
+      if (DestinationName.parse(name).type() == RoutingType.MULTICAST) {
+        ArtemisConnections.needArtemis(
+            connection, SETTING, "shares no subscriptions over AMQP, so name a queue for " + name);
+      }
+    }
+    // Classic understands its own prefix.
+    if (prefixed.isEmpty() || ArtemisConnections.isClassic(connection)) {
+      return attachment;
+    }
+    try (QueueLookup lookup = QueueLookup.open(connection)) {
+      Map<String, String> names = new HashMap<>();
+      for (String written : prefixed) {
+        String plain = withoutParameters(written);
+        DestinationName name = lookup.resolve(plain);
+        QueueLookup.keptPrefix(SETTING, name).ifPresent(one -> PluginFindings.report(config, one));
+        checkKind(name, attachment);
+        // A subscription that the acceptor's prefix has made has that prefix in its name.
+        if (!attachment.toTopics() || !lookup.hasAcceptorPrefix(plain)) {
+          names.put(written, name.name() + written.substring(plain.length()));
+        }
+      }
+      for (Map.Entry<String, String> one : names.entrySet()) {
+        if (!one.getKey().equals(one.getValue()) && config.queues().contains(one.getValue())) {
+          throw BrokerException.unusable(
+              SETTING, one.getKey() + " is " + one.getValue() + " once more; remove one", null);
+        }
+      }
+      return attachment.withNames(names);
+    } catch (JMSException e) {
+      if (!ManagementClient.isRefusal(e)) {
+        throw failures.inUse("cannot look up the queues", e);
+      }
+      // A queue of that whole name may be in use.
+      PluginFindings.report(
+          config,
+          Finding.warning(
+              SETTING,
+              "The user may not ask %s, so the prefixes of %s stay. Unless its acceptor has them, the broker takes them for a part of the name"
+                  .formatted(ManagementClient.ADDRESS, prefixed),
+              "In that case leave them out, and set "
+                  + ArtemisSourceConfig.SUBSCRIPTION
+                  + " for topics."));
+      return attachment;
+    }
+  }
+
+  /** A consumer reads a queue that is named in full whatever its routing type. */
+  private static void checkKind(DestinationName name, Attachment attachment)
+      throws BrokerException {
+    if (name.isQualified()) {
+      return;
+    }
+    if (name.type() == RoutingType.MULTICAST && !attachment.toTopics()) {
+      throw needsSubscription(name.name());
+    }
+    if (name.type() == RoutingType.ANYCAST && attachment.toTopics()) {
+      throw BrokerException.unusable(
+          SETTING,
+          "the prefix makes %s a queue, but %s reads topics; remove one of them"
+              .formatted(name.name(), ArtemisSourceConfig.SUBSCRIPTION),
+          null);
+    }
+  }
+
+  static BrokerException needsSubscription(String topic) {
+    return BrokerException.unusable(
+        SETTING,
+        "%s is a topic; set %s, or name one of its queues as %1$s::queue"
+            .formatted(topic, ArtemisSourceConfig.SUBSCRIPTION),
+        null);
+  }
+
+  /** Without what a consumer may add, as in {@code orders?consumer-priority=5}. */
+  static String withoutParameters(String name) {
+    return name.replaceFirst("\\?.*", "");
+  }
+}

@@ -1,0 +1,212 @@
+package com.babelqueue.connect.source.artemis;
+
+import static com.babelqueue.connect.broker.artemis.RoutingType.ANYCAST;
+import static com.babelqueue.connect.broker.artemis.RoutingType.MULTICAST;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.artemis.ArtemisConnections;
+import com.babelqueue.connect.broker.artemis.ArtemisFailures;
+import com.babelqueue.connect.broker.artemis.DestinationName;
+import com.babelqueue.connect.broker.artemis.ManagementClient;
+import com.babelqueue.connect.broker.artemis.QueueDescription;
+import com.babelqueue.connect.broker.artemis.QueueLookup;
+import com.babelqueue.connect.broker.artemis.RoutingType;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.settings.PluginFindings;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.qpid.jms.JmsConnection;
+import org.apache.qpid.jms.policy.JmsDefaultPrefetchPolicy;
+import org.apache.qpid.jms.policy.JmsPrefetchPolicy;
+
+/**
+ * Validates a source's queues without changing them. Only a consumer shows whether the user may
+ * consume, but it also creates a queue that is missing, and may take a task's place. So each queue
+ * is looked up first, and gets a trial consumer only where that does no harm. Used once, by one
+ * thread.
+ */
+final class QueueCheck {
+  private static final String SETTING = ArtemisSourceConfig.QUEUES.key();
+
+  private final ArtemisSourceConfig config;
+  private final JmsConnection connection;
+  private final ArtemisFailures failures;
+
+  private QueueCheck(
+      ArtemisSourceConfig config, JmsConnection connection, ArtemisFailures failures) {
+    this.config = config;
+    this.connection = connection;
+    this.failures = failures;
+  }
+
+  /**
+   * Connects, checks and disconnects.
+   *
+   * @throws BrokerException naming the setting at fault, or an outage
+   */
+  static void run(ArtemisSourceConfig config) throws BrokerException {
+    ArtemisConnections connections =
+        new ArtemisConnections(config.broker(), config.connectorName() + "-validation");
+    JmsConnection connection = connections.open(factory -> {}, new BrokerManagement.Unheard());
+    try {
+      new QueueCheck(config, connection, connections.failures()).check();
+    } catch (JMSException e) {
+      throw connections.failures().inUse("cannot check the queues", e);
+    } finally {
+      ArtemisConnections.close(connection);
+    }
+  }
+
+  private void check() throws BrokerException, JMSException {
+    Attachment attachment = Prefixes.resolve(connection, config, failures);
+    List<String> names = config.queues().stream().map(attachment::nameOf).toList();
+    tryConsumers(attachment, harmless(names));
+    DeadLetterAddresses.check(connection, config, attachment);
+  }
+
+  /** What a trial consumer may attach to; all where the broker does not tell. */
+  private List<String> harmless(List<String> names) throws BrokerException, JMSException {
+    if (ArtemisConnections.isClassic(connection)) {
+      note("ActiveMQ Classic lists no queues", "this check has created any that were missing");
+      return names;
+    }
+    try (QueueLookup lookup = QueueLookup.open(connection)) {
+      List<String> plain = names.stream().map(Prefixes::withoutParameters).toList();
+      lookup.preload(plain.stream().map(name -> DestinationName.parse(name).queue()).toList());
+      List<String> harmless = new ArrayList<>();
+      for (String name : plain) {
+        trialFor(lookup.resolve(name), lookup).ifPresent(harmless::add);
+      }
+      return harmless;
+    } catch (JMSException e) {
+      if (!ManagementClient.isRefusal(e)) {
+        throw e;
+      }
+      note(
+          "The user may not ask " + ManagementClient.ADDRESS + " whether the queues exist",
+          "if the broker lets this user create queues, this check has created any that were"
+              + " missing");
+      return names;
+    }
+  }
+
+  private Optional<String> trialFor(DestinationName name, QueueLookup lookup)
+      throws BrokerException, JMSException {
+    if (config.attachment().toTopics() && !name.isQualified()) {
+      boolean creates =
+          lookup.routingTypes(name.address()).isEmpty() && lookup.createsAddress(name.address());
+      return creates ? toBeCreated("Topic", name) : Optional.of(name.name());
+    }
+    QueueDescription named = lookup.queue(name.queue()).orElse(null);
+    if (named != null && !named.address().equals(name.address())) {
+      if (name.isQualified()) {
+        throw writeInFull(named);
+      }
+    } else if (named != null && (name.isQualified() || named.routingType() == ANYCAST)) {
+      return spared(name.name(), List.of(named));
+    }
+    if (name.isQualified()) {
+      return missing(name, lookup);
+    }
+    // For a name alone the broker takes a queue of that address, or else the queue of that name.
+    Set<RoutingType> types = lookup.routingTypes(name.address());
+    if (types.equals(Set.of(MULTICAST))) {
+      throw Prefixes.needsSubscription(name.name());
+    }
+    List<QueueDescription> ofAddress = lookup.queuesOf(name.address());
+    if (!ofAddress.isEmpty()) {
+      return ofAddress.stream().allMatch(QueueCheck::needsFullName)
+          ? Optional.of(name.name())
+          : spared(name.name(), ofAddress);
+    }
+    if (named == null) {
+      return missing(name, lookup);
+    }
+    if (needsFullName(named) || (types.isEmpty() && !lookup.createsAddress(name.address()))) {
+      throw writeInFull(named);
+    }
+    // The name alone would create an address.
+    return spared(named.qualifiedName(), List.of(named));
+  }
+
+  /** Whether the broker refuses a queue's consumer that does not name the address too. */
+  private static boolean needsFullName(QueueDescription queue) {
+    return queue.routingType() == MULTICAST && !queue.isAutoCreated();
+  }
+
+  private static Optional<String> spared(String name, List<QueueDescription> queues) {
+    return queues.stream().anyMatch(QueueDescription::isDisturbedByConsumer)
+        ? Optional.empty()
+        : Optional.of(name);
+  }
+
+  private Optional<String> missing(DestinationName name, QueueLookup lookup)
+      throws BrokerException, JMSException {
+    if (lookup.createsQueue(name.address())) {
+      return toBeCreated("Queue", name);
+    }
+    if (lookup.createsAddress(name.address())) {
+      // The broker would create the address, and then refuse.
+      throw BrokerException.unusable(
+          SETTING,
+          "queue " + name.name() + " does not exist; create it, or correct the name",
+          null);
+    }
+    return Optional.of(name.name());
+  }
+
+  private Optional<String> toBeCreated(String kind, DestinationName name) {
+    note(
+        kind + " " + name.name() + " does not exist",
+        "the broker creates it when the task starts, if the user may create it");
+    return Optional.empty();
+  }
+
+  private static BrokerException writeInFull(QueueDescription queue) {
+    return BrokerException.unusable(
+        SETTING,
+        "queue %s belongs to the address %s; write %s"
+            .formatted(queue.name(), queue.address(), queue.qualifiedName()),
+        null);
+  }
+
+  private void note(String cause, String consequence) {
+    PluginFindings.report(config, Finding.note(SETTING, cause, consequence));
+  }
+
+  private void tryConsumers(Attachment attachment, List<String> names)
+      throws BrokerException, JMSException {
+    JmsPrefetchPolicy usual = connection.getPrefetchPolicy();
+    JmsDefaultPrefetchPolicy nothing = new JmsDefaultPrefetchPolicy();
+    nothing.setAll(0);
+    connection.setPrefetchPolicy(nothing);
+    try (Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE)) {
+      if (names.isEmpty()) {
+        attachment.checkSelector(session);
+      } else {
+        SideBySide.ask(names, "artemis-consume", name -> tryConsumer(session, name));
+      }
+    } finally {
+      connection.setPrefetchPolicy(usual);
+    }
+  }
+
+  private String tryConsumer(Session session, String name) throws BrokerException {
+    try {
+      config.attachment().forTrial().consume(session, name, failures).close();
+    } catch (JMSException e) {
+      throw failures.inUse("cannot stop consuming", e);
+    } catch (BrokerException e) {
+      // Those consumers may be this connector's tasks. The broker checks the permission first.
+      if (!ArtemisFailures.hasAllConsumers(e)) {
+        throw e;
+      }
+    }
+    return name;
+  }
+}

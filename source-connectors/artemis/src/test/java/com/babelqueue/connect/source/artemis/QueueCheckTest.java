@@ -1,0 +1,186 @@
+package com.babelqueue.connect.source.artemis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.settings.PluginFindings;
+import com.babelqueue.connect.contract.SystemTest;
+import com.babelqueue.connect.harness.ClientTimeouts;
+import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
+import jakarta.jms.MessageProducer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * What names mean, and that a validation changes nothing, on a broker that creates addresses by
+ * use. In names, {@code @} stands for the test's own queue.
+ */
+@SystemTest
+class QueueCheckTest extends ReceiverFixture {
+  @BeforeAll
+  static void createByUse() throws Exception {
+    broker.createByUse();
+  }
+
+  @BeforeEach
+  void createQueues() throws Exception {
+    broker.createQueue(named("@-billing"), named("@-billing.in"), "ANYCAST", Map.of());
+    broker.createQueue(named("@-prices"), named("@-app"), "MULTICAST", Map.of("max-consumers", 1));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "@-ordrs,, 1",
+    "queue://@-ordrs,, 1",
+    "@-prices::@-ap,, 1",
+    "@-evnts, readers, 1",
+    "@-billing.in,, 0",
+    "@-billing,, 0",
+    "queue://@,, 0",
+    "@?consumer-priority=5,, 0",
+    "topic://@-prices, readers, 0"
+  })
+  void aValidationCreatesNothing(String name, String subscription, int missing) throws Exception {
+    List<String> before = broker.inventory(queue);
+
+    List<String> findings = validate(reading(name, subscription));
+
+    assertThat(broker.inventory(queue)).isEqualTo(before);
+    assertThat(findings).hasSize(missing).allMatch(line -> line.contains("does not exist"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "topic://@-prices,, artemis.subscription",
+    "@-prices,, artemis.subscription",
+    "queue://@, readers, artemis.subscription",
+    "'@,queue://@',, remove one",
+    "@-app,, @-prices::@-app",
+    "@-other::@-billing.in,, @-billing::@-billing.in"
+  })
+  void aMistakeIsNamed(String name, String subscription, String remedy) throws Exception {
+    List<String> before = broker.inventory(queue);
+
+    assertThatThrownBy(() -> validate(reading(name, subscription)))
+        .hasMessageContaining(named(remedy));
+
+    assertThat(broker.inventory(queue)).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theTasksOwnConsumerFailsNoValidation(boolean mayManage) throws Exception {
+    Map<String, String> settings = reading("@-prices::@-app", null);
+    if (!mayManage) {
+      settings.putAll(broker.administrator().login(List.of("consume #")));
+    }
+    open(settings);
+    publish("1");
+    assertThat(bodies(receive(1))).containsExactly("1");
+
+    assertThat(validate(settings))
+        .hasSize(mayManage ? 0 : 1)
+        .allMatch(line -> line.contains("activemq.management"));
+    // Another task has to leave that queue out.
+    assertThatThrownBy(() -> new ArtemisSourceConnector().probeQueues(config(settings)))
+        .isInstanceOfSatisfying(BrokerException.class, e -> assertThat(e.isOfPlace()).isTrue());
+  }
+
+  @Test
+  void aSelectorIsCheckedWithoutAQueue() {
+    Map<String, String> settings = reading("@-ordrs", null);
+    settings.put("artemis.selector", "region is is");
+
+    assertThatThrownBy(() -> validate(settings)).hasMessageStartingWith("artemis.selector");
+  }
+
+  @Test
+  void aPrefixNamesAQueue() throws Exception {
+    sendNumbers(1);
+    List<String> before = broker.inventory(queue);
+
+    open(reading("queue://@", null));
+
+    assertThat(broker.inventory(queue)).isEqualTo(before);
+    assertThat(bodies(receive(1))).containsExactly("1");
+  }
+
+  @Test
+  void aPrefixNamesATopic() throws Exception {
+    open(reading("topic://@-prices", "readers"));
+
+    publish("1");
+
+    assertThat(broker.unsettled(named("readers.@-prices:global"))).isOne();
+    assertThat(bodies(receive(1))).containsExactly("1");
+  }
+
+  @Test
+  void aSubscriptionThroughAnAcceptorsPrefixKeepsItsName() throws Exception {
+    try (ArtemisTestBroker other = ArtemisTestBroker.startEmbedded()) {
+      other.createByUse();
+      other.createQueue("prices", "readers.topic://prices:global", "MULTICAST", Map.of());
+      List<String> before = other.inventory("prices");
+      Map<String, String> settings = reading("topic://prices", "readers");
+      settings.putAll(other.connection(other.listen("multicastPrefix=topic://")));
+
+      assertThat(validate(settings)).isEmpty();
+      open(settings);
+      receiver.close();
+
+      assertThat(other.inventory("prices")).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void aQueueWithAPrefixInItsNameIsStillRead() throws Exception {
+    broker.send(named("queue://@"), List.of("literal"));
+    sendNumbers(1);
+
+    open(reading("queue://@", null));
+
+    assertThat(bodies(receive(1))).containsExactly("literal");
+  }
+
+  private void publish(String body) throws Exception {
+    try (MessageProducer producer =
+        broker.session().createProducer(broker.session().createTopic(named("@-prices")))) {
+      producer.send(broker.session().createTextMessage(body));
+    }
+  }
+
+  private String named(String text) {
+    return text.replace("@", queue);
+  }
+
+  private Map<String, String> reading(String name, String subscription) {
+    Map<String, String> settings = new HashMap<>(Map.of("artemis.queues", named(name)));
+    if (subscription != null) {
+      settings.put("artemis.subscription", subscription);
+    }
+    return settings;
+  }
+
+  private ArtemisSourceConfig config(Map<String, String> more) {
+    Map<String, String> props = broker.source(queue, broker.address());
+    props.putAll(Map.of("name", "test", "kafka.topic", "t", CheckKey.WARNINGS.key(), "true"));
+    props.putAll(more);
+    return new ArtemisSourceConfig(ClientTimeouts.generous(props));
+  }
+
+  private List<String> validate(Map<String, String> more) throws BrokerException {
+    ArtemisSourceConfig config = config(more);
+    new ArtemisSourceConnector().tryConnection(config);
+    return PluginFindings.of(config).stream().map(Finding::line).toList();
+  }
+}
