@@ -293,9 +293,11 @@ abstract class PreviewContract {
         shown.path("records").valueStream().map(one -> field(one, "value")).toList();
     try (TopicReader reader = stage.kafka().reader(queue + ".dlq")) {
       reader.read(letters.size(), Stage.LIMIT);
-      assertThat(reader.readToEnd(Stage.LIMIT))
-          .extracting(one -> text(one.value()))
-          .isEqualTo(letters);
+      List<String> written =
+          reader.readToEnd(Stage.LIMIT).stream().map(one -> text(one.value())).toList();
+      assertThat(written).hasSameSizeAs(letters);
+      // Headers that the broker adds take room in each part, and so move the cuts between them.
+      assertThat(String.join("", written)).isEqualTo(String.join("", letters));
     }
   }
 
