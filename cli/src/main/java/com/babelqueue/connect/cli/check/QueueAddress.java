@@ -48,6 +48,7 @@ record QueueAddress(String broker, Set<String> servers, String scope, String nam
         switch (broker) {
           case "servicebus" -> queue.toLowerCase(Locale.ROOT);
           case "pulsar" -> queue.replaceFirst("^(persistent://)?(public/default/)?", "");
+          case "artemis" -> queue.replaceFirst("^(queue|topic)://", "");
           default -> queue;
         };
     return new QueueAddress(

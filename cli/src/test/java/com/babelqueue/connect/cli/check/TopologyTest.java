@@ -59,6 +59,7 @@ class TopologyTest {
           Pulsar | .topics.pattern=q-[0-9]{1,2} | .topic=q-1 | true
           Pulsar | .topics=q | .topic=shop/eu/q | false
           Artemis | .uri=failover:(amqp://g,amqp://h)?a=b .queues=a::q | .uri=amqp://h .queue=a | true
+          Artemis | .queues=q | .queue=queue://q | true
           """)
   void warnsBothConnectorsOfALoop(String broker, String reads, String writes, boolean loops) {
     List<ConnectorState> pair =

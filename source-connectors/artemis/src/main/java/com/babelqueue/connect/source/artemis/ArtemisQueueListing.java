@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.artemis;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.artemis.DestinationName;
 import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.QueueListing;
@@ -14,11 +15,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** Finds a broker's anycast queues through its management address. Stateless. */
 final class ArtemisQueueListing implements QueueListing {
   /** Stands between an address and one of its queues. */
   private static final String QUALIFIER = "::";
+
+  private static final String QUEUE = "queue://";
+  private static final String TOPIC = "topic://";
 
   @Override
   public String setting() {
@@ -35,19 +40,33 @@ final class ArtemisQueueListing implements QueueListing {
       SourceConfig config, String pattern, BiConsumer<String, SkipReason> skipped)
       throws BrokerException {
     if (((ArtemisSourceConfig) config).attachment().toTopics()) {
-      throw BrokerException.misconfigured(
-          ArtemisSourceConfig.QUEUES.key(), "topics have to be named one by one", null);
+      throw topicsHaveNoWildcard();
     }
-    return BrokerManagement.ask(
-        (ArtemisSourceConfig) config, management -> queues(management, skipped));
+    // A queue is listed as the pattern spells it, which the receiver understands too.
+    UnaryOperator<String> spelled =
+        queue -> pattern.startsWith(QUEUE) && !queue.startsWith(QUEUE) ? QUEUE + queue : queue;
+    List<String> queues =
+        BrokerManagement.ask(
+            (ArtemisSourceConfig) config,
+            management ->
+                queues(management, (queue, why) -> skipped.accept(spelled.apply(queue), why)));
+    if (pattern.startsWith(TOPIC) && queues.stream().noneMatch(one -> one.startsWith(TOPIC))) {
+      throw topicsHaveNoWildcard();
+    }
+    return queues.stream().map(spelled).toList();
+  }
+
+  private static BrokerException topicsHaveNoWildcard() {
+    return BrokerException.misconfigured(
+        ArtemisSourceConfig.QUEUES.key(), "topics have to be named one by one", null);
   }
 
   /** A queue's name is unique on its broker, so the address may be left out. */
   @Override
   public Predicate<String> matcher(String entry) {
-    WildcardPattern pattern = new WildcardPattern(entry.replaceFirst("^queue://", ""));
+    WildcardPattern pattern = new WildcardPattern(entry.replaceFirst("^" + QUEUE, ""));
     return queue -> {
-      String[] parts = queue.split(QUALIFIER, 2);
+      String[] parts = queue.replaceFirst("^" + QUEUE, "").split(QUALIFIER, 2);
       String name = parts[parts.length - 1];
       return pattern.matches(name) || pattern.matches(parts[0] + QUALIFIER + name);
     };
@@ -70,7 +89,10 @@ final class ArtemisQueueListing implements QueueListing {
             letters.add(settings.path("deadLetterAddress").asText());
             letters.add(settings.path("expiryAddress").asText());
           }
-          return found.stream().filter(queue -> !letters.contains(address(queue))).toList();
+          return found.stream()
+              .filter(queue -> !letters.contains(address(queue)))
+              .filter(queue -> !letters.contains(DestinationName.parse(queue).address()))
+              .toList();
         });
   }
 

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.artemis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.harness.ClientTimeouts;
@@ -42,6 +43,13 @@ class ArtemisQueueListingTest {
                   .withoutDeadLetters(
                       config, List.of("found-a", "found-dead", "found-expired", "DLQ")))
           .containsExactly("found-a");
+
+      ArtemisQueueListing listing = new ArtemisQueueListing();
+      List<String> prefixed = List.of("queue://found-a", "queue://found-dead");
+      assertThat(listing.list(config, "queue://found-*")).containsAll(prefixed);
+      assertThat(listing.withoutDeadLetters(config, prefixed)).containsExactly("queue://found-a");
+      assertThatThrownBy(() -> listing.list(config, "topic://found-*"))
+          .hasMessageContaining("topics have to be named one by one");
     }
   }
 
@@ -73,6 +81,7 @@ class ArtemisQueueListingTest {
     "billing.in, billing::billing.in, true",
     "billing::*, billing::billing.in, true",
     "queue://orders, orders, true",
+    "orders, queue://orders, true",
     "orders::orders, orders, true",
     "billing, billing::billing.in, false",
     "other::billing.in, billing::billing.in, false"
