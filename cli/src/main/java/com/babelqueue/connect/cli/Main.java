@@ -98,6 +98,14 @@ public final class Main {
             .setParameterExceptionHandler((e, given) -> usage(terminal, e))
             .setExecutionExceptionHandler((e, command, parsed) -> failure(terminal, e));
     terminal.secrets().addArguments(args);
+    // Java has decoded the arguments by the locale, and replaced the bytes that it does not have.
+    String encoding = System.getProperty("sun.jnu.encoding", "UTF-8");
+    if (!encoding.equals("UTF-8") && String.join("", args).contains("\ufffd")) {
+      terminal.error(
+          "An argument has characters that the locale's encoding %s lacks. Set a UTF-8 locale, such as LC_ALL=C.UTF-8."
+              .formatted(encoding));
+      return CommandLine.ExitCode.USAGE;
+    }
     try {
       return line.execute(args);
     } catch (Error e) {
