@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.console;
 
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,6 +36,14 @@ public final class Secrets {
 
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]*:[^}]*}");
 
+  /** Settings whose values the output names, so that masking them would give a password away. */
+  private static final Pattern NAMING =
+      Pattern.compile("(.*\\.)?(name|topics?|queues?|exchange|entity|group|host|user|username)");
+
+  private static final Pattern USER = Pattern.compile("://([^\\s:/]{1,200}):\\S{1,500}@");
+
+  private final Set<String> names = new HashSet<>();
+
   /** Longest first, so that no part of one is left. */
   private final Set<String> known =
       new TreeSet<>(Comparator.comparingInt((String s) -> -s.length()).thenComparing(s -> s));
@@ -61,7 +70,11 @@ public final class Secrets {
         (name, value) -> {
           if (isSecret(name)) {
             add(value);
+          } else if (NAMING.matcher(name).matches()) {
+            names.addAll(List.of(value.strip().split("\\s*,\\s*", -1)));
+            names.addAll(List.of(value.split("[\\s,._:/*-]+", -1)));
           }
+          USER.matcher(value).results().forEach(found -> names.add(found.group(1)));
           for (Pattern shape : List.of(USER_INFO, ASSIGNED)) {
             shape.matcher(value).results().forEach(found -> add(found.group(1).replace("\"", "")));
           }
@@ -80,15 +93,24 @@ public final class Secrets {
     String masked = text;
     for (String secret : known) {
       if (masked.contains(secret)) {
-        // A short password is a part of many words.
-        masked =
-            masked.replaceAll("(?<!\\p{Alnum})" + Pattern.quote(secret) + "(?!\\p{Alnum})", MASK);
+        masked = masked.replaceAll(occurrenceOf(secret), MASK);
       }
     }
     for (Pattern shape : List.of(USER_INFO, ASSIGNED)) {
       masked = shape.matcher(masked).replaceAll(Secrets::withoutSecret);
     }
     return masked;
+  }
+
+  /** A password that is also a word or a name is masked only where it is not used as one. */
+  private String occurrenceOf(String secret) {
+    // A short password is a part of many words.
+    String alone = "(?<!\\p{Alnum})" + Pattern.quote(secret) + "(?!\\p{Alnum})";
+    String outsideName = "(?<!\\p{Alnum}[._-])" + alone + "(?![._:/-][\\p{Alnum}*$])";
+    if (names.contains(secret)) {
+      return "(?<=(?i:password|secret|token)[ :='\"]{1,4})" + outsideName;
+    }
+    return secret.matches("\\p{L}\\p{Ll}{0,15}") ? outsideName : alone;
   }
 
   private static String withoutSecret(MatchResult found) {
