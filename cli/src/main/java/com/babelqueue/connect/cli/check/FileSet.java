@@ -22,15 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The files that {@code check} and {@code apply} were given, checked together. For one thread. */
 final class FileSet {
-  /** A file in a folder without any of these is taken for something else, such as a schema. */
-  private static final Pattern CONNECTOR =
-      Pattern.compile("connector\\.class|KafkaConnector\\b|(Source|Sink)Connector|tasks\\.max");
-
   private final Terminal terminal;
   private final List<FileFindings> files = new ArrayList<>();
 
@@ -91,8 +86,7 @@ final class FileSet {
 
   private boolean mayBeConnector(Path file) {
     try {
-      String text = TextFile.read(file).text();
-      if (!text.isBlank() && !CONNECTOR.matcher(text).find()) {
+      if (!ConnectorFile.isMeantAsOne(TextFile.read(file))) {
         terminal.note(file + " is skipped, since it holds no connector.");
         return false;
       }

@@ -3,23 +3,30 @@ package com.babelqueue.connect.cli.connector;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.TextFile;
+import com.babelqueue.connect.config.NearestName;
 import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
 
 /**
  * Reads the connectors of a file: JSON with or without its {@code config} wrapper, {@code
@@ -29,7 +36,17 @@ import java.util.regex.Pattern;
 public final class ConnectorFile {
 
   private static final Pattern RESOURCE = Pattern.compile("(?m)^(apiVersion|kind): ");
-  private static final Pattern DUPLICATE = Pattern.compile("Duplicate field '([^']*)'");
+
+  /** JSON has no comments, so people write them as settings that nothing reads. */
+  private static final Pattern COMMENT =
+      Pattern.compile("(?is)(\\P{Alpha}.*)?|.*comment.*|(note|description|doc|todo)s?\\d*");
+
+  /** What shows that a file which cannot be parsed is a connector's. */
+  private static final Pattern TRACES =
+      Pattern.compile("connector\\.class|KafkaConnector\\b|(Source|Sink)Connector|tasks\\.max");
+
+  private static final ObjectMapper JSON =
+      JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
 
   /** How a file is written. */
   public enum Form {
@@ -62,21 +79,65 @@ public final class ConnectorFile {
     return connectors;
   }
 
+  /**
+   * Whether a file of a folder is a connector's, even a faulty one. Its neighbours, such as
+   * Strimzi's other resources or a saved preview, may well mention a connector.
+   */
+  public static boolean isMeantAsOne(TextFile saved) {
+    try {
+      return saved.text().isBlank()
+          || documents(saved, formOf(saved)).stream()
+              .flatMap(ConnectorFile::resources)
+              .anyMatch(
+                  root ->
+                      isResource(root)
+                          || root.path("spec").has("tasksMax")
+                          || hasSettings(root)
+                          || (!root.has("kind")
+                              && formOf(saved) == Form.JSON
+                              && root.valueStream().anyMatch(ConnectorFile::hasSettings)));
+    } catch (CommandFailure e) {
+      return TRACES.matcher(saved.text()).find();
+    }
+  }
+
+  private static boolean hasSettings(JsonNode node) {
+    return node.properties().stream()
+            .filter(one -> one.getValue().isValueNode())
+            .map(one -> one.getKey().toLowerCase(Locale.ROOT))
+            .anyMatch(key -> key.equals(Keys.TASKS_MAX) || NearestName.isTypoOf(key, Keys.CLASS))
+        || node.path("config").has(Keys.CLASS);
+  }
+
+  private static Form formOf(TextFile saved) {
+    String name = String.valueOf(saved.file().getFileName()).toLowerCase(Locale.ROOT);
+    if (saved.text().stripLeading().matches("(?s)[{\\[].*") || name.endsWith(".json")) {
+      return Form.JSON;
+    }
+    return RESOURCE.matcher(saved.text()).find() || name.matches(".*\\.ya?ml")
+        ? Form.RESOURCE
+        : Form.PROPERTIES;
+  }
+
+  private static List<JsonNode> documents(TextFile saved, Form form) {
+    return switch (form) {
+      case PROPERTIES -> List.of(JSON.<JsonNode>valueToTree(saved.properties()));
+      case RESOURCE -> readYaml(saved);
+      default -> List.of(readJson(saved));
+    };
+  }
+
   private static List<Entry> parse(TextFile saved) {
     Path file = saved.file();
-    String text = saved.text();
-    String start = text.stripLeading();
-    String name = String.valueOf(file.getFileName());
-    List<Entry> connectors;
-    if (start.isEmpty()) {
+    if (saved.text().isBlank()) {
       throw new CommandFailure(file + " is empty. babelqueue-connect init writes a connector.");
-    } else if (start.startsWith("{") || start.startsWith("[") || name.endsWith(".json")) {
-      connectors = List.of(ofJson(file, text));
-    } else if (RESOURCE.matcher(text).find() || name.matches(".*\\.ya?ml")) {
-      connectors = ofResources(file, text);
-    } else {
-      connectors = List.of(new Entry(saved.properties(), Form.PROPERTIES, ""));
     }
+    List<Entry> connectors =
+        switch (formOf(saved)) {
+          case PROPERTIES -> List.of(new Entry(saved.properties(), Form.PROPERTIES, ""));
+          case RESOURCE -> ofResources(file, readYaml(saved));
+          default -> ofJson(file, readJson(saved));
+        };
     for (Entry entry : connectors) {
       Map<String, String> connector = entry.settings();
       if (connector.getOrDefault(Keys.CLASS, "").isBlank()) {
@@ -90,21 +151,60 @@ public final class ConnectorFile {
     return connectors;
   }
 
-  private static Entry ofJson(Path file, String text) {
-    JsonNode root;
-    try {
-      root =
-          JsonMapper.builder()
-              .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-              .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-              .build()
-              .readTree(text);
+  private static JsonNode readJson(TextFile saved) {
+    try (JsonParser keys = JSON.createParser(saved.text())) {
+      JsonNode root = JSON.readTree(saved.text());
+      Set<String> seen = new HashSet<>();
+      while (keys.nextToken() != null) {
+        if (keys.currentToken() == JsonToken.FIELD_NAME
+            && !COMMENT.matcher(keys.currentName()).matches()
+            && !seen.add(keys.getParsingContext().pathAsPointer().toString())) {
+          throw repeated(saved, keys.currentName(), where(keys.currentTokenLocation()));
+        }
+      }
+      return root;
     } catch (IOException e) {
-      throw malformed(file, "JSON", e);
+      throw new CommandFailure(
+          "%s is not valid JSON%s. Check commas, quotes and braces, and remove comments."
+              .formatted(
+                  saved.file(),
+                  where(e instanceof JsonProcessingException parse ? parse.getLocation() : null)),
+          e);
     }
-    if (root.path("kind").asText().equals("KafkaConnector")) {
-      return ofResource(file, root);
+  }
+
+  private static List<JsonNode> readYaml(TextFile saved) {
+    try {
+      return KubernetesYaml.documents(saved.text());
+    } catch (YAMLException e) {
+      Mark at = e instanceof MarkedYAMLException marked ? marked.getProblemMark() : null;
+      String where = at == null ? "" : where(at.getLine() + 1, at.getColumn() + 1);
+      throw e instanceof KubernetesYaml.RepeatedKey key
+          ? repeated(saved, key.getProblem(), where)
+          : new CommandFailure(
+              saved.file() + " is not valid YAML" + where + ". Check indentation and quotes.", e);
     }
+  }
+
+  private static String where(@Nullable JsonLocation at) {
+    return at == null ? "" : where(at.getLineNr(), at.getColumnNr());
+  }
+
+  private static String where(int line, int column) {
+    return " at line " + line + ", column " + column;
+  }
+
+  private static CommandFailure repeated(TextFile saved, String key, String where) {
+    return new CommandFailure(saved.file() + " sets " + key + " again" + where + ". Remove one.");
+  }
+
+  private static List<Entry> ofJson(Path file, JsonNode root) {
+    return resources(root).anyMatch(ConnectorFile::isResource)
+        ? ofResources(file, List.of(root))
+        : List.of(ofRequest(file, root));
+  }
+
+  private static Entry ofRequest(Path file, JsonNode root) {
     boolean wrapped = root.has("config") && !root.has(Keys.CLASS);
     Map<String, String> settings = settings(file, wrapped ? root.path("config") : root);
     if (wrapped && root.hasNonNull("name")) {
@@ -120,19 +220,29 @@ public final class ConnectorFile {
         wrapped ? root.path("initial_state").asText("") : "");
   }
 
-  private static List<Entry> ofResources(Path file, String text) {
-    ObjectMapper yaml =
-        YAMLMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+  /** The items of a Kubernetes list, or else the document itself. */
+  private static Stream<JsonNode> resources(JsonNode document) {
+    return document.path("kind").asText().endsWith("List")
+        ? document.path("items").valueStream()
+        : Stream.of(document);
+  }
+
+  private static boolean isResource(JsonNode resource) {
+    return resource.path("kind").asText().equals("KafkaConnector");
+  }
+
+  private static List<Entry> ofResources(Path file, List<JsonNode> documents) {
     List<Entry> connectors = new ArrayList<>();
-    try {
-      for (JsonNode resource :
-          yaml.readerFor(JsonNode.class).<JsonNode>readValues(text).readAll()) {
-        if (resource != null && resource.path("kind").asText().equals("KafkaConnector")) {
-          connectors.add(ofResource(file, resource));
+    Set<String> names = new HashSet<>();
+    for (JsonNode resource : documents.stream().flatMap(ConnectorFile::resources).toList()) {
+      if (isResource(resource)) {
+        String name = resource.at("/metadata/name").asText();
+        if (!names.add(resource.at("/metadata/namespace").asText() + "/" + name)) {
+          throw new CommandFailure(
+              file + " has two connectors named " + name + ". Give each a name of its own.");
         }
+        connectors.add(ofResource(file, resource));
       }
-    } catch (IOException e) {
-      throw malformed(file, "YAML", e);
     }
     if (connectors.isEmpty()) {
       throw new CommandFailure(file + " has no resource of kind KafkaConnector.");
@@ -168,22 +278,6 @@ public final class ConnectorFile {
       settings.put(setting.getKey(), setting.getValue().asText());
     }
     return settings;
-  }
-
-  private static CommandFailure malformed(Path file, String language, IOException e) {
-    JsonLocation at = e instanceof JsonProcessingException parse ? parse.getLocation() : null;
-    String where = at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
-    Matcher duplicate = DUPLICATE.matcher(String.valueOf(e.getMessage()));
-    if (duplicate.lookingAt()) {
-      return new CommandFailure(
-          file + " sets " + duplicate.group(1) + " again" + where + ". Remove one.", e);
-    }
-    String suspects =
-        language.equals("JSON")
-            ? "commas, quotes and braces, and remove comments"
-            : "indentation and quotes";
-    return new CommandFailure(
-        file + " is not valid " + language + where + ". Check " + suspects + ".", e);
   }
 
   /** A file's only connector, with a name. */

@@ -92,7 +92,7 @@ final class StrimziResource {
         .collect(Collectors.joining("\n", "", "\n"));
   }
 
-  /** The reader of settings would take an alias for its own name. */
+  /** An edit would change every alias of the value, or leave one without its anchor. */
   private void refuseAnchors(Node node) {
     if (node.getAnchor() != null) {
       throw new CommandFailure(

@@ -1,0 +1,147 @@
+package com.babelqueue.connect.cli.connector;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.composer.Composer;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeId;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.parser.ParserImpl;
+import org.yaml.snakeyaml.reader.StreamReader;
+import org.yaml.snakeyaml.resolver.Resolver;
+
+/**
+ * Reads YAML as kubectl does: with aliases and merge keys, and with its rules for unquoted values,
+ * by which {@code no} is false and {@code 010} is 8. Used once.
+ */
+final class KubernetesYaml {
+  private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+  private static final Tag UNQUOTED = new Tag("!unquoted");
+  private static final Pattern WITH_RADIX =
+      Pattern.compile("([-+]?)0(?:[xX](\\p{XDigit}+)|[bB]([01]+)|[oO]?([0-7]+))");
+
+  /** So that aliases of aliases take no more memory than their text. */
+  private final IdentityHashMap<Node, JsonNode> converted = new IdentityHashMap<>();
+
+  /** A mapping has a key twice, which is this exception's problem. */
+  static final class RepeatedKey extends MarkedYAMLException {
+    private static final long serialVersionUID = 1L;
+
+    RepeatedKey(ScalarNode key, String name) {
+      super(null, null, name, key.getStartMark());
+    }
+  }
+
+  private KubernetesYaml() {}
+
+  /** Throws SnakeYAML's exceptions, whose messages quote the text. */
+  static List<JsonNode> documents(String text) {
+    Resolver resolver =
+        new Resolver() {
+          @Override
+          public Tag resolve(NodeId kind, String value, boolean implicit) {
+            return kind == NodeId.scalar && implicit ? UNQUOTED : super.resolve(kind, value, false);
+          }
+        };
+    LoaderOptions options = new LoaderOptions();
+    options.setMaxAliasesForCollections(10_000);
+    Composer composer =
+        new Composer(new ParserImpl(new StreamReader(text), options), resolver, options);
+    List<JsonNode> documents = new ArrayList<>();
+    while (composer.checkNode()) {
+      documents.add(new KubernetesYaml().convert(composer.getNode()));
+    }
+    return documents;
+  }
+
+  private JsonNode convert(Node node) {
+    JsonNode known = converted.get(node);
+    if (known != null) {
+      return known;
+    } else if (node instanceof ScalarNode scalar) {
+      return scalar.getTag().equals(UNQUOTED)
+          ? unquoted(scalar.getValue())
+          : NODES.textNode(scalar.getValue());
+    }
+    // An alias of a node within that node is null.
+    converted.put(node, NODES.nullNode());
+    JsonNode result =
+        node instanceof MappingNode mapping ? object(mapping) : array((SequenceNode) node);
+    converted.put(node, result);
+    return result;
+  }
+
+  private ArrayNode array(SequenceNode sequence) {
+    return NODES.arrayNode().addAll(sequence.getValue().stream().map(this::convert).toList());
+  }
+
+  private ObjectNode object(MappingNode mapping) {
+    ObjectNode object = NODES.objectNode();
+    Set<String> written = new HashSet<>();
+    for (NodeTuple entry : mapping.getValue()) {
+      if (!(entry.getKeyNode() instanceof ScalarNode key)) {
+        // Such as a template's {{ name }}.
+        throw new MarkedYAMLException(null, null, "", entry.getKeyNode().getStartMark()) {};
+      }
+      JsonNode value = convert(entry.getValueNode());
+      if (key.getValue().equals("<<")) {
+        for (JsonNode merged : value.isArray() ? value : List.of(value)) {
+          for (Map.Entry<String, JsonNode> one : merged.properties()) {
+            // Parsers disagree on whether a merge replaces a key that stands before it.
+            if (written.contains(one.getKey())) {
+              throw new RepeatedKey(key, one.getKey());
+            }
+            object.putIfAbsent(one.getKey(), one.getValue());
+          }
+        }
+      } else if (!written.add(key.getValue())) {
+        throw new RepeatedKey(key, key.getValue());
+      } else if (key.getValue().equals("name") && entry.getValueNode() instanceof ScalarNode name) {
+        // Kubernetes never converts a name; it refuses one that is no string.
+        object.put("name", name.getValue());
+      } else {
+        object.set(key.getValue(), value);
+      }
+    }
+    return object;
+  }
+
+  private static JsonNode unquoted(String text) {
+    if (text.matches("|~|null|Null|NULL")) {
+      return NODES.nullNode();
+    } else if (text.matches("[yY]|[yY]es|YES|[oO]n|ON|[tT]rue|TRUE")) {
+      return NODES.booleanNode(true);
+    } else if (text.matches("[nN]|[nN]o|NO|[oO]ff|OFF|[fF]alse|FALSE")) {
+      return NODES.booleanNode(false);
+    }
+    String digits = text.startsWith("_") ? text : text.replace("_", "");
+    Matcher whole = WITH_RADIX.matcher(digits);
+    if (whole.matches()) {
+      int group = whole.group(2) != null ? 2 : whole.group(3) != null ? 3 : 4;
+      int radix = group == 2 ? 16 : group == 3 ? 2 : 8;
+      return NODES.numberNode(new BigInteger(whole.group(1) + whole.group(group), radix));
+    }
+    return NODES.textNode(
+        digits.matches("[-+]?(\\.\\d+|\\d+(\\.\\d*)?)([eE][-+]?\\d{1,2})?")
+            ? new BigDecimal(digits).stripTrailingZeros().toPlainString()
+            : text);
+  }
+}
