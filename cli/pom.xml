@@ -51,6 +51,31 @@
       <artifactId>connect-api</artifactId>
       <scope>compile</scope>
     </dependency>
+    <!-- The definitions of Connect's own settings, without a worker's web server. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>connect-runtime</artifactId>
+      <scope>compile</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Those definitions parse a plugin's version with it. -->
+    <dependency>
+      <groupId>org.apache.maven</groupId>
+      <artifactId>maven-artifact</artifactId>
+      <version>3.9.15</version>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Kafka's transforms and JsonConverter, which preview runs. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
@@ -169,6 +194,15 @@
                   <exclude>jakarta.ws.rs:*</exclude>
                 </excludes>
               </artifactSet>
+              <filters combine.children="append">
+                <filter>
+                  <artifact>org.apache.kafka:connect-runtime</artifact>
+                  <includes>
+                    <include>org/apache/kafka/connect/runtime/**</include>
+                    <include>org/apache/kafka/connect/util/**</include>
+                  </includes>
+                </filter>
+              </filters>
               <relocations combine.self="override"/>
               <transformers combine.children="append">
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
@@ -211,6 +245,14 @@
           <groupId>com.babelqueue</groupId>
           <artifactId>babelqueue-connect-testbroker-redis</artifactId>
           <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <!-- The libraries of the tests' worker, which the exclusion above would take from the testkit too. -->
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>connect-runtime</artifactId>
+          <version>${kafka.version}</version>
+          <type>pom</type>
           <scope>test</scope>
         </dependency>
         <!-- kafka-acls and kafka-topics. The testkit brings what they need. -->

@@ -12,8 +12,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,7 +58,14 @@ class SeveralFilesTest {
     String name = path.replaceAll("^/connectors/|/config$", "");
     int status = 200;
     String text = path.equals("/") ? "{\"version\":\"4\"}" : "{}";
-    if (path.endsWith("/validate")) {
+    if (request.contains("1,000") || request.contains("crash")) {
+      status = 500;
+    } else if (path.matches("/connector-plugins/(C|InsertHeader)/config")) {
+      text =
+          Stream.of("gone", "size", "uri", "headers.set", "value.literal", "kafka.topic")
+              .map("{\"name\":\"%s\",\"type\":\"STRING\"},"::formatted)
+              .collect(Collectors.joining("", "[", "{\"name\":\"pin\",\"type\":\"PASSWORD\"}]"));
+    } else if (path.endsWith("/validate")) {
       text =
           request.contains("wrong")
               ? "{\"configs\":[{\"value\":{\"name\":\"wrong\",\"errors\":[\"No\"]}}]}"
@@ -149,7 +158,7 @@ class SeveralFilesTest {
               gone: 1 -> (not set)
               password changes
               size: (not set) -> 2
-              uri: x://u:[hidden]@g -> x://u:[hidden]@h
+              uri changes
             new: would be created
             same: would be left unchanged
             """);
@@ -158,6 +167,120 @@ class SeveralFilesTest {
         .containsExactly("updated", "created", "unchanged");
     assertThat(json.toString()).doesNotContain("-secret", "-word");
     assertThat(configs).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "pin, %s, false",
+    "undeclared, %s, false",
+    "headers.set, X-Auth=%s, false",
+    "transforms.h.value.literal, %s, false",
+    "uri, jdbc:oracle:thin:user/%s@host, false",
+    "uri, https://host?code=%s, false",
+    "uri, https://hooks.example/T1/%s, false",
+    "producer.override.ssl.keystore.certificate.chain, %s, false",
+    "uri, https://%s:8443, true",
+    "kafka.topic, shop.%s, true",
+    "producer.override.client.id, %s, true"
+  })
+  void showsAChangedValueOnlyIfItIsKnownToBeNoSecret(String key, String form, boolean shown)
+      throws IOException {
+    String file =
+        "{\"name\":\"a\",\"connector.class\":\"C\",\"password\":\"shop\",\"transforms\":\"h\",\"transforms.h.type\":\"InsertHeader\",\"%s\":\"%s\"}";
+    String before = form.replace("%s", "Xold");
+    String after = form.replace("%s", "Xnew");
+    Path path = write("a.json", file.formatted(key, after));
+
+    for (String option : List.of("--dry-run", "--json", "--wait=1s")) {
+      configs.put("a", file.formatted(key, before));
+      String printed =
+          (option.equals("--json")
+                  ? run("apply", path, "--no-check", "--dry-run", option)
+                  : run("apply", path, "--no-check", option))
+              .toString();
+      if (shown) {
+        assertThat(printed).contains(key, before, after);
+      } else {
+        assertThat(printed).contains(key).doesNotContain("Xold", "Xnew");
+      }
+    }
+  }
+
+  @Test
+  void aFileOnWhichTheWorkerFailsIsThatFilesProblem() throws IOException {
+    write("a.properties", SINK + "consumer.override.max.poll.records=1,000");
+    write("b.properties", SOURCE + "crash=1");
+    write("c.properties", "connector.class=C");
+
+    JsonNode report = run("check", folder, "--json").exits(1).json();
+
+    assertThat(report.findValuesAsText("valid")).containsExactly("false", "false", "false", "true");
+    assertThat(report.at("/files/0/problems/0/setting").asText()).endsWith("max.poll.records");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "Sink; consumer.override.auto.offset.reset=beginning; consumer.override.auto.offset.reset",
+        "Sink; consumer.override.isolation.level=read-committed; consumer.override.isolation.level",
+        "Sink; topics=orders-*; topics",
+        "Sink; topics=${env:STAGE}.orders-*; topics",
+        "Sink; consumer.override.group.protocol=consumer|consumer.override.session.timeout.ms=9000; consumer.override.group.protocol",
+        "Source; producer.override.compression.type=gz; producer.override.compression.type",
+        "Source; producer.override.enable.idempotence=true|producer.override.acks=1; producer.override.enable.idempotence",
+        "Source; topic.creation.default.partitions=3; topic.creation.default.replication.factor",
+        "Source; transforms=t|transforms.t.type=org.apache.kafka.connect.transforms.InsertField$Value; transforms.t.type",
+        "Source; transforms=t|transforms.t.type=Filter|transforms.t.negate=true; transforms.t.negate",
+        "Source; transforms=t|transforms.t.type=Filter|transforms.t.predicate=; transforms.t.predicate",
+        "Source; value.converter=JsonConverter|value.converter.schemas.enable=no; value.converter.schemas.enable",
+        "Sink; topics=${env:STAGE}.orders|consumer.override.isolation.level=read_${env:LEVEL};",
+        "Sink; consumer.override.of.a.later.kafka=1|consumer.override.interceptor.classes=a.B;",
+        "Sink; producer.override.compression.type=gz;",
+        "Source; producer.override.enable.idempotence=true|producer.override.acks=${env:ACKS};",
+        "Source; transforms=t|transforms.t.type=io.debezium.transforms.outbox.EventRouter;",
+        "Source; transforms=${env:CHAIN};",
+        "Checkpoint; topics=.*;"
+      })
+  void refusesWhatCouldNeverStartWithAndWithoutAWorker(String kind, String lines, String setting)
+      throws IOException {
+    Path file =
+        write(
+            "a.properties",
+            "connector.class=org.example.Other%sConnector\n%s\n%s"
+                .formatted(kind, kind.equals("Sink") ? "topics=a" : "", lines.replace('|', '\n')));
+
+    for (Run run :
+        List.of(
+            run("check", file, "--json"),
+            run("check", file, "--json", "--offline", "--plugin-path", folder))) {
+      assertThat(run.json().path("problems").findValuesAsText("setting"))
+          .as("%s", run)
+          .isEqualTo(setting == null ? List.of() : List.of(setting));
+    }
+  }
+
+  @Test
+  void aSlipInOurPackageIsNoOtherProject() throws IOException {
+    Path file = write("a.properties", "connector.class=com.babelque.connect.RedisSourceConnector");
+
+    assertThat(run("check", file, "--offline", "--plugin-path", folder).exits(1).out())
+        .contains("No plugin has the class");
+  }
+
+  @Test
+  void skipsTheNeighboursOfAConnectorButNotAFaultyOne() throws IOException {
+    write("a.json", "{\"_comment\":\"a\",\"_comment\":\"b\",\"connector.class\":\"C\"}");
+    write("a.expected.json", "{\"connector\":\"a\",\"unknown\":[\"OtherSinkConnector\"]}");
+    write(
+        "connect.yaml", "# For KafkaConnector resources\nkind: KafkaConnect\nspec: {replicas: 1}");
+    write("kustomization.yaml", "patches:\n- target: {kind: KafkaConnector}");
+    write("log4j.properties", "log4j.logger.a.OtherSinkConnector=DEBUG");
+    assertThat(run("check", folder).exits(0).out()).endsWith("1 file checked, no problems\n");
+
+    write("b.json", "{\"name\":\"b\",\"config\":{\"conector.class\":\"C\"}}");
+    write("c.yaml", "kind: KafkaConnector\nspec: [");
+    assertThat(run("check", folder).exits(1).out()).endsWith("3 files checked, 2 with problems\n");
   }
 
   @Test

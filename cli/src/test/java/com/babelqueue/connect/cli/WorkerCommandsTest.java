@@ -89,6 +89,12 @@ class WorkerCommandsTest {
         login != null && !login.equals(exchange.getRequestHeaders().getFirst("Authorization"));
     String path = exchange.getRequestURI().getPath();
     String text = validation != null && path.endsWith("/validate") ? validation : response;
+    if (path.matches("/connector-plugins/[^/]*/config")) {
+      text =
+          Stream.of("redis.queues", "rabbitmq.queue", "rabbitmq.routing.key")
+              .map("{\"name\":\"%s\",\"type\":\"STRING\"}"::formatted)
+              .collect(Collectors.joining(",", "[", "]"));
+    }
     int status = denied ? 401 : 200;
     if (unhealthy && path.equals("/health")) {
       status = 500;
@@ -479,6 +485,7 @@ class WorkerCommandsTest {
         exactly.once.support=required
         transforms=mask
         transforms.mask.type=org.apache.kafka.connect.transforms.MaskField$Value
+        transforms.mask.fields=card
         """;
 
     assertThat(check("a.properties", file.getBytes(UTF_8)).exits(0).out())

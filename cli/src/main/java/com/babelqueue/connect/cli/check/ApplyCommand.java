@@ -149,7 +149,8 @@ public final class ApplyCommand implements Callable<Integer> {
     List<SettingChange> changed =
         before == null
             ? List.of()
-            : SettingChange.between(before.config(), config, terminal.secrets());
+            : SettingChange.between(
+                before.view(), entry.connector().view(), worker, terminal.secrets());
     if (dryRun && before == null && present.status() != 404) {
       throw worker.failed(present);
     } else if (dryRun) {

@@ -15,6 +15,7 @@ import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.console.TextFile;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
 import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
+import com.babelqueue.connect.cli.offline.ConnectRules;
 import com.babelqueue.connect.cli.offline.OfflineConnector;
 import com.babelqueue.connect.cli.offline.PluginPath;
 import com.babelqueue.connect.cli.status.Inspection;
@@ -38,6 +39,7 @@ final class FileFindings {
 
   private final Terminal terminal;
   private final Path file;
+  private final boolean alone;
   private final CheckReport report;
 
   /** The worker's result for each connector, by name. */
@@ -58,6 +60,7 @@ final class FileFindings {
   FileFindings(Terminal terminal, Path file, boolean alone) {
     this.terminal = terminal;
     this.file = file;
+    this.alone = alone;
     this.report = new CheckReport(terminal, file, alone);
     try {
       TextFile saved = TextFile.read(file);
@@ -122,10 +125,26 @@ final class FileFindings {
     checkSettings(
         topology,
         connector -> {
-          OfflineConnector loaded = new OfflineConnector(plugins, connector);
-          loaded.unchecked().forEach(report::addUnchecked);
-          return loaded.findings();
+          try {
+            OfflineConnector loaded = new OfflineConnector(plugins, connector);
+            loaded.unchecked().forEach(report::addUnchecked);
+            return loaded.findings();
+          } catch (RuntimeException e) {
+            return ownTrouble(e);
+          }
         });
+  }
+
+  /** A failure to validate one file does not end the check of others. */
+  private List<Finding> ownTrouble(RuntimeException failure) {
+    if (alone) {
+      throw failure;
+    }
+    return List.of(
+        Finding.problem(
+            "(connector)",
+            Objects.requireNonNullElse(failure.getMessage(), failure.toString()),
+            ""));
   }
 
   /**
@@ -217,11 +236,16 @@ final class FileFindings {
     if (response.message().contains("Failed to find any class")) {
       return List.of(missingPlugin(worker, type));
     }
+    List<Finding> atStart = ConnectRules.beyondValidation(connector.view());
+    // A worker fails on an override of the wrong type.
+    if (!response.isOk() && atStart.stream().anyMatch(Finding::isProblem)) {
+      return atStart;
+    }
     if (response.status() == 400 || response.message().contains("Must configure one of")) {
       return List.of(Finding.problem("(connector)", response.message(), ""));
     }
     if (!response.isOk() || !response.body().has("configs")) {
-      throw worker.failed(response);
+      return ownTrouble(worker.failed(response));
     }
     validations.put(connector.name(), response.values());
     Map<String, String> docs = new HashMap<>();
@@ -233,7 +257,21 @@ final class FileFindings {
                 docs.put(
                     entry.at("/value/name").asText(),
                     entry.at("/definition/documentation").asText("")));
-    return ValidationFindings.in(response.values(), connector, key -> docs.getOrDefault(key, ""));
+    List<Finding> found =
+        ValidationFindings.in(response.values(), connector, key -> docs.getOrDefault(key, ""));
+    Set<String> refused =
+        found.stream()
+            .filter(Finding::isProblem)
+            .map(FileFindings::part)
+            .collect(Collectors.toSet());
+    return Stream.concat(
+            found.stream(), atStart.stream().filter(one -> !refused.contains(part(one))))
+        .toList();
+  }
+
+  /** The transform or predicate that a finding is about, or else its setting. */
+  private static String part(Finding finding) {
+    return finding.setting().replaceFirst("^((transforms|predicates)\\.[^.]+)\\..*", "$1");
   }
 
   private List<ConfigValue> validationOf(ConnectorState connector) {

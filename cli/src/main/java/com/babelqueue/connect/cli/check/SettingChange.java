@@ -1,14 +1,16 @@
 package com.babelqueue.connect.cli.check;
 
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.cli.console.Secrets;
+import com.babelqueue.connect.cli.worker.Worker;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A setting that {@code apply} changes, without its secrets.
+ * A setting that {@code apply} changes. Its values are masked unless both are known to be no
+ * secret.
  *
  * @param from null if it was not set
  * @param to null if it is removed
@@ -17,26 +19,30 @@ record SettingChange(String key, @Nullable String from, @Nullable String to) {
 
   /** In the order of their keys. */
   static List<SettingChange> between(
-      Map<String, String> before, Map<String, String> after, Secrets secrets) {
-    secrets.addSettings(before);
-    return Stream.concat(before.keySet().stream(), after.keySet().stream())
+      ConnectorSettings before, ConnectorSettings after, Worker worker, Secrets secrets)
+      throws InterruptedException {
+    secrets.addSettings(before.asMap());
+    if (before.asMap().equals(after.asMap())) {
+      return List.of();
+    }
+    PublicSettings was = new PublicSettings(worker, before);
+    PublicSettings is = new PublicSettings(worker, after);
+    return Stream.concat(before.asMap().keySet().stream(), after.asMap().keySet().stream())
         .distinct()
         .sorted()
-        .filter(key -> !Objects.equals(before.get(key), after.get(key)))
-        .map(
-            key ->
-                new SettingChange(
-                    key, shown(key, before.get(key), secrets), shown(key, after.get(key), secrets)))
+        .map(key -> new SettingChange(key, before.asMap().get(key), after.asMap().get(key)))
+        .filter(one -> !Objects.equals(one.from, one.to))
+        .map(one -> was.has(one.key, secrets) && is.has(one.key, secrets) ? one : one.masked())
         .toList();
   }
 
-  private static @Nullable String shown(String key, @Nullable String value, Secrets secrets) {
-    return value == null ? null : Secrets.isSecret(key) ? Secrets.MASK : secrets.mask(value);
+  private SettingChange masked() {
+    return new SettingChange(
+        key, from == null ? null : Secrets.MASK, to == null ? null : Secrets.MASK);
   }
 
   String line() {
-    // Both sides look the same where only a hidden part differs.
-    return Secrets.isSecret(key) || Objects.equals(from, to)
+    return equals(masked())
         ? key + " changes"
         : key
             + ": "

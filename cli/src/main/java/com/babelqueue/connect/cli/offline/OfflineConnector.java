@@ -11,6 +11,7 @@ import com.babelqueue.connect.cli.connector.ValidationFindings;
 import com.babelqueue.connect.cli.console.Suggestion;
 import java.io.File;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +25,6 @@ import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.connector.Connector;
 import org.apache.kafka.connect.sink.SinkConnector;
 import org.apache.kafka.connect.source.SourceConnector;
-import org.apache.kafka.connect.storage.Converter;
-import org.apache.kafka.connect.storage.HeaderConverter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +35,7 @@ public final class OfflineConnector {
   private final PluginPath plugins;
   private final StandIns standIns;
   private final @Nullable Class<?> type;
+  private final boolean source;
   private final ConnectorSettings settings;
   private final TransformSteps transforms;
 
@@ -56,23 +56,31 @@ public final class OfflineConnector {
             SourceConnector.class,
             SinkConnector.class);
     this.type = found.filter(OfflineConnector::isOfThisProject).orElse(null);
-    if (type != null) {
-      validate(type, connector);
-    } else if (connector.isOurs()) {
+    if (type == null && (connector.isOurs() || (found.isEmpty() && PluginPath.seemsOurs(name)))) {
       findings.add(
           Finding.problem(Keys.CLASS, "No plugin has the class " + name, plugins.remedy()));
-    } else {
+    } else if (type == null) {
       unchecked.add(
           name + " is another project's connector, so its own settings were not checked.");
       if (found.isEmpty()) {
         ifMisspelled(name).ifPresent(findings::add);
       }
     }
-    this.settings = new ConnectorSettings(standIns.settings());
-    this.transforms =
-        new TransformSteps(plugins, settings, type == null ? null : type.getClassLoader());
-    transforms.problems().forEach(this::add);
-    checkConnectsOwn();
+    this.source = found.map(SourceConnector.class::isAssignableFrom).orElse(connector.isSource());
+    standIns.settle(tried -> validate(tried, connector)).forEach(this::add);
+    this.settings = standIns.settings();
+    this.transforms = transformsOf(settings);
+    transforms.missing().forEach(this::addMissing);
+    // The same text is the same topic, whatever its placeholders stand for.
+    if (!source
+        && standIns.keys().contains(Keys.ERRORS_TOPIC)
+        && connector.list(Keys.TOPICS).contains(connector.setting(Keys.ERRORS_TOPIC))) {
+      findings.add(
+          Finding.problem(
+              Keys.ERRORS_TOPIC,
+              "The sink would read its own dead letters",
+              "Name a topic that is not in topics."));
+    }
     if (!standIns.keys().isEmpty()) {
       unchecked.add(
           "Only a worker resolves config providers, so made-up values stand for those in "
@@ -103,22 +111,48 @@ public final class OfflineConnector {
         .anyMatch(one -> one.getName().startsWith("com.babelqueue."));
   }
 
-  private void validate(Class<?> found, ConnectorState connector) {
+  private TransformSteps transformsOf(ConnectorSettings tried) {
+    return new TransformSteps(
+        plugins, tried, type == null ? null : type.getClassLoader(), standIns.keys());
+  }
+
+  private List<Finding> validate(ConnectorSettings tried, ConnectorState connector) {
+    List<Finding> found = new ArrayList<>();
+    if (type != null) {
+      found.addAll(validateWith(type, tried, connector));
+    }
+    found.addAll(transformsOf(tried).refusals());
+    found.addAll(ConnectRules.withoutWorker(plugins, tried, source, standIns.keys()));
+    return found;
+  }
+
+  private static List<Finding> validateWith(
+      Class<?> found, ConnectorSettings tried, ConnectorState connector) {
     Connector plugin =
         PluginPath.call(found, () -> (Connector) found.getConstructor().newInstance());
-    List<ConfigValue> result;
-    do {
-      Map<String, String> asked = standIns.settings();
-      asked.put(ConnectionKeys.VALIDATE_CONNECTION.key(), "false");
-      asked.remove(ConnectionKeys.VALIDATE_TIMEOUT.key());
-      Stream.of(CheckKey.UNKNOWN, CheckKey.WARNINGS)
-          .forEach(question -> asked.put(question.key(), "true"));
-      result = PluginPath.call(found, () -> plugin.validate(asked).configValues());
-    } while (standIns.replaceRefused(result));
+    Map<String, String> asked = new HashMap<>(tried.asMap());
+    asked.put(ConnectionKeys.VALIDATE_CONNECTION.key(), "false");
+    asked.remove(ConnectionKeys.VALIDATE_TIMEOUT.key());
+    Stream.of(CheckKey.UNKNOWN, CheckKey.WARNINGS)
+        .forEach(question -> asked.put(question.key(), "true"));
+    List<ConfigValue> result = PluginPath.call(found, () -> plugin.validate(asked).configValues());
     Map<String, ConfigDef.ConfigKey> keys = plugin.config().configKeys();
-    ValidationFindings.in(
-            result, connector, key -> keys.containsKey(key) ? keys.get(key).documentation : "")
-        .forEach(this::add);
+    return ValidationFindings.in(
+        result,
+        new ConnectorState(connector.name(), connector.status(), tried),
+        key -> keys.containsKey(key) ? keys.get(key).documentation : "");
+  }
+
+  /** The workers may have another project's plugin that this machine lacks. */
+  private void addMissing(Finding step) {
+    String name = settings.text(step.setting());
+    if (name.isEmpty() || PluginPath.seemsOurs(name) || PluginPath.seemsKafkas(name)) {
+      add(step);
+    } else if (name.contains(".")) {
+      unchecked.add(name + " is another project's plugin, so its settings were not checked.");
+    } else {
+      add(step.warningIf(true));
+    }
   }
 
   private void add(Finding finding) {
@@ -142,7 +176,7 @@ public final class OfflineConnector {
    * keystore.
    */
   private Optional<String> absentFileOf(Finding finding) {
-    return standIns.settings().entrySet().stream()
+    return standIns.settings().asMap().entrySet().stream()
         .filter(
             one -> finding.isProblem() && one.getKey().matches(".*\\.(file|location|directory)"))
         .filter(one -> one.getValue().startsWith("/") && !new File(one.getValue()).exists())
@@ -153,57 +187,13 @@ public final class OfflineConnector {
         .findFirst();
   }
 
-  /** The commonest of the mistakes that a worker finds without the plugin. */
-  private void checkConnectsOwn() {
-    if (settings.number(Keys.TASKS_MAX, 1).orElse(0) < 1) {
-      add(
-          Finding.problem(
-              Keys.TASKS_MAX, "The value is not a number of tasks", "Set it to 1 or more."));
-    }
-    if (settings.has(Keys.TOLERANCE) && !settings.is(Keys.TOLERANCE, "none", "all")) {
-      add(
-          Finding.problem(
-              Keys.TOLERANCE, "Connect does not know this value", "Set it to none or all."));
-    }
-    if (!isSource() && settings.has(Keys.TOPICS) == settings.has(Keys.TOPICS_REGEX)) {
-      add(
-          Finding.problem(
-              Keys.TOPICS,
-              "A sink needs either topics or topics.regex",
-              "Set exactly one of them."));
-    }
-    if (settings.list(Keys.TOPICS).contains(settings.text(Keys.ERRORS_TOPIC))) {
-      add(
-          Finding.problem(
-              Keys.ERRORS_TOPIC,
-              "The sink would read its own dead letters",
-              "Name a topic that is not in topics."));
-    }
-    for (String key : List.of(Keys.KEY_CONVERTER, Keys.VALUE_CONVERTER, Keys.HEADER_CONVERTER)) {
-      String name = settings.text(key);
-      // The command line's jar lacks these, which are part of a worker.
-      boolean ofWorker =
-          name.matches(
-              "(org\\.apache\\.kafka\\.connect\\.converters\\.)?(ByteArray|Boolean|Short|Integer|Long|Float|Double)(Converter)?");
-      if (!name.isEmpty() && !ofWorker && converter(key).isEmpty()) {
-        add(
-            Finding.problem(key, "No plugin has the class " + name, plugins.remedy())
-                .warningIf(!name.startsWith("org.apache.kafka.")));
-      }
-    }
-  }
-
   /** The class of the converter that a setting names. */
   public Optional<Class<?>> converter(String key) {
-    return plugins.find(
-        settings.text(key),
-        "",
-        null,
-        key.equals(Keys.HEADER_CONVERTER) ? HeaderConverter.class : Converter.class);
+    return ConnectRules.converter(plugins, settings, key);
   }
 
   public boolean isSource() {
-    return type == null ? settings.isSource() : SourceConnector.class.isAssignableFrom(type);
+    return source;
   }
 
   /** Empty for another project's connector, and for one whose plugin is missing. */

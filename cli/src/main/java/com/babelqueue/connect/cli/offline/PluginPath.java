@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.TextFile;
+import com.babelqueue.connect.config.NearestName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -19,10 +20,12 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +75,22 @@ public final class PluginPath implements AutoCloseable {
     if (!jars.isEmpty()) {
       plugins.add(new PluginLoader(jars));
     }
+  }
+
+  /** Whether a class's name begins with this project's package, or a misspelling of it. */
+  static boolean seemsOurs(String name) {
+    return name.matches("\\w+\\.babelqueue\\..*") || beginsLike(name, "com.babelqueue.");
+  }
+
+  static boolean seemsKafkas(String name) {
+    return beginsLike(name, "org.apache.kafka.");
+  }
+
+  private static boolean beginsLike(String name, String prefix) {
+    String lower = name.toLowerCase(Locale.ROOT);
+    // A slip may have dropped or added up to two characters.
+    return IntStream.rangeClosed(prefix.length() - 2, Math.min(prefix.length() + 2, lower.length()))
+        .anyMatch(end -> NearestName.isTypoOf(lower.substring(0, end), prefix));
   }
 
   /** What to do about a class that is missing. */

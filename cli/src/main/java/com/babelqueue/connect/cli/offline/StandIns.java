@@ -2,27 +2,31 @@ package com.babelqueue.connect.cli.offline;
 
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.config.ConfigValue;
 
 /**
  * Settings in which made-up values stand for the placeholders of config providers, so that no
  * secret is needed. Each such setting tries the forms of {@link #VALUES} until validation takes
- * one. For one thread.
+ * one. If it takes none, but takes a mere word, the fault is in the text around the placeholder.
+ * For one thread.
  */
 final class StandIns {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.-]+:[^}]*}");
+  private static final String WORD = "placeholder";
 
-  /** Nothing connects to them. After the last, the setting is left out. */
+  /** Nothing connects to them. */
   private static final List<String> VALUES =
       List.of(
-          "placeholder",
+          WORD,
           "1",
+          "false",
           "placeholder.invalid:1",
           "amqps://placeholder.invalid",
           "rediss://placeholder.invalid",
@@ -31,10 +35,15 @@ final class StandIns {
           "us-east-1",
           "Endpoint=sb://placeholder.invalid/;SharedAccessKeyName=a;SharedAccessKey=b");
 
+  private static final int ONLY_WORD = VALUES.size();
+  private static final int LEFT_OUT = ONLY_WORD + 1;
+
   private final Map<String, String> posted;
 
   /** For each setting with a placeholder, the index of its current value. */
   private final Map<String, Integer> tried = new TreeMap<>();
+
+  private final Map<String, Finding> firstRefusals = new TreeMap<>();
 
   StandIns(ConnectorSettings settings) {
     posted = settings.asMap();
@@ -45,35 +54,77 @@ final class StandIns {
     return tried.keySet();
   }
 
-  Map<String, String> settings() {
+  ConnectorSettings settings() {
     Map<String, String> settings = new HashMap<>(posted);
     tried.forEach(
         (key, index) ->
             settings.computeIfPresent(
                 key,
                 (same, value) ->
-                    index == VALUES.size()
-                        ? null
-                        : PLACEHOLDER.matcher(value).replaceAll(VALUES.get(index))));
-    return settings;
+                    index < ONLY_WORD
+                        ? PLACEHOLDER.matcher(value).replaceAll(VALUES.get(index))
+                        : index == ONLY_WORD ? WORD : null));
+    return new ConnectorSettings(settings);
   }
 
-  /** Gives each refused setting its next value, and returns whether any had one. */
-  boolean replaceRefused(List<ConfigValue> result) {
-    boolean replaced = false;
-    for (ConfigValue value : result) {
-      if (!value.errorMessages().isEmpty()
-          && tried.getOrDefault(value.name(), VALUES.size()) < VALUES.size()) {
-        tried.merge(value.name(), 1, Integer::sum);
-        replaced = true;
-      }
-    }
-    return replaced;
+  /** Validates until no refused setting has another value to try, and returns the findings. */
+  List<Finding> settle(Function<ConnectorSettings, List<Finding>> validation) {
+    List<Finding> found;
+    do {
+      found = new ArrayList<>(validation.apply(settings()));
+    } while (replaceRefused(found));
+    firstRefusals.values().stream().filter(this::isBesidePlaceholder).forEach(found::add);
+    return found;
+  }
+
+  private boolean replaceRefused(List<Finding> found) {
+    Map<String, Finding> refused = new HashMap<>();
+    found.stream()
+        .filter(one -> one.isProblem() && !isAboutKey(one))
+        .filter(one -> tried.getOrDefault(one.setting(), LEFT_OUT) < LEFT_OUT)
+        .forEach(one -> refused.putIfAbsent(one.setting(), one));
+    refused.forEach(
+        (key, refusal) -> {
+          firstRefusals.putIfAbsent(key, refusal);
+          tried.merge(key, 1, Integer::sum);
+        });
+    return !refused.isEmpty();
+  }
+
+  private static boolean isAboutKey(Finding finding) {
+    return finding.cause().startsWith("Unknown setting ");
+  }
+
+  private boolean isBesidePlaceholder(Finding finding) {
+    String key = finding.setting();
+    String rest = PLACEHOLDER.matcher(posted.getOrDefault(key, "")).replaceAll("");
+    // In an address or a broker's qualified name, a placeholder may stand for several parts.
+    boolean hasParts = rest.matches("(?s).*[:/].*") && !key.matches("(?!pulsar).*topic.*");
+    return finding.equals(firstRefusals.get(key))
+        && tried.getOrDefault(key, 0) == ONLY_WORD
+        && !rest.isBlank()
+        && !hasParts;
   }
 
   /** Whether a finding may be due to a made-up value. */
   boolean mayCause(Finding finding) {
-    return keys().stream()
-        .anyMatch(key -> finding.setting().equals(key) || finding.cause().contains(key));
+    String setting = finding.setting();
+    // A transform that refuses its settings as a whole is blamed by its type.
+    String step =
+        finding.cause().matches("(?s)(No plugin has|The class is not) .*")
+            ? ""
+            : setting.replaceFirst("^((transforms|predicates)\\..*\\.)type$", "$1");
+    return !isAboutKey(finding)
+        && !isBesidePlaceholder(finding)
+        && keys().stream()
+            .anyMatch(
+                key ->
+                    setting.equals(key)
+                        || (step.endsWith(".") && key.startsWith(step))
+                        || (key.matches("transforms|predicates")
+                            && setting.matches("(transforms|predicates)\\..*"))
+                        || Pattern.compile("(?<![\\w.])" + Pattern.quote(key) + "(?!\\.?\\w)")
+                            .matcher(finding.cause())
+                            .find());
   }
 }

@@ -3,12 +3,14 @@ package com.babelqueue.connect.cli.offline;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.cli.connector.KafkaDefinitions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Configurable;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.transforms.Transformation;
@@ -23,7 +25,9 @@ public final class TransformSteps {
   private final ConnectorSettings settings;
   private final @Nullable ClassLoader preferred;
   private final List<Step> steps = new ArrayList<>();
-  private final List<Finding> problems = new ArrayList<>();
+  private final Set<String> madeUp;
+  private final List<Finding> missing = new ArrayList<>();
+  private final List<Finding> refusals = new ArrayList<>();
 
   private record Step(
       String alias,
@@ -33,8 +37,14 @@ public final class TransformSteps {
 
   /**
    * @param preferred the connector's own plugin
+   * @param madeUp the keys whose values stand for those of a config provider
    */
-  TransformSteps(PluginPath plugins, ConnectorSettings settings, @Nullable ClassLoader preferred) {
+  TransformSteps(
+      PluginPath plugins,
+      ConnectorSettings settings,
+      @Nullable ClassLoader preferred,
+      Set<String> madeUp) {
+    this.madeUp = madeUp;
     this.plugins = plugins;
     this.settings = settings;
     this.preferred = preferred;
@@ -45,7 +55,8 @@ public final class TransformSteps {
     for (String alias : settings.list(Keys.TRANSFORMS)) {
       String prefix = Keys.TRANSFORMS + "." + alias + ".";
       String predicate = settings.text(prefix + "predicate");
-      unlistedPredicate(settings, alias).ifPresent(problems::add);
+      unlistedPredicate(settings, alias).ifPresent(refusals::add);
+      checkNegate(prefix);
       Transformation<?> transform = make(prefix, Transformation.class);
       if (transform != null) {
         steps.add(
@@ -58,10 +69,30 @@ public final class TransformSteps {
     }
   }
 
+  private void checkNegate(String prefix) {
+    String key = prefix + "negate";
+    if (!settings.asMap().containsKey(key)) {
+      return;
+    }
+    if (!settings.asMap().containsKey(prefix + "predicate")) {
+      refusals.add(
+          Finding.problem(
+              key,
+              "There is no predicate to negate",
+              "Remove it, or add " + prefix + "predicate."));
+    } else if (!settings.is(key, "true", "false")) {
+      refusals.add(Finding.problem(key, "The value is no boolean", "Set it to true or false."));
+    }
+  }
+
   /** A worker accepts a transform whose predicate is not listed, and then cannot start its task. */
   public static Optional<Finding> unlistedPredicate(ConnectorSettings settings, String transform) {
     String key = Keys.TRANSFORMS + "." + transform + ".predicate";
     String predicate = settings.text(key);
+    if (predicate.isEmpty() && settings.asMap().containsKey(key)) {
+      return Optional.of(
+          Finding.problem(key, "The value is empty", "Name a predicate, or remove this setting."));
+    }
     return predicate.isEmpty()
             || settings.list("predicates").contains(predicate)
             || settings.isUnknown(key)
@@ -77,7 +108,7 @@ public final class TransformSteps {
     Optional<Class<?>> type =
         plugins.find(settings.text(key), settings.text(prefix + "plugin.version"), preferred, kind);
     if (type.isEmpty()) {
-      problems.add(
+      missing.add(
           settings.has(key)
               ? Finding.problem(
                   key, "No plugin has the class " + settings.text(key), plugins.remedy())
@@ -95,14 +126,48 @@ public final class TransformSteps {
             return made;
           });
     } catch (RuntimeException e) {
-      problems.add(Finding.problem(key, String.valueOf(e.getMessage()), ""));
+      List<Finding> byKey =
+          madeUp.stream().anyMatch(one -> one.startsWith(prefix))
+              ? refusedKeys(type.get(), prefix)
+              : List.of();
+      refusals.addAll(byKey.isEmpty() ? List.of(KafkaDefinitions.refusal(key, e, "")) : byKey);
       return null;
     }
   }
 
+  /** Tells a made-up value that is refused from a wrong one beside it. */
+  private List<Finding> refusedKeys(Class<?> type, String prefix) {
+    try {
+      return PluginPath.call(
+          type,
+          () -> {
+            Object made = type.getConstructor().newInstance();
+            return KafkaDefinitions.refused(
+                settings,
+                prefix,
+                made instanceof Predicate<?> one
+                    ? one.config()
+                    : ((Transformation<?>) made).config());
+          });
+    } catch (RuntimeException e) {
+      // The failure to make it is reported.
+      return List.of();
+    }
+  }
+
+  /** The steps whose class is not named or not found. */
+  List<Finding> missing() {
+    return missing;
+  }
+
+  /** The settings that Connect or a step refuses. */
+  List<Finding> refusals() {
+    return refusals;
+  }
+
   /** Why steps could not be made. Unless this is empty, the chain is incomplete. */
   public List<Finding> problems() {
-    return problems;
+    return Stream.concat(missing.stream(), refusals.stream()).toList();
   }
 
   /** Returns the record that leaves the last transform. */

@@ -18,6 +18,7 @@ import java.net.http.HttpResponse;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -135,6 +136,21 @@ public final class Worker {
       throws InterruptedException {
     String path = "/connector-plugins/" + segment(connectorClass) + "/config/validate";
     return send(request("PUT", path, config), VALIDATION.plus(timeout));
+  }
+
+  /** The type of each setting that a plugin declares; empty if the worker does not tell. */
+  public Map<String, String> settingTypes(String pluginClass) throws InterruptedException {
+    Map<String, String> types = new HashMap<>();
+    try {
+      for (JsonNode key : get("/connector-plugins/" + segment(pluginClass) + "/config")) {
+        if (key.has("name") && key.has("type")) {
+          types.put(key.path("name").asText(), key.path("type").asText());
+        }
+      }
+      return types;
+    } catch (CommandFailure e) {
+      return Map.of();
+    }
   }
 
   /**

@@ -1,0 +1,81 @@
+package com.babelqueue.connect.cli.connector;
+
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Finding;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.connect.runtime.SinkConnectorConfig;
+import org.apache.kafka.connect.runtime.SourceConnectorConfig;
+import org.apache.kafka.connect.runtime.TopicCreationConfig;
+
+/** Kafka's own definitions of a connector's settings, in the command line's version. Stateless. */
+public final class KafkaDefinitions {
+  public static final String PRODUCER = "producer.override.";
+  public static final String CONSUMER = "consumer.override.";
+  public static final String ADMIN = "admin.override.";
+  public static final String TOPIC_CREATION = "topic.creation.";
+
+  private KafkaDefinitions() {}
+
+  /** Those that a worker validates for every connector. */
+  public static ConfigDef ofConnect(boolean source) {
+    return source ? SourceConnectorConfig.configDef() : SinkConnectorConfig.configDef();
+  }
+
+  /** By the prefix of their overrides. */
+  public static Map<String, ConfigDef> ofClients() {
+    Map<String, ConfigDef> clients = new LinkedHashMap<>();
+    clients.put(PRODUCER, ProducerConfig.configDef());
+    clients.put(CONSUMER, ConsumerConfig.configDef());
+    clients.put(ADMIN, AdminClientConfig.configDef());
+    return clients;
+  }
+
+  /** By the prefix of each group. */
+  public static Map<String, ConfigDef> ofTopicCreation(ConnectorSettings settings) {
+    Map<String, ConfigDef> groups = new LinkedHashMap<>();
+    groups.put(TOPIC_CREATION + "default.", TopicCreationConfig.defaultGroupConfigDef());
+    for (String group : settings.list(TOPIC_CREATION + "groups")) {
+      groups.putIfAbsent(
+          TOPIC_CREATION + group + ".", TopicCreationConfig.configDef(group, (short) 1, 1));
+    }
+    return groups;
+  }
+
+  /**
+   * The values below a prefix that a definition refuses. It leaves out unknown keys and classes,
+   * since the worker may be newer and has other plugins.
+   */
+  public static List<Finding> refused(ConnectorSettings settings, String prefix, ConfigDef def) {
+    List<Finding> found = new ArrayList<>();
+    for (ConfigDef.ConfigKey key : def.configKeys().values()) {
+      String name = prefix + key.name;
+      String value = settings.asMap().get(name);
+      if (value != null && key.type != ConfigDef.Type.CLASS) {
+        try {
+          Object parsed = ConfigDef.parseType(name, value, key.type);
+          if (key.validator != null) {
+            key.validator.ensureValid(name, parsed);
+          }
+        } catch (ConfigException e) {
+          found.add(refusal(name, e, "Correct the value."));
+        }
+      }
+    }
+    return found;
+  }
+
+  /** Only a warning for a list with an empty or repeated entry, which Kafka before 4.2 takes. */
+  public static Finding refusal(String setting, RuntimeException failure, String remedy) {
+    String message = String.valueOf(failure.getMessage());
+    return Finding.problem(setting, message, remedy)
+        .warningIf(message.matches("Configuration '.*' values must not be (empty|duplicated).*"));
+  }
+}

@@ -1,0 +1,159 @@
+package com.babelqueue.connect.cli.connector;
+
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.config.TopicTemplate;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/**
+ * Finds the values of Connect's own settings that a worker's validation takes, and with which the
+ * connector then cannot start. For one thread.
+ */
+public final class StartRules {
+  private static final String OFFSETS_TOPIC = "offsets.storage.topic";
+  private static final String IDEMPOTENCE = "enable.idempotence";
+
+  private final ConnectorSettings settings;
+  private final Set<String> madeUp;
+  private final List<Finding> found = new ArrayList<>();
+
+  private StartRules(ConnectorSettings settings, Set<String> madeUp) {
+    this.settings = settings;
+    this.madeUp = madeUp;
+  }
+
+  /**
+   * Returns the problems, and warnings where the connector may start all the same.
+   *
+   * @param settings without placeholders
+   * @param madeUp the keys whose values stand for those of a config provider
+   */
+  public static List<Finding> of(ConnectorSettings settings, boolean source, Set<String> madeUp) {
+    StartRules rules = new StartRules(settings, madeUp);
+    if (source) {
+      rules.checkSource();
+    } else {
+      rules.checkSink();
+    }
+    return rules.found;
+  }
+
+  private void checkSource() {
+    boolean creates = !settings.withPrefix(KafkaDefinitions.TOPIC_CREATION).isEmpty();
+    boolean readsOffsets = settings.isExactlyOnceSource() || settings.has(OFFSETS_TOPIC);
+    checkClients(true, readsOffsets, creates || readsOffsets);
+    checkName(OFFSETS_TOPIC, List.of(settings.text(OFFSETS_TOPIC)), "");
+    if (creates) {
+      KafkaDefinitions.ofTopicCreation(settings).forEach(this::checkGroup);
+    }
+  }
+
+  private void checkGroup(String prefix, ConfigDef group) {
+    found.addAll(KafkaDefinitions.refused(settings, prefix, group));
+    for (ConfigDef.ConfigKey key : group.configKeys().values()) {
+      if (!key.hasDefault() && !settings.asMap().containsKey(prefix + key.name)) {
+        found.add(
+            Finding.problem(
+                prefix + key.name,
+                "A source with any topic.creation setting cannot start without this one",
+                "Add it; -1 stands for Kafka's default."));
+      }
+    }
+  }
+
+  private void checkSink() {
+    boolean writes = settings.has(Keys.ERRORS_TOPIC);
+    checkClients(writes, true, writes);
+    checkName(Keys.TOPICS, settings.list(Keys.TOPICS), " For a pattern, use topics.regex.");
+    // SettingRules has this rule for our connectors.
+    if (!settings.isOurs()) {
+      checkName(Keys.ERRORS_TOPIC, List.of(settings.text(Keys.ERRORS_TOPIC)), "");
+    }
+    String copies = "errors.deadletterqueue.topic.replication.factor";
+    if (writes && settings.text(copies).matches("0+|-(?!1$)\\d+")) {
+      found.add(
+          Finding.warning(
+              copies,
+              "Kafka creates no topic with this factor, so the sink starts only if its dead-letter topic exists",
+              "Set 1 or more, or -1 for Kafka's default."));
+    }
+  }
+
+  private void checkName(String key, List<String> topics, String hint) {
+    if (!topics.stream().allMatch(topic -> topic.isEmpty() || TopicTemplate.isLegal(topic))) {
+      found.add(
+          Finding.problem(
+              key,
+              "Kafka allows no topic of this name, so the tasks cannot start",
+              "Use only ASCII letters, digits, dots, underscores and hyphens." + hint));
+    }
+  }
+
+  /** Takes whether the worker is sure to make each client. */
+  private void checkClients(boolean producer, boolean consumer, boolean admin) {
+    Map<String, Boolean> used =
+        Map.of(
+            KafkaDefinitions.PRODUCER, producer,
+            KafkaDefinitions.CONSUMER, consumer,
+            KafkaDefinitions.ADMIN, admin);
+    KafkaDefinitions.ofClients()
+        .forEach(
+            (prefix, def) ->
+                KafkaDefinitions.refused(settings, prefix, def)
+                    .forEach(one -> found.add(one.warningIf(!used.getOrDefault(prefix, false)))));
+    if (!found.isEmpty()) {
+      return;
+    }
+    // Only these overrides contradict others whatever the worker's own settings are.
+    String idempotence = KafkaDefinitions.PRODUCER + IDEMPOTENCE;
+    if (producer && (settings.isExactlyOnceSource() || settings.is(idempotence, "true"))) {
+      checkTogether(
+          settings.isExactlyOnceSource() ? Keys.EXACTLY_ONCE : idempotence,
+          KafkaDefinitions.PRODUCER,
+          "acks|retries|max\\.in\\.flight.*",
+          client -> {
+            client.put(IDEMPOTENCE, true);
+            client.put("key.serializer", ByteArraySerializer.class);
+            client.put("value.serializer", ByteArraySerializer.class);
+            var unused = new ProducerConfig(client);
+          });
+    }
+    String protocol = KafkaDefinitions.CONSUMER + "group.protocol";
+    if (consumer && settings.is(protocol, "consumer")) {
+      checkTogether(
+          protocol,
+          KafkaDefinitions.CONSUMER,
+          "group\\.protocol|(session|heartbeat|partition)\\..*",
+          client -> {
+            client.put("key.deserializer", ByteArrayDeserializer.class);
+            client.put("value.deserializer", ByteArrayDeserializer.class);
+            var unused = new ConsumerConfig(client);
+          });
+    }
+  }
+
+  /** Passes on only the keys that matter, since a client's config would run config providers. */
+  private void checkTogether(
+      String blamed, String prefix, String keys, Consumer<Map<String, Object>> parser) {
+    Map<String, Object> client = new HashMap<>(settings.withPrefix(prefix));
+    client.keySet().removeIf(key -> !key.matches(keys) || madeUp.contains(prefix + key));
+    client.put("bootstrap.servers", "placeholder.invalid:1");
+    try {
+      parser.accept(client);
+    } catch (ConfigException e) {
+      found.add(KafkaDefinitions.refusal(blamed, e, "Remove one of these settings."));
+    }
+  }
+}

@@ -1,0 +1,116 @@
+package com.babelqueue.connect.cli.offline;
+
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.cli.connector.KafkaDefinitions;
+import com.babelqueue.connect.cli.connector.StartRules;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigValue;
+import org.apache.kafka.connect.runtime.SinkConnectorConfig;
+import org.apache.kafka.connect.storage.Converter;
+import org.apache.kafka.connect.storage.HeaderConverter;
+
+/** Judges the settings that belong to Connect and not to a connector's plugin. Stateless. */
+public final class ConnectRules {
+  private static final List<String> CONVERTERS =
+      List.of(Keys.KEY_CONVERTER, Keys.VALUE_CONVERTER, Keys.HEADER_CONVERTER);
+
+  private ConnectRules() {}
+
+  /** What a worker finds only when it starts the connector, as far as that needs no plugin. */
+  public static List<Finding> beyondValidation(ConnectorSettings posted) {
+    StandIns standIns = new StandIns(posted);
+    try (PluginPath none = new PluginPath("")) {
+      return standIns
+          .settle(
+              settings -> {
+                List<Finding> found = atStart(none, settings, settings.isSource(), standIns.keys());
+                found.addAll(new TransformSteps(none, settings, null, standIns.keys()).refusals());
+                return found;
+              })
+          .stream()
+          .filter(one -> !standIns.mayCause(one))
+          .toList();
+    }
+  }
+
+  /** What a worker's validation or start would find, apart from the transforms. */
+  static List<Finding> withoutWorker(
+      PluginPath plugins, ConnectorSettings settings, boolean source, Set<String> madeUp) {
+    List<Finding> found =
+        new ArrayList<>(KafkaDefinitions.refused(settings, "", KafkaDefinitions.ofConnect(source)));
+    if (!source && found.stream().noneMatch(one -> one.setting().equals(Keys.TOPICS_REGEX))) {
+      subscription(settings, madeUp).ifPresent(found::add);
+    }
+    for (Finding one : atStart(plugins, settings, source, madeUp)) {
+      // Files are often checked before a deployment fills in its variables.
+      found.add(one.warningIf(settings.text(one.setting()).matches("(?s).*(\\$[{(A-Z]|\\{\\{).*")));
+    }
+    for (String key : CONVERTERS) {
+      String name = settings.text(key);
+      // The command line's jar lacks these, which are part of a worker.
+      boolean ofWorker =
+          name.matches(
+              "(org\\.apache\\.kafka\\.connect\\.converters\\.)?(ByteArray|Boolean|Short|Integer|Long|Float|Double)(Converter)?");
+      if (!name.isEmpty() && !ofWorker && converter(plugins, settings, key).isEmpty()) {
+        found.add(
+            Finding.problem(key, "No plugin has the class " + name, plugins.remedy())
+                .warningIf(!PluginPath.seemsKafkas(name)));
+      }
+    }
+    return found;
+  }
+
+  private static Optional<Finding> subscription(ConnectorSettings sink, Set<String> madeUp) {
+    Map<String, String> known = new HashMap<>(sink.asMap());
+    if (madeUp.contains(Keys.ERRORS_TOPIC)) {
+      known.remove(Keys.ERRORS_TOPIC);
+    }
+    Map<String, ConfigValue> errors = new LinkedHashMap<>();
+    SinkConnectorConfig.validate(known, errors);
+    return errors.values().stream()
+        .findFirst()
+        .map(value -> Finding.problem(value.name(), value.errorMessages().get(0), ""));
+  }
+
+  private static List<Finding> atStart(
+      PluginPath plugins, ConnectorSettings settings, boolean source, Set<String> madeUp) {
+    // Some sources, such as MirrorMaker's, have a setting named topics too.
+    boolean certain = source || settings.text(Keys.CLASS).contains("Sink");
+    List<Finding> found = new ArrayList<>();
+    StartRules.of(settings, source, madeUp).forEach(one -> found.add(one.warningIf(!certain)));
+    for (String key : CONVERTERS) {
+      converter(plugins, settings, key)
+          .filter(type -> type.getName().startsWith("org.apache.kafka."))
+          .ifPresent(
+              type -> found.addAll(KafkaDefinitions.refused(settings, key + ".", defOf(type))));
+    }
+    return found;
+  }
+
+  private static ConfigDef defOf(Class<?> converter) {
+    Object made = PluginPath.call(converter, () -> converter.getConstructor().newInstance());
+    ConfigDef def =
+        new ConfigDef(
+            made instanceof Converter one ? one.config() : ((HeaderConverter) made).config());
+    // The worker replaces it.
+    def.configKeys().remove("converter.type");
+    return def;
+  }
+
+  static Optional<Class<?>> converter(PluginPath plugins, ConnectorSettings settings, String key) {
+    return plugins.find(
+        settings.text(key),
+        "",
+        null,
+        key.equals(Keys.HEADER_CONVERTER) ? HeaderConverter.class : Converter.class);
+  }
+}
