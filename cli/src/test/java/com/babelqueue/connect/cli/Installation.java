@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -75,6 +76,11 @@ final class Installation {
         process.exitValue(),
         Files.readAllBytes(folder.resolve("out")),
         Files.readString(folder.resolve("err")));
+  }
+
+  /** Takes the arguments one by one; none may hold a space. */
+  Run runWith(Object... arguments) throws IOException, InterruptedException {
+    return run(String.join(" ", Stream.of(arguments).map(String::valueOf).toList()));
   }
 
   static KafkaProducer<byte[], byte[]> producer(KafkaServer kafka, String compression) {

@@ -16,7 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
 /** Creates a file, and keeps other users from reading its secrets. Stateless. */
-final class NewFile {
+public final class NewFile {
   private NewFile() {}
 
   /** Whether every user may read the file. False on Windows, where no mode says so. */
@@ -26,7 +26,7 @@ final class NewFile {
             .containsAll(List.of(PosixFilePermission.GROUP_READ, PosixFilePermission.OTHERS_READ));
   }
 
-  static void write(Path file, String text, boolean ownerOnly, Terminal terminal) {
+  public static void write(Path file, String text, boolean ownerOnly, Terminal terminal) {
     try {
       if (ownerOnly && hasMode(file)) {
         Files.createFile(

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.Preview;
+import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Keys;
@@ -47,6 +48,13 @@ final class LocalWorker {
   private final RecordPart keys;
   private final RecordPart values;
   private final RecordPart headers;
+  private final ProducerLimits limits;
+
+  /** The place of the current sample among all. */
+  private long index;
+
+  /** Its outcome if Connect fails the task, whatever the plugin makes of a refusal. */
+  private @Nullable Map<String, Object> fatal;
 
   /** Takes a source's sample or a sink's record, and gives its outcome. */
   private final Function<Object, Map<String, Object>> plugin;
@@ -54,14 +62,22 @@ final class LocalWorker {
   /**
    * @param unknown takes a sentence for each thing that a preview cannot know
    */
-  LocalWorker(OfflineConnector connector, Consumer<String> unknown) {
+  LocalWorker(OfflineConnector connector, ProducerLimits limits, Consumer<String> unknown) {
     this.connector = connector;
     this.settings = connector.settings();
     this.unknown = unknown;
     this.keys = new RecordPart(connector, Keys.KEY_CONVERTER, unknown);
     this.values = new RecordPart(connector, Keys.VALUE_CONVERTER, unknown);
     this.headers = new RecordPart(connector, Keys.HEADER_CONVERTER, unknown);
+    this.limits = limits;
     Class<?> type = settings.isReinjector() ? null : connector.type().orElse(null);
+    unknown.accept(
+        "This ran %sthe transforms and converters of Kafka %s. A worker of another version may ignore settings of its transforms, which check with that worker finds."
+            .formatted(
+                type == null
+                    ? ""
+                    : type.getSimpleName() + " " + PluginPath.versionOf(type) + " with ",
+                WorkerVersion.current()));
     if (type != null) {
       Function<Object, Map<String, Object>> opened = PluginPath.call(type, () -> open(type));
       this.plugin = given -> PluginPath.call(type, () -> opened.apply(given));
@@ -120,16 +136,18 @@ final class LocalWorker {
   }
 
   /**
-   * @param offset of a sink's record
+   * @param index its place among the samples, from 0
    * @throws IllegalArgumentException if this connector could never get such a sample
    */
-  Map<String, Object> outcome(Sample sample, long offset) {
+  Map<String, Object> outcome(Sample sample, long index) {
+    this.index = index;
     if (connector.isSource()) {
-      return plugin.apply(sample.asMap());
+      fatal = null;
+      Map<String, Object> outcome = plugin.apply(sample.asMap());
+      return Objects.requireNonNullElse(fatal, outcome);
     }
     try {
-      Map<String, Object> outcome =
-          plugin.apply(connector.transforms().apply(consume(sample, offset)));
+      Map<String, Object> outcome = plugin.apply(connector.transforms().apply(consume(sample)));
       return "refused".equals(outcome.get(Preview.OUTCOME))
           ? tolerated(outcome, settings.is("errors.log.enable", "true"))
           : outcome;
@@ -154,7 +172,7 @@ final class LocalWorker {
 
   private Map<String, Object> produce(SourceRecord polled) {
     try {
-      SourceRecord record = connector.transforms().apply(polled);
+      SourceRecord record = transform(polled);
       // In Connect's order, by which the source knows how far its record has got (CONNECT-28).
       List<Map.Entry<String, @Nullable Object>> written = new ArrayList<>();
       String generated = null;
@@ -170,10 +188,34 @@ final class LocalWorker {
       Object key =
           withoutId(keys.write(record.topic(), null, record.keySchema(), record.key()), generated);
       Object value = values.write(record.topic(), null, record.valueSchema(), record.value());
-      return Map.of("transformed", record, "record", describe(record, key, written, value));
+      Map<String, @Nullable Object> described = describe(record, key, written, value);
+      return limits
+          .refusal(record.topic(), key, written, value)
+          .map(why -> refused(record.topic(), why))
+          .orElse(Map.of("transformed", record, "record", described));
     } catch (RecordStopped e) {
       return e.outcome();
     }
+  }
+
+  private SourceRecord transform(SourceRecord polled) throws RecordStopped {
+    Runnable offsetRead =
+        () ->
+            unknown.accept(
+                "An id that a transform derives from a source's offset is made up. A worker gives another.");
+    return PositionedRecord.unwrap(
+        connector
+            .transforms()
+            .<SourceRecord>apply(new PositionedRecord(polled, index, offsetRead)));
+  }
+
+  private Map<String, Object> refused(String topic, String why) {
+    Map<String, Object> failure = Preview.outcome("failed", null, null);
+    failure.put("error", why);
+    if (fatal == null && limits.isFatal(topic)) {
+      fatal = new LinkedHashMap<>(failure);
+    }
+    return failure;
   }
 
   /** Replaces the random id that a dead letter gets for a compacted topic. */
@@ -201,7 +243,7 @@ final class LocalWorker {
     return fields;
   }
 
-  private SinkRecord consume(Sample sample, long offset) throws RecordStopped {
+  private SinkRecord consume(Sample sample) throws RecordStopped {
     List<String> topics = settings.list(Keys.TOPICS);
     String topic = sample.queue();
     if (topic == null && topics.isEmpty()) {
@@ -214,7 +256,7 @@ final class LocalWorker {
     }
     SchemaAndValue key = keys.read(topic, null, sample.key());
     SchemaAndValue value = values.read(topic, null, sample.body());
-    Map<String, Object> all = new LinkedHashMap<>();
+    Map<String, @Nullable Object> all = new LinkedHashMap<>();
     sample
         .properties()
         .forEach(
@@ -222,23 +264,26 @@ final class LocalWorker {
                 all.put(Objects.requireNonNull(MessageProperty.withKey(name)).header(), text));
     all.putAll(sample.headers());
     ConnectHeaders converted = new ConnectHeaders();
-    for (Map.Entry<String, Object> header : all.entrySet()) {
+    for (Map.Entry<String, @Nullable Object> header : all.entrySet()) {
+      Object given = header.getValue();
       byte[] bytes =
-          header.getValue() instanceof byte[] own
+          given instanceof byte[] own
               ? own
-              : header.getValue().toString().getBytes(UTF_8);
+              : given == null ? null : given.toString().getBytes(UTF_8);
       converted.add(header.getKey(), headers.read(topic, header.getKey(), bytes));
     }
+    Sample.Position at = sample.position();
+    long offset = Objects.requireNonNullElse(at.offset(), index);
     // The constructor that takes a timestamp needs a type from outside Kafka's public packages.
-    return new SinkRecord(topic, 0, null, null, null, null, offset)
+    return new SinkRecord(topic, at.partition(), null, null, null, null, offset)
         .newRecord(
             topic,
-            0,
+            at.partition(),
             key.schema(),
             key.value(),
             value.schema(),
             value.value(),
-            Preview.TIME.toEpochMilli(),
+            at.timestamp(),
             converted);
   }
 

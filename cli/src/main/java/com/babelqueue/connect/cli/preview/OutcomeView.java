@@ -9,6 +9,7 @@ import com.babelqueue.connect.envelope.HeaderText;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Clock;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,12 @@ final class OutcomeView {
   private static final String INDENT = "  ";
   private static final Pattern CONTENT = Pattern.compile("(body|value)(_base64|_typed)?");
 
+  /** AnnotateDeadLetter reads the real clock. */
+  private static final Pattern FAILED_AT = Pattern.compile("(?<=\"failed_at\":)\\d{13}\\b");
+
   private final Terminal terminal;
+  private final Clock clock = Clock.systemUTC();
+  private final long started = clock.millis();
 
   OutcomeView(Terminal terminal) {
     this.terminal = terminal;
@@ -40,7 +46,7 @@ final class OutcomeView {
     if (value instanceof byte[] bytes && (text == null || text.indexOf('\0') >= 0)) {
       object.put(name + "_base64", Base64.getEncoder().encodeToString(bytes));
     } else if (text != null) {
-      object.put(name, masked ? terminal.secrets().mask(text) : text);
+      object.put(name, masked ? terminal.secrets().mask(text) : withFixedTime(text));
     } else if (value instanceof JsonNode typed) {
       object.set(name + "_typed", typed);
     } else if (value instanceof Map<?, ?> fields) {
@@ -51,6 +57,18 @@ final class OutcomeView {
     } else {
       object.set(name, SampleFile.JSON.valueToTree(value));
     }
+  }
+
+  /** Replaces the times since this view was made, which no sample can have brought along. */
+  private String withFixedTime(String content) {
+    return FAILED_AT
+        .matcher(content)
+        .replaceAll(
+            found -> {
+              long time = Long.parseLong(found.group());
+              boolean isNow = time >= started && time <= clock.millis();
+              return isNow ? Long.toString(Preview.TIME.toEpochMilli()) : found.group();
+            });
   }
 
   private void add(ObjectNode object, Object item) {

@@ -8,12 +8,14 @@ import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.connector.FindingJson;
 import com.babelqueue.connect.cli.console.CommandFailure;
+import com.babelqueue.connect.cli.console.CommonOptions;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.console.TextFile;
 import com.babelqueue.connect.cli.offline.OfflineConnector;
 import com.babelqueue.connect.cli.offline.PluginOptions;
 import com.babelqueue.connect.cli.offline.PluginPath;
+import com.babelqueue.connect.cli.offline.VersionRules;
 import com.babelqueue.connect.config.TextEncoding;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -28,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
@@ -42,16 +45,18 @@ import picocli.CommandLine.Spec;
 /** The command {@code preview}. */
 @Command(
     name = "preview",
-    description = "Show what a connector does with sample messages, without any server.",
+    description = "Show what a connector does with sample messages, without a worker or a broker.",
     footer = {
       "",
       "Exits with 1 if the connector has a problem, whatever becomes of the samples.",
       "",
       "Examples:",
       "  babelqueue-connect preview orders.json order.txt --plugin-path plugins",
-      "  babelqueue-connect preview orders.json --samples orders.jsonl --json"
+      "  babelqueue-connect preview orders.json --samples orders.jsonl --json",
+      "  babelqueue-connect preview orders.json --from-topic --save-samples orders.jsonl"
     })
 public final class PreviewCommand implements Callable<Integer> {
+  private final Context context;
   private final Terminal terminal;
 
   /** What the preview cannot know, each said once. */
@@ -109,18 +114,18 @@ public final class PreviewCommand implements Callable<Integer> {
       description = "Change a setting for this preview; an empty value removes it.")
   Map<String, String> changes = new LinkedHashMap<>();
 
-  @Option(names = "--json", order = 90, description = "Print JSON instead of text.")
-  boolean json;
-
+  @Mixin TopicSamples fromTopic = new TopicSamples();
+  @Mixin CommonOptions common = new CommonOptions();
   @Mixin PluginOptions plugins = new PluginOptions();
   @Spec @Nullable CommandSpec command;
 
   public PreviewCommand(Context context) {
+    this.context = context;
     this.terminal = context.terminal();
   }
 
   @Override
-  public Integer call() {
+  public Integer call() throws InterruptedException {
     Map<String, String> settings =
         new LinkedHashMap<>(ConnectorFile.named(TextFile.read(file)).settings());
     terminal.secrets().addSettings(settings);
@@ -128,10 +133,13 @@ public final class PreviewCommand implements Callable<Integer> {
         (name, value) -> settings.compute(name, (same, old) -> value.isEmpty() ? null : value));
     ConnectorState state = ConnectorState.ofFile(settings);
     try (PluginPath path = plugins.open()) {
-      List<Sample> all = samples();
+      List<Sample> all = samples(state);
       OfflineConnector connector = new OfflineConnector(path, state);
+      List<Finding> pins = VersionRules.unmetPins(path, state.view());
       unknown.addAll(connector.unchecked());
-      List<Finding> problems = connector.findings().stream().filter(Finding::isProblem).toList();
+      List<Finding> problems =
+          Stream.concat(pins.stream(), connector.findings().stream().filter(Finding::isProblem))
+              .toList();
       ObjectNode result =
           JsonNodeFactory.instance
               .objectNode()
@@ -140,13 +148,16 @@ public final class PreviewCommand implements Callable<Integer> {
       ArrayNode listed = result.putArray("problems");
       problems.forEach(one -> listed.add(FindingJson.of(one, terminal.secrets())));
       ArrayNode results = result.putArray("results");
-      start(connector, problems).ifPresent(worker -> run(worker, all, results));
+      if (pins.isEmpty()) {
+        start(connector, new ProducerLimits(state.view()), problems)
+            .ifPresent(worker -> run(worker, all, results));
+      }
       print(result, problems);
       return problems.isEmpty() ? 0 : 1;
     }
   }
 
-  private List<Sample> samples() {
+  private List<Sample> samples(ConnectorState connector) throws InterruptedException {
     Sample flags;
     try {
       flags =
@@ -155,13 +166,21 @@ public final class PreviewCommand implements Callable<Integer> {
                   queue,
                   key == null ? null : key.getBytes(UTF_8),
                   new LinkedHashMap<>(headers),
-                  properties)
+                  properties,
+                  Sample.Position.NONE)
               .checked();
     } catch (IllegalArgumentException e) {
       throw usage("--property: " + e.getMessage());
     }
-    if (samples != null && body != null) {
+    Optional<String> misuse = fromTopic.misuse();
+    if (misuse.isPresent()) {
+      throw usage(misuse.get());
+    } else if (samples != null && body != null) {
       throw usage("Give either a body or --samples");
+    } else if (fromTopic.isGiven() && (samples != null || body != null)) {
+      throw usage("--from-topic takes neither a body nor --samples");
+    } else if (fromTopic.isGiven()) {
+      return fromTopic.read(context, common.timeout(), connector, flags, unknown::add);
     } else if (samples != null) {
       return SampleFile.read(samples, flags);
     } else if (body == null && terminal.isInteractive()) {
@@ -172,8 +191,7 @@ public final class PreviewCommand implements Callable<Integer> {
       unknown.add(
           "The body has a byte order mark or is UTF-16, and is taken as it is. If an editor did that, save it as plain UTF-8.");
     }
-    return List.of(
-        new Sample(bytes, flags.queue(), flags.key(), flags.headers(), flags.properties()));
+    return List.of(flags.withBody(bytes));
   }
 
   private ParameterException usage(String message) {
@@ -181,7 +199,8 @@ public final class PreviewCommand implements Callable<Integer> {
   }
 
   /** Empty if the problems keep it from running. With others, the samples show their effect. */
-  private Optional<LocalWorker> start(OfflineConnector connector, List<Finding> problems) {
+  private Optional<LocalWorker> start(
+      OfflineConnector connector, ProducerLimits limits, List<Finding> problems) {
     boolean incomplete =
         !connector.transforms().problems().isEmpty()
             || (connector.type().isEmpty() && connector.settings().isOurs());
@@ -191,7 +210,7 @@ public final class PreviewCommand implements Callable<Integer> {
             .collect(Collectors.joining(" "));
     try {
       if (!incomplete) {
-        return Optional.of(new LocalWorker(connector, unknown::add));
+        return Optional.of(new LocalWorker(connector, limits, unknown::add));
       }
     } catch (ConfigException e) {
       cause = e.getMessage();
@@ -209,19 +228,22 @@ public final class PreviewCommand implements Callable<Integer> {
     OutcomeView view = new OutcomeView(terminal);
     for (int i = 0; i < all.size(); i++) {
       try {
-        view.json(results.addObject().put("sample", i + 1), worker.outcome(all.get(i), i));
+        ObjectNode result = results.addObject().put("sample", i + 1);
+        Optional.ofNullable(all.get(i).position().from())
+            .ifPresent(from -> result.put("from", from));
+        view.json(result, worker.outcome(all.get(i), i));
       } catch (IllegalArgumentException | ConnectException e) {
         throw new CommandFailure(
             "Cannot preview sample " + (i + 1) + ": " + e.getMessage() + ".", e);
       }
     }
     unknown.add(
-        "Kafka is not asked, so each topic is taken to exist and to accept its records. %s stands for the current time, and %s for a generated id."
+        "Each topic is taken to exist, and to have no lower limits than the file implies. %s stands for the current time, and %s for a generated id."
             .formatted(Preview.TIME, Preview.ID));
   }
 
   private void print(ObjectNode result, List<Finding> problems) {
-    if (json) {
+    if (common.json()) {
       ArrayNode listed = result.putArray("unknown");
       unknown.forEach(sentence -> listed.add(terminal.secrets().mask(sentence)));
       terminal.json(result, false);

@@ -12,15 +12,30 @@ import org.jspecify.annotations.Nullable;
  *
  * @param body null for none
  * @param queue or a sink's topic; null for the first that the connector names
- * @param headers values are text, bytes, numbers or booleans
+ * @param headers values are text, bytes, numbers, booleans or null
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 record Sample(
     byte @Nullable [] body,
     @Nullable String queue,
     byte @Nullable [] key,
-    Map<String, Object> headers,
-    Map<String, String> properties) {
+    Map<String, @Nullable Object> headers,
+    Map<String, String> properties,
+    Position position) {
+
+  /**
+   * Where it was read, and the coordinates of a sink's record.
+   *
+   * @param from for the reader; null for a sample that was written by hand
+   * @param offset null for its place among the samples
+   */
+  record Position(@Nullable String from, int partition, @Nullable Long offset, long timestamp) {
+    static final Position NONE = new Position(null, 0, null, Preview.TIME.toEpochMilli());
+  }
+
+  Sample withBody(byte[] bytes) {
+    return new Sample(bytes, queue, key, headers, properties, position);
+  }
 
   /**
    * Returns this sample.

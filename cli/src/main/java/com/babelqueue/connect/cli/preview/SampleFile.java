@@ -31,11 +31,22 @@ import org.jspecify.annotations.Nullable;
 final class SampleFile {
   static final String STANDARD_INPUT = "-";
 
-  private static final int MAX_BYTES = 16 * 1024 * 1024;
-  private static final int MAX_SAMPLES = 10_000;
+  static final int MAX_BYTES = 16 * 1024 * 1024;
+  static final int MAX_SAMPLES = 10_000;
   private static final List<String> FIELDS =
       List.of(
-          "body", "body_base64", "headers", "properties", "key", "key_base64", "queue", "topic");
+          "body",
+          "body_base64",
+          "headers",
+          "properties",
+          "key",
+          "key_base64",
+          "queue",
+          "topic",
+          "partition",
+          "offset",
+          "timestamp",
+          "from");
 
   /** Keeps the digits of the numbers in a body that is written as JSON. */
   static final ObjectMapper JSON =
@@ -111,7 +122,7 @@ final class SampleFile {
     return samples;
   }
 
-  private static Sample sample(JsonNode line, Sample defaults) {
+  static Sample sample(JsonNode line, Sample defaults) {
     if (line.has("body") == line.has("body_base64")) {
       throw new IllegalArgumentException(
           "a sample is an object with either body or body_base64, such as {\"body\": \"text\"}");
@@ -120,7 +131,7 @@ final class SampleFile {
       throw new IllegalArgumentException(
           "a sample has no other fields than " + String.join(", ", FIELDS));
     }
-    Map<String, Object> headers = new LinkedHashMap<>(defaults.headers());
+    Map<String, @Nullable Object> headers = new LinkedHashMap<>(defaults.headers());
     members(line, "headers").forEach(one -> headers.put(one.getKey(), header(one.getValue())));
     Map<String, String> properties = new LinkedHashMap<>(defaults.properties());
     members(line, "properties")
@@ -131,8 +142,23 @@ final class SampleFile {
             queue == null ? defaults.queue() : text(queue, "queue or topic"),
             line.has("key") || line.has("key_base64") ? content(line, "key") : defaults.key(),
             headers,
-            properties)
+            properties,
+            new Sample.Position(
+                line.has("from") ? text(line.get("from"), "from") : null,
+                line.has("partition") ? (int) number(line, "partition", Integer.MAX_VALUE) : 0,
+                line.has("offset") ? number(line, "offset", Long.MAX_VALUE) : null,
+                line.has("timestamp")
+                    ? number(line, "timestamp", Long.MAX_VALUE)
+                    : defaults.position().timestamp()))
         .checked();
+  }
+
+  private static long number(JsonNode line, String field, long max) {
+    JsonNode value = line.path(field);
+    if (!(value.isInt() || value.isLong()) || value.asLong() < 0 || value.asLong() > max) {
+      throw new IllegalArgumentException(field + " must be a whole number, 0 or more");
+    }
+    return value.asLong();
   }
 
   private static Set<Map.Entry<String, JsonNode>> members(JsonNode line, String field) {
@@ -142,12 +168,17 @@ final class SampleFile {
     return line.path(field).properties();
   }
 
-  private static Object header(JsonNode value) {
+  private static @Nullable Object header(JsonNode value) {
+    if (value.isNull()) {
+      return null;
+    }
     if (value.size() == 1 && value.has("base64")) {
       return decoded(value.get("base64"), "a header's base64");
     }
     if (value.isNumber()) {
-      return value.isInt() || value.isLong() ? value.numberValue() : (Object) value.doubleValue();
+      return value.isIntegralNumber() && value.canConvertToLong()
+          ? value.numberValue()
+          : (Object) value.doubleValue();
     }
     return value.isBoolean() ? value.booleanValue() : text(value, "a header");
   }

@@ -1,0 +1,179 @@
+package com.babelqueue.connect.cli.offline;
+
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.Keys;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.connect.sink.SinkConnector;
+import org.apache.kafka.connect.source.SourceConnector;
+import org.apache.kafka.connect.transforms.Transformation;
+import org.apache.kafka.connect.transforms.predicates.Predicate;
+
+/** Judges the settings whose effect depends on the version of a plugin or of Kafka. Stateless. */
+public final class VersionRules {
+  private static final String PIN = "plugin.version";
+  private static final String SYNTAX = "field.syntax.version";
+
+  /** One interval in Maven's notation, which Connect uses: [1.2], [1.2,2) or (,1.5]. */
+  private static final Pattern RANGE =
+      Pattern.compile("([\\[(])([^,\\])]*)(?:,([^\\])]*))?([\\])])");
+
+  /** ReplaceField's settings that Kafka 4.0 removed, and their successors. */
+  private static final Map<String, String> REMOVED =
+      Map.of("blacklist", "exclude", "whitelist", "include");
+
+  private VersionRules() {}
+
+  /** The pins of this project's plugins that no version on the path satisfies. */
+  public static List<Finding> unmetPins(PluginPath plugins, ConnectorSettings settings) {
+    List<Finding> found = new ArrayList<>();
+    List<String> prefixes = new ArrayList<>(List.of("connector."));
+    prefixes.addAll(steps(settings));
+    for (String prefix : prefixes) {
+      String pin = settings.text(prefix + PIN);
+      if (pin.isEmpty() || settings.isUnknown(prefix + PIN)) {
+        continue;
+      }
+      Optional<Class<?>> type =
+          prefix.equals("connector.")
+              ? plugins.find(
+                  settings.text(Keys.CLASS), pin, null, SourceConnector.class, SinkConnector.class)
+              : step(plugins, settings, prefix);
+      // Another project's manifest may differ from the version that its plugin tells a worker.
+      type.filter(one -> one.getName().startsWith("com.babelqueue."))
+          .map(PluginPath::versionOf)
+          .filter(version -> !allows(pin, version))
+          .ifPresent(
+              version ->
+                  found.add(
+                      Finding.problem(
+                          prefix + PIN,
+                          "--plugin-path has version %s of this plugin, but not %s"
+                              .formatted(version, pin),
+                          "Unpack that version there, or change this setting.")));
+    }
+    return found;
+  }
+
+  /** Whether a version satisfies the value of a {@code plugin.version} setting. */
+  static boolean allows(String pin, String version) {
+    return pin.equals("latest")
+        || RANGE
+            .matcher(pin.matches("[\\[(].*") ? pin : "[" + pin + "]")
+            .results()
+            .anyMatch(range -> contains(range, version));
+  }
+
+  private static boolean contains(MatchResult range, String version) {
+    String from = range.group(2);
+    String to = range.group(3) == null ? from : range.group(3);
+    return (from.isBlank() || compare(version, from) >= (range.group(1).equals("[") ? 0 : 1))
+        && (to.isBlank() || compare(to, version) >= (range.group(4).equals("]") ? 0 : 1));
+  }
+
+  private static int compare(String one, String other) {
+    return Arrays.compare(numbers(one), numbers(other));
+  }
+
+  /** Padded, since 1.2 is 1.2.0. */
+  private static long[] numbers(String version) {
+    return Arrays.copyOf(
+        Pattern.compile("\\d{1,18}")
+            .matcher(version)
+            .results()
+            .mapToLong(number -> Long.parseLong(number.group()))
+            .toArray(),
+        4);
+  }
+
+  /**
+   * The settings of Kafka's transforms and predicates that a worker does not define. It accepts
+   * them, and runs without them.
+   *
+   * @param validation the worker's response, which has its definitions for each step
+   */
+  public static List<Finding> ignoredBy(JsonNode validation, ConnectorSettings settings) {
+    Set<String> defined =
+        validation
+            .path("configs")
+            .valueStream()
+            .map(entry -> entry.at("/definition/name").asText())
+            .collect(Collectors.toSet());
+    List<Finding> found = new ArrayList<>();
+    try (PluginPath onlyKafkas = new PluginPath("")) {
+      for (String prefix : steps(settings)) {
+        Optional<Class<?>> type = step(onlyKafkas, settings, prefix);
+        // A worker that cannot load the class defines nothing but its type.
+        if (type.isEmpty()
+            || defined.stream()
+                .noneMatch(key -> key.startsWith(prefix) && !key.matches(".*\\.(type|version)"))) {
+          continue;
+        }
+        Map<String, ConfigDef.ConfigKey> known = definitionOf(type.get()).configKeys();
+        Map<String, String> own = new TreeMap<>(settings.withPrefix(prefix));
+        own.keySet().stream()
+            .filter(name -> !defined.contains(prefix + name) && !name.equals(PIN))
+            .forEach(name -> ignored(prefix, name, own, known).ifPresent(found::add));
+      }
+    }
+    return found;
+  }
+
+  private static Optional<Finding> ignored(
+      String prefix, String name, Map<String, String> own, Map<String, ConfigDef.ConfigKey> known) {
+    String cause = "This worker's version of Kafka does not know this setting, and would ignore it";
+    String value = own.getOrDefault(name, "").strip();
+    String successor = REMOVED.get(name);
+    if (successor != null && known.containsKey(successor)) {
+      return Optional.of(
+          Finding.problem(prefix + name, cause, "Rename it to " + prefix + successor + ".")
+              .warningIf(value.isEmpty() || own.containsKey(successor)));
+    }
+    ConfigDef.ConfigKey key = known.get(name);
+    if (key == null) {
+      return Optional.of(Finding.warning(prefix + name, cause, "Correct its name, or remove it."));
+    }
+    // Both syntaxes read a plain name alike, and only a worker knows a provider's value.
+    boolean mayWork =
+        value.contains("${")
+            || (name.equals(SYNTAX) && own.getOrDefault("field", "").matches("[^.`]*"));
+    return value.equalsIgnoreCase(String.valueOf(key.defaultValue))
+        ? Optional.empty()
+        : Optional.of(
+            Finding.problem(prefix + name, cause, "Upgrade the workers, or do without it.")
+                .warningIf(mayWork));
+  }
+
+  private static List<String> steps(ConnectorSettings settings) {
+    List<String> prefixes = new ArrayList<>();
+    for (String chain : List.of(Keys.TRANSFORMS, "predicates")) {
+      settings.list(chain).forEach(alias -> prefixes.add(chain + "." + alias + "."));
+    }
+    return prefixes;
+  }
+
+  private static Optional<Class<?>> step(
+      PluginPath plugins, ConnectorSettings settings, String prefix) {
+    return plugins.find(
+        settings.text(prefix + "type"),
+        settings.text(prefix + PIN),
+        null,
+        prefix.startsWith(Keys.TRANSFORMS) ? Transformation.class : Predicate.class);
+  }
+
+  private static ConfigDef definitionOf(Class<?> type) {
+    Object made = PluginPath.call(type, () -> type.getConstructor().newInstance());
+    return made instanceof Predicate<?> one ? one.config() : ((Transformation<?>) made).config();
+  }
+}

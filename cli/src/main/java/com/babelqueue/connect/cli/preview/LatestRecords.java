@@ -1,0 +1,172 @@
+package com.babelqueue.connect.cli.preview;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.cli.kafka.KafkaSession;
+import com.babelqueue.connect.envelope.DeadLetterHeaders;
+import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterJoiner;
+import com.babelqueue.connect.sink.reinject.deadletter.StoredDeadLetter;
+import com.babelqueue.connect.sink.reinject.redrive.Redrive;
+import com.babelqueue.connect.sink.reinject.redrive.TopicRange;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Collects the latest records of topics as samples, as many as a {@link SampleFile} may hold. It
+ * reads without a consumer group. For one thread.
+ */
+final class LatestRecords {
+  /** How much farther back each search begins. Markers, parts and gaps take offsets too. */
+  private static final int WIDENING = 8;
+
+  private final KafkaSession kafka;
+  private final ConnectorSettings settings;
+  private final boolean source;
+  private final int limit;
+  private final Consumer<String> unknown;
+  private Window latest = new Window();
+
+  /**
+   * @param bytes what it takes in a file; 0 if it is left out
+   */
+  private record Taken(long time, ObjectNode line, int bytes) {}
+
+  /** The last few that were added. */
+  private final class Window {
+    private final Deque<Taken> taken = new ArrayDeque<>();
+    private long bytes;
+    private boolean outOfSpace;
+
+    void add(long time, ObjectNode line) {
+      int size = line.toString().getBytes(UTF_8).length + 1;
+      add(
+          size > SampleFile.MAX_BYTES
+              ? new Taken(time, line.retain("from"), 0)
+              : new Taken(time, line, size));
+    }
+
+    void add(Taken one) {
+      taken.add(one);
+      bytes += one.bytes();
+      while (taken.size() > limit || bytes > SampleFile.MAX_BYTES) {
+        outOfSpace |= taken.size() <= limit;
+        bytes -= taken.remove().bytes();
+      }
+    }
+  }
+
+  LatestRecords(
+      KafkaSession kafka,
+      ConnectorSettings settings,
+      boolean source,
+      int limit,
+      Consumer<String> unknown) {
+    this.kafka = kafka;
+    this.settings = settings;
+    this.source = source;
+    this.limit = limit;
+    this.unknown = unknown;
+  }
+
+  /**
+   * @param letters whether to restore what its dead letters were made of
+   */
+  void read(String topic, boolean letters) throws BrokerException, InterruptedException {
+    TopicRange range = kafka.range(topic);
+    for (TopicPartition partition : range.partitions()) {
+      long start = range.start(partition.partition());
+      long end = range.end(partition.partition());
+      Window own = new Window();
+      long from = end;
+      while (from > start && own.taken.size() < limit && !own.outOfSpace) {
+        from = Math.max(start, end - Math.max(limit, (end - from) * WIDENING));
+        own = letters ? letters(partition, from, end, from > start) : records(partition, from, end);
+      }
+      merge(own);
+    }
+  }
+
+  private void merge(Window more) {
+    List<Taken> all = new ArrayList<>(latest.taken);
+    all.addAll(more.taken);
+    all.sort(Comparator.comparingLong(Taken::time));
+    Window merged = new Window();
+    merged.outOfSpace = latest.outOfSpace || more.outOfSpace;
+    all.forEach(merged::add);
+    latest = merged;
+  }
+
+  private Window records(TopicPartition partition, long from, long end)
+      throws BrokerException, InterruptedException {
+    Window window = new Window();
+    kafka.read(
+        partition,
+        from,
+        end,
+        records -> {
+          records.forEach(record -> window.add(record.timestamp(), SampleLine.of(record)));
+          return true;
+        });
+    return window;
+  }
+
+  private Window letters(TopicPartition partition, long from, long end, boolean hasOlder)
+      throws BrokerException, InterruptedException {
+    Window window = new Window();
+    DeadLetterJoiner joiner =
+        new DeadLetterJoiner(
+            partition, Redrive.largestBody(), letter -> take(letter, hasOlder, window));
+    kafka.read(partition, from, end, joiner, offset -> true);
+    return window;
+  }
+
+  private void take(StoredDeadLetter letter, boolean hasOlder, Window window) {
+    if (isOfOtherSystem(letter.diagnosis().origin())) {
+      return;
+    }
+    long time = Objects.requireNonNullElse(letter.timestamp(), 0L);
+    String part = letter.content().header(DeadLetterHeaders.PART);
+    if (letter.state() == StoredDeadLetter.State.WHOLE) {
+      window.add(
+          time, source ? SampleLine.forSource(letter, settings) : SampleLine.forSink(letter));
+    } else if (!hasOlder || part == null || part.startsWith("1/")) {
+      window.add(new Taken(time, SampleLine.at(letter.partition(), letter.offset()), 0));
+    }
+  }
+
+  /** Sources and sinks may share a dead-letter topic. */
+  private boolean isOfOtherSystem(String origin) {
+    if (source && !settings.broker().isListed()) {
+      return origin.startsWith("kafka:");
+    }
+    String own = source ? settings.broker().prefix() : "kafka";
+    return origin.contains(":") && !origin.startsWith(own + ":");
+  }
+
+  /** Oldest first. */
+  List<ObjectNode> lines() {
+    if (latest.outOfSpace && latest.taken.size() < limit) {
+      unknown.accept("Older records are left out, since samples may take 16 MiB in all.");
+    }
+    List<ObjectNode> lines = new ArrayList<>();
+    for (Taken one : latest.taken) {
+      if (one.bytes() > 0) {
+        lines.add(one.line());
+      } else {
+        unknown.accept(
+            one.line().path("from").asText()
+                + " is left out, since its body is incomplete or larger than 16 MiB.");
+      }
+    }
+    return lines;
+  }
+}

@@ -1,0 +1,127 @@
+package com.babelqueue.connect.cli.preview;
+
+import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.NativeText;
+import com.babelqueue.connect.broker.kafka.CarriedRecord;
+import com.babelqueue.connect.broker.message.HeaderRenames;
+import com.babelqueue.connect.broker.message.KafkaHeaders;
+import com.babelqueue.connect.broker.message.MessageHead;
+import com.babelqueue.connect.broker.message.MessageProperties;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.cli.kafka.Tally;
+import com.babelqueue.connect.envelope.HeaderText;
+import com.babelqueue.connect.sink.reinject.deadletter.Diagnosis;
+import com.babelqueue.connect.sink.reinject.deadletter.StoredDeadLetter;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+
+/** Writes what Kafka holds as a line of a {@link SampleFile}. Stateless. */
+final class SampleLine {
+  private SampleLine() {}
+
+  /** A line that says only where it was read. */
+  static ObjectNode at(TopicPartition partition, long offset) {
+    return SampleFile.JSON
+        .createObjectNode()
+        .put("from", partition.topic() + " " + Tally.position(partition, offset));
+  }
+
+  /** A record as a sink consumes it. */
+  static ObjectNode of(ConsumerRecord<byte[], byte[]> record) {
+    ObjectNode line =
+        at(new TopicPartition(record.topic(), record.partition()), record.offset())
+            .put("topic", record.topic())
+            .put("partition", record.partition())
+            .put("offset", record.offset());
+    if (record.timestamp() >= 0) {
+      line.put("timestamp", record.timestamp());
+    }
+    content(line, "key", record.key());
+    return finish(line, lastOfEach(record.headers()), record.value());
+  }
+
+  /** The record that a sink has dead-lettered. */
+  static ObjectNode forSink(StoredDeadLetter letter) {
+    CarriedRecord record = letter.content();
+    ObjectNode line = at(letter.partition(), letter.offset());
+    if (letter.diagnosis().originTopic() != null) {
+      line.put("topic", letter.diagnosis().originTopic());
+    }
+    content(line, "key", record.key());
+    return finish(line, lastOfEach(letter.messageHeaders()), record.value());
+  }
+
+  /** The message that a source has dead-lettered. The record's key was made by the source. */
+  static ObjectNode forSource(StoredDeadLetter letter, ConnectorSettings settings) {
+    ObjectNode line = at(letter.partition(), letter.offset());
+    if (!letter.diagnosis().origin().equals(Diagnosis.UNKNOWN)) {
+      line.put("queue", letter.diagnosis().queue());
+    }
+    MessageHead head = head(lastOfEach(letter.messageHeaders()), settings);
+    head.properties()
+        .forEach(
+            (property, value) ->
+                line.withObjectProperty("properties").put(property.key(), NativeText.of(value)));
+    if (NativeHeader.valueOf(head.headers(), "rabbitmq.routing.key") instanceof String key) {
+      line.put("key", key);
+    }
+    return finish(line, head.headers(), letter.content().value());
+  }
+
+  private static MessageHead head(List<NativeHeader> written, ConnectorSettings settings) {
+    List<String> reversed =
+        settings.list(HeaderRenames.SETTING.key()).stream()
+            .map(rule -> rule.replaceFirst("(.*)=(.*)", "$2=$1"))
+            .toList();
+    try {
+      return KafkaHeaders.read(new HeaderRenames(reversed).apply(written));
+    } catch (IllegalArgumentException | ConfigException e) {
+      // No source of ours wrote these headers, or validation reports the setting.
+      return new MessageHead(MessageProperties.NONE, written);
+    }
+  }
+
+  /** Of a repeated name the last one counts (KFK-5). */
+  private static List<NativeHeader> lastOfEach(Iterable<Header> headers) {
+    Map<String, NativeHeader> last = new LinkedHashMap<>();
+    for (Header header : headers) {
+      String text = HeaderText.of(header.value());
+      last.put(header.key(), new NativeHeader(header.key(), text == null ? header.value() : text));
+    }
+    return List.copyOf(last.values());
+  }
+
+  private static ObjectNode finish(
+      ObjectNode line, List<NativeHeader> headers, byte @Nullable [] body) {
+    for (NativeHeader header : headers) {
+      ObjectNode all = line.withObjectProperty("headers");
+      Object value = header.value();
+      if (value instanceof byte[] bytes) {
+        all.putObject(header.name()).put("base64", Base64.getEncoder().encodeToString(bytes));
+      } else if (value == null || value instanceof Number || value instanceof Boolean) {
+        all.set(header.name(), SampleFile.JSON.valueToTree(value));
+      } else {
+        all.put(header.name(), NativeText.of(value));
+      }
+    }
+    content(line, "body", body);
+    return line;
+  }
+
+  private static void content(ObjectNode line, String field, byte @Nullable [] bytes) {
+    String text = HeaderText.of(bytes);
+    if (bytes == null || (text != null && text.indexOf('\0') < 0)) {
+      line.put(field, text);
+    } else {
+      line.put(field + "_base64", Base64.getEncoder().encodeToString(bytes));
+    }
+  }
+}
