@@ -18,6 +18,7 @@ import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
 import com.babelqueue.connect.cli.offline.ConnectRules;
 import com.babelqueue.connect.cli.offline.OfflineConnector;
 import com.babelqueue.connect.cli.offline.PluginPath;
+import com.babelqueue.connect.cli.offline.VersionRules;
 import com.babelqueue.connect.cli.status.Inspection;
 import com.babelqueue.connect.cli.worker.Worker;
 import java.nio.file.Path;
@@ -248,6 +249,7 @@ final class FileFindings {
       return ownTrouble(worker.failed(response));
     }
     validations.put(connector.name(), response.values());
+    report.add(connector.name(), VersionRules.ignoredBy(response.body(), connector.view()));
     Map<String, String> docs = new HashMap<>();
     response
         .body()

@@ -112,7 +112,9 @@ public final class PluginPath implements AutoCloseable {
     return Stream.concat(Stream.of(PluginLoader.COMMAND_LINE), plugins.stream())
         .flatMap(loader -> Stream.of(kinds).flatMap(kind -> in(loader, name, kind).stream()))
         .max(
-            Comparator.comparing((Class<?> type) -> versionOf(type).equals(version))
+            Comparator.comparing(
+                    (Class<?> type) ->
+                        !version.isEmpty() && VersionRules.allows(version, versionOf(type)))
                 .thenComparing(type -> type.getClassLoader().equals(preferred))
                 .thenComparing(PluginPath::numbersOf, Arrays::compare));
   }
