@@ -51,6 +51,7 @@ record Run(int exit, byte[] bytes, String err) {
     golden.assertStillHas("1.2.0 fields of " + what, fields);
     golden.assertStillHas("1.3.0 fields of " + what, fields);
     golden.assertStillHas("1.4.0 fields of " + what, fields);
+    golden.assertStillHas("1.5.0 fields of " + what, fields);
     return this;
   }
 
