@@ -6,16 +6,21 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.runtime.SinkConnectorConfig;
 import org.apache.kafka.connect.runtime.SourceConnectorConfig;
 import org.apache.kafka.connect.runtime.TopicCreationConfig;
 
-/** Kafka's own definitions of a connector's settings, in the command line's version. Stateless. */
+/**
+ * Kafka's own definitions of a connector's settings, in the command line's version. No other class
+ * may use Connect's runtime; this one can, since the command line bundles it. Stateless.
+ */
 public final class KafkaDefinitions {
   public static final String PRODUCER = "producer.override.";
   public static final String CONSUMER = "consumer.override.";
@@ -70,6 +75,15 @@ public final class KafkaDefinitions {
       }
     }
     return found;
+  }
+
+  /** What a worker refuses of a sink's topics and its dead-letter topic together. */
+  public static Optional<Finding> refusedSubscription(Map<String, String> sink) {
+    Map<String, ConfigValue> errors = new LinkedHashMap<>();
+    SinkConnectorConfig.validate(sink, errors);
+    return errors.values().stream()
+        .findFirst()
+        .map(value -> Finding.problem(value.name(), value.errorMessages().get(0), ""));
   }
 
   /** Only a warning for a list with an empty or repeated entry, which Kafka before 4.2 takes. */

@@ -7,14 +7,11 @@ import com.babelqueue.connect.cli.connector.KafkaDefinitions;
 import com.babelqueue.connect.cli.connector.StartRules;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigValue;
-import org.apache.kafka.connect.runtime.SinkConnectorConfig;
 import org.apache.kafka.connect.storage.Converter;
 import org.apache.kafka.connect.storage.HeaderConverter;
 
@@ -74,11 +71,7 @@ public final class ConnectRules {
     if (madeUp.contains(Keys.ERRORS_TOPIC)) {
       known.remove(Keys.ERRORS_TOPIC);
     }
-    Map<String, ConfigValue> errors = new LinkedHashMap<>();
-    SinkConnectorConfig.validate(known, errors);
-    return errors.values().stream()
-        .findFirst()
-        .map(value -> Finding.problem(value.name(), value.errorMessages().get(0), ""));
+    return KafkaDefinitions.refusedSubscription(known);
   }
 
   private static List<Finding> atStart(

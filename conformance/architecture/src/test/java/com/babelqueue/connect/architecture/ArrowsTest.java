@@ -144,6 +144,9 @@ class ArrowsTest {
   @Test
   void onlyThePublicPartOfKafkaIsUsed() {
     classes()
+        // It runs on the Kafka in the command line's own jar, and never on a worker's.
+        .that()
+        .doNotHaveFullyQualifiedName("com.babelqueue.connect.cli.connector.KafkaDefinitions")
         .should(
             condition(
                 "use only Kafka packages that are public in 3.7 and in 4.x",
