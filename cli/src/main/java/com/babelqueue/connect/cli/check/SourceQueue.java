@@ -79,7 +79,9 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
 
   private boolean matchesName(QueueAddress queue) {
     if (!setting.equals(REGEX)) {
-      return new WildcardPattern(queueName(address)).matches(queueName(queue));
+      // An Artemis wildcard also matches a queue together with its address.
+      return new WildcardPattern(queueName(address)).matches(queueName(queue))
+          || new WildcardPattern(address.name()).matches(queue.name());
     }
     try {
       return queue.name().equals(address.name()) || queue.name().matches(address.name());

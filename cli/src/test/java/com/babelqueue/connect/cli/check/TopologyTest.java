@@ -105,6 +105,7 @@ class TopologyTest {
           Sqs | .queues=q-* | .queues=q-1 | true
           Sqs | .queues=q-* queues.exclude=https://h/111111111111/q-1 | .queues=q-1 queues.exclude= | false
           Sqs | .queues=q-eu* | .queues=q-* queues.exclude=q-eu* | false
+          Artemis | .queues=q-1::z | .queues=q-* | true
           Artemis | .queues=a::q-1 | .queues=q-* queues.exclude=q-1 | false
           Artemis | .queues=a::q-1 | .queues=q-* queues.exclude=b::* | true
           Redis | .queues=jobs.dlq | .queues=jobs* | false

@@ -187,6 +187,18 @@ public final class QueueLookup implements AutoCloseable {
                 "If you mean " + parsed.name() + ", leave out the prefix."));
   }
 
+  /**
+   * For a queue whose name is also the address of another queue. The broker takes the address, as
+   * it does for every client, so a worker has to accept that name.
+   */
+  public static Finding ambiguous(String setting, QueueDescription named, QueueDescription used) {
+    return Finding.problem(
+        setting,
+        "%s is both a queue and the address of another queue, and the broker uses that other queue"
+            .formatted(named.name()),
+        "Write %s or %s.".formatted(named.qualifiedName(), used.qualifiedName()));
+  }
+
   /** Behind a proxy no acceptor has the connection's port, and any for AMQP may be the one. */
   private Map<String, RoutingType> prefixes() throws JMSException {
     if (prefixes == null) {

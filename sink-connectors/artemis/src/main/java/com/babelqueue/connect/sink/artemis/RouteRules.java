@@ -50,7 +50,9 @@ final class RouteRules {
         lookup.queuesOf(name.address()).stream().filter(one -> one.routingType() == type).toList();
     QueueDescription named = lookup.queue(name.queue()).orElse(null);
     if (!receivers.isEmpty()) {
-      if (type == ANYCAST
+      if (type == ANYCAST && named != null && !named.address().equals(name.address())) {
+        findings.accept(QueueLookup.ambiguous(SETTING, named, receivers.get(0)));
+      } else if (type == ANYCAST
           && named != null
           && receivers.stream().anyMatch(one -> !one.name().equals(named.name()))) {
         warnOfOthers(name, named);

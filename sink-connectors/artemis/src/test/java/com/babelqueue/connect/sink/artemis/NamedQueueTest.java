@@ -235,6 +235,16 @@ class NamedQueueTest {
   }
 
   @Test
+  void validationAsksWhichQueueAnAmbiguousNameMeans() throws Exception {
+    create("@billing.in", "@audit", "ANYCAST");
+
+    assertThat(validate("@billing.in"))
+        .singleElement()
+        .asString()
+        .endsWith(named("Write @billing::@billing.in or @billing.in::@audit."));
+  }
+
+  @Test
   void aDisabledQueueIsWaitedFor() throws Exception {
     broker.createQueue(named("@off"), named("@off"), "ANYCAST", Map.of("enabled", false));
     open(TEMPLATE);

@@ -23,6 +23,7 @@ import java.util.Set;
 import org.apache.qpid.jms.JmsConnection;
 import org.apache.qpid.jms.policy.JmsDefaultPrefetchPolicy;
 import org.apache.qpid.jms.policy.JmsPrefetchPolicy;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates a source's queues without changing them. Only a consumer shows whether the user may
@@ -120,6 +121,7 @@ final class QueueCheck {
     }
     List<QueueDescription> ofAddress = lookup.queuesOf(name.address());
     if (!ofAddress.isEmpty()) {
+      reportOtherQueues(named, ofAddress);
       return ofAddress.stream().allMatch(QueueCheck::needsFullName)
           ? Optional.of(name.name())
           : spared(name.name(), ofAddress);
@@ -132,6 +134,28 @@ final class QueueCheck {
     }
     // The name alone would create an address.
     return spared(named.qualifiedName(), List.of(named));
+  }
+
+  /** For a name that the broker takes for an address, of whose queues it gives a consumer one. */
+  private void reportOtherQueues(
+      @Nullable QueueDescription named, List<QueueDescription> ofAddress) {
+    List<QueueDescription> readable =
+        ofAddress.stream().filter(one -> one.routingType() == ANYCAST).toList();
+    if (readable.isEmpty()) {
+      return;
+    }
+    QueueDescription first = readable.get(0);
+    if (named != null && !named.address().equals(first.address())) {
+      PluginFindings.report(config, QueueLookup.ambiguous(SETTING, named, first));
+    } else if (readable.size() > 1) {
+      PluginFindings.report(
+          config,
+          Finding.warning(
+              SETTING,
+              "The address %s has %d queues, and the source reads only one of them"
+                  .formatted(first.address(), readable.size()),
+              "List each queue that you want, as in " + first.qualifiedName() + "."));
+    }
   }
 
   /** Whether the broker refuses a queue's consumer that does not name the address too. */

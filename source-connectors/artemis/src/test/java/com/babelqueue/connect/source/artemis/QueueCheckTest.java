@@ -97,6 +97,21 @@ class QueueCheckTest extends ReceiverFixture {
   }
 
   @Test
+  void anAddressThatHidesOtherQueuesIsReported() throws Exception {
+    broker.createQueue(named("@-billing"), named("@-billing.eu"), "ANYCAST", Map.of());
+    broker.createQueue(named("@-billing.in"), named("@-audit"), "ANYCAST", Map.of());
+
+    assertThat(validate(reading("@-billing", null)))
+        .singleElement()
+        .asString()
+        .contains("has 2 queues, and the source reads only one");
+    assertThat(validate(reading("@-billing.in", null)))
+        .singleElement()
+        .asString()
+        .endsWith(named("Write @-billing::@-billing.in or @-billing.in::@-audit."));
+  }
+
+  @Test
   void aSelectorIsCheckedWithoutAQueue() {
     Map<String, String> settings = reading("@-ordrs", null);
     settings.put("artemis.selector", "region is is");
