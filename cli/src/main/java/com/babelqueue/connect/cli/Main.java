@@ -170,6 +170,13 @@ public final class Main {
       String nearest = Suggestion.of(first.replaceFirst("(?s)=.*", ""), names(command));
       message += nearest == null ? "" : "; did you mean " + nearest;
     }
+    OptionSpec fromTopic = command.getCommandSpec().findOption("--from-topic");
+    if (message.startsWith("Missing required parameter: 'FILE'") && fromTopic != null) {
+      String topic = fromTopic.getValue();
+      if (topic != null && !topic.isEmpty()) {
+        message += "; write it before --from-topic, which took " + topic + " as its topic";
+      }
+    }
     terminal.error(message + ". See " + command.getCommandSpec().qualifiedName() + " --help.");
     return CommandLine.ExitCode.USAGE;
   }

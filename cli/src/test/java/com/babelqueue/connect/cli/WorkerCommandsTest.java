@@ -188,6 +188,35 @@ class WorkerCommandsTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "headers.set=Authorization: Bearer BBB; Authorization: Bearer BBB; headers.set",
+        "headers.set=x-token=AAA,BBB; BBB; headers.set",
+        "predicates.p.content=${header.pin}|predicates.p.values=BBB,,; [BBB, , ]; values"
+      })
+  void aRefusalQuotesNoValueOfAHeader(String lines, String quoted, String key) throws IOException {
+    response =
+        "{\"configs\":[{\"value\":{\"name\":\"%s\",\"errors\":[\"Invalid value %s for configuration %s: why\"]}},"
+                .formatted(key, quoted, key)
+            + "{\"value\":{\"name\":\"n\",\"errors\":[\"Invalid value 7 for configuration n: why\"]}}]}";
+    byte[] file = ("connector.class=C\n" + lines.replace('|', '\n')).getBytes(UTF_8);
+
+    for (Run run : List.of(check("a", file), check("a", file, "--json"))) {
+      assertThat(run.exits(1).toString())
+          .contains("Invalid value [hidden] for configuration " + key, "Invalid value 7")
+          .doesNotContain("BBB");
+    }
+  }
+
+  @Test
+  void saysThatFromTopicHasTakenTheFile() {
+    assertThat(InProcess.piped("preview", "--from-topic", "sink.json").failure(2))
+        .contains("before --from-topic, which took sink.json");
+    assertThat(InProcess.piped("preview").failure(2)).doesNotContain("--from-topic");
+  }
+
   @Test
   void aFailedTaskMakesItsConnectorFailedAndNamesTheCause() {
     response =

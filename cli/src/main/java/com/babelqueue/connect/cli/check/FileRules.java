@@ -77,7 +77,9 @@ final class FileRules {
       // Files are often checked before a deployment fills them in.
       // Without braces it may as well be a real password, also in a URI, which is not shown.
       boolean hidden =
-          (Secrets.isSecret(key) || value.contains("@"))
+          (Secrets.isSecret(key)
+                  || Secrets.holdsHeaderValue(key, connector.config())
+                  || value.contains("@"))
               && !value.contains("${" + variable.get() + "}");
       problems.add(
           Finding.warning(

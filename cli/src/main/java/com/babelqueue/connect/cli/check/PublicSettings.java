@@ -86,6 +86,7 @@ final class PublicSettings {
     boolean webhook = !settings.isOurs() && value.matches("(?s).*https?://[^/,]+/[^,].*");
     return !type.matches("STRING|LIST")
         || !(ofHeader
+            || Secrets.holdsHeaderValue(key, settings.asMap())
             || webhook
             || RISKY_KEY.matcher(key).find()
             || RISKY_VALUE.matcher(value).find());

@@ -42,7 +42,14 @@ public final class Secrets {
 
   private static final Pattern USER = Pattern.compile("://([^\\s:/]{1,200}):\\S{1,500}@");
 
+  /** How Kafka's {@code ConfigException} quotes a value, or any part of one. */
+  private static final Pattern REFUSED =
+      Pattern.compile("(?s)Invalid value (.*?) for configuration ([\\w.-]*\\w)");
+
   private final Set<String> names = new HashSet<>();
+
+  /** The settings that hold a header's value. That may be any word, so only quotes are masked. */
+  private final Set<String> unquotable = new HashSet<>();
 
   /** Longest first, so that no part of one is left. */
   private final Set<String> known =
@@ -51,6 +58,13 @@ public final class Secrets {
   /** Whether a setting or header of this name holds a secret. */
   public static boolean isSecret(String name) {
     return NAME.matcher(name).find() && !ABOUT_SECRET.matcher(name).find();
+  }
+
+  /** Whether a setting holds what a header is set to or compared with, which may be a token. */
+  public static boolean holdsHeaderValue(String key, Map<String, String> settings) {
+    String content = settings.get(key.replaceFirst("values$", "content"));
+    return key.equals("headers.set")
+        || (key.endsWith(".values") && content != null && content.contains("header"));
   }
 
   /** Whether a value is only a reference to a config provider. */
@@ -74,6 +88,10 @@ public final class Secrets {
             names.addAll(List.of(value.strip().split("\\s*,\\s*", -1)));
             names.addAll(List.of(value.split("[\\s,._:/*-]+", -1)));
           }
+          if (holdsHeaderValue(name, settings)) {
+            // A predicate knows its settings without their prefix.
+            unquotable.addAll(List.of(name, name.replaceFirst("^predicates\\..*\\.", "")));
+          }
           USER.matcher(value).results().forEach(found -> names.add(found.group(1)));
           for (Pattern shape : List.of(USER_INFO, ASSIGNED)) {
             shape.matcher(value).results().forEach(found -> add(found.group(1).replace("\"", "")));
@@ -90,7 +108,14 @@ public final class Secrets {
   }
 
   public String mask(String text) {
-    String masked = text;
+    String masked =
+        REFUSED
+            .matcher(text)
+            .replaceAll(
+                found ->
+                    unquotable.contains(found.group(2))
+                        ? "Invalid value " + MASK + " for configuration $2"
+                        : "$0");
     for (String secret : known) {
       if (masked.contains(secret)) {
         masked = masked.replaceAll(occurrenceOf(secret), MASK);
