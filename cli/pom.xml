@@ -76,6 +76,31 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The definitions of a topic's settings. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-storage</artifactId>
+      <version>${kafka.version}</version>
+      <scope>compile</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-server-common</artifactId>
+      <version>${kafka.version}</version>
+      <scope>compile</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Kafka's transforms and JsonConverter, which preview runs. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
@@ -202,6 +227,18 @@
                     <include>org/apache/kafka/connect/util/**</include>
                   </includes>
                 </filter>
+                <filter>
+                  <artifact>org.apache.kafka:kafka-storage</artifact>
+                  <includes>
+                    <include>org/apache/kafka/storage/internals/log/**</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>org.apache.kafka:kafka-server-common</artifact>
+                  <includes>
+                    <include>org/apache/kafka/**</include>
+                  </includes>
+                </filter>
               </filters>
               <relocations combine.self="override"/>
               <transformers combine.children="append">
@@ -251,6 +288,21 @@
         <dependency>
           <groupId>org.apache.kafka</groupId>
           <artifactId>connect-runtime</artifactId>
+          <version>${kafka.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+        </dependency>
+        <!-- Likewise those of the tests' Kafka. -->
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>kafka-storage</artifactId>
+          <version>${kafka.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>kafka-server-common</artifactId>
           <version>${kafka.version}</version>
           <type>pom</type>
           <scope>test</scope>

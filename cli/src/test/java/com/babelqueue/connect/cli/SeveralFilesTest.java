@@ -62,7 +62,7 @@ class SeveralFilesTest {
       status = 500;
     } else if (path.matches("/connector-plugins/(C|InsertHeader)/config")) {
       text =
-          Stream.of("gone", "size", "uri", "headers.set", "value.literal", "kafka.topic")
+          Stream.of("gone", "size", "uri", "headers.set", "value.literal", "kafka.topic", "values")
               .map("{\"name\":\"%s\",\"type\":\"STRING\"},"::formatted)
               .collect(Collectors.joining("", "[", "{\"name\":\"pin\",\"type\":\"PASSWORD\"}]"));
     } else if (path.endsWith("/validate")) {
@@ -224,6 +224,14 @@ class SeveralFilesTest {
       value = {
         "Sink; consumer.override.auto.offset.reset=beginning; consumer.override.auto.offset.reset",
         "Sink; consumer.override.isolation.level=read-committed; consumer.override.isolation.level",
+        "Sink; consumer.override.partition.assignment.strategy=roundrobin; consumer.override.partition.assignment.strategy",
+        "Sink; consumer.override.group.instance.id=my sink; consumer.override.group.instance.id",
+        "Source; producer.override.bootstrap.servers=a:9092,localhost; producer.override.bootstrap.servers",
+        "Source; producer.override.delivery.timeout.ms=1000|producer.override.request.timeout.ms=30000; producer.override.delivery.timeout.ms",
+        "Source; producer.override.delivery.timeout.ms=${env:MS}|producer.override.request.timeout.ms=30000;",
+        "Source; producer.override.delivery.timeout.ms=1000|producer.override.request.timeout.ms=1000;",
+        "Source; producer.override.bootstrap.servers=SSL://a:9092, [::1]:9092,${env:KAFKA};",
+        "Sink; consumer.override.group.instance.id=${env:POD}|consumer.override.partition.assignment.strategy=${env:CLASS};",
         "Sink; topics=orders-*; topics",
         "Sink; topics=${env:STAGE}.orders-*; topics",
         "Sink; consumer.override.group.protocol=consumer|consumer.override.session.timeout.ms=9000; consumer.override.group.protocol",
@@ -260,6 +268,61 @@ class SeveralFilesTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "topic.creation.default.retention.ms=7d; Not a number",
+        "topic.creation.default.cleanup.policy=compacted; compact, delete",
+        "topic.creation.default.retension.ms=1000; mean topic.creation.default.retention.ms?",
+        "topic.creation.default.of.a.later.kafka=1; Unknown setting",
+        "topic.creation.partitions=3; mean topic.creation.default.partitions?",
+        "consumer.override.auto.offset.rest=latest; mean consumer.override.auto.offset.reset?",
+        "producer.override.lingerms=${env:MS}; mean producer.override.linger.ms?",
+        "producer.override.delivery.timeout.ms=1000; request.timeout.ms",
+        "producer.override.bootstrap.servers=a:9092 b:9092; host:port",
+        "producer.override.interceptor.classes=org.apache.kafka.Absent; no class",
+        "producer.override.of.a.later.kafka=1;",
+        "topic.creation.enable=true;",
+        "topic.creation.default.cleanup.policy=compact,delete;",
+        "topic.creation.default.retention.ms=${env:MS};"
+      })
+  void warnsOfWhatMayNotStartOrIsMisspelled(String line, String words) throws IOException {
+    Path file =
+        write(
+            "a.properties",
+            """
+            connector.class=org.example.OtherSourceConnector
+            topic.creation.default.partitions=1
+            topic.creation.default.replication.factor=-1
+            """
+                + line);
+
+    for (Run run :
+        List.of(
+            run("check", file, "--json"),
+            run("check", file, "--json", "--offline", "--plugin-path", folder))) {
+      JsonNode warnings = run.exits(0).json().path("warnings");
+      assertThat(warnings.findValuesAsText("setting"))
+          .as("%s", run)
+          .isEqualTo(words == null ? List.of() : List.of(line.split("=", 2)[0]));
+      assertThat(warnings.toString()).contains(words == null ? "[]" : words);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"${header.x-api-key}, false", "${body.status}, true"})
+  void showsAPredicatesValuesUnlessTheyAreAHeaders(String content, boolean shown)
+      throws IOException {
+    String file =
+        "{\"name\":\"a\",\"connector.class\":\"C\",\"predicates\":\"p\",\"predicates.p.type\":\"C\",\"predicates.p.content\":\"%s\",\"predicates.p.values\":\"%s\"}";
+    configs.put("a", file.formatted(content, "Xold"));
+    Path path = write("a.json", file.formatted(content, "Xnew"));
+
+    assertThat(run("apply", path, "--no-check", "--dry-run").exits(0).out())
+        .contains("predicates.p.values" + (shown ? ": Xold -> Xnew" : " changes"));
+  }
+
   @Test
   void aSlipInOurPackageIsNoOtherProject() throws IOException {
     Path file = write("a.properties", "connector.class=com.babelque.connect.RedisSourceConnector");
@@ -274,6 +337,8 @@ class SeveralFilesTest {
     write("a.expected.json", "{\"connector\":\"a\",\"unknown\":[\"OtherSinkConnector\"]}");
     write(
         "connect.yaml", "# For KafkaConnector resources\nkind: KafkaConnect\nspec: {replicas: 1}");
+    write("empty.yaml", "");
+    write("disabled.yml", "---\n# kind: KafkaConnector\n");
     write("kustomization.yaml", "patches:\n- target: {kind: KafkaConnector}");
     write("log4j.properties", "log4j.logger.a.OtherSinkConnector=DEBUG");
     assertThat(run("check", folder).exits(0).out()).endsWith("1 file checked, no problems\n");

@@ -85,7 +85,8 @@ public final class ConnectorFile {
    */
   public static boolean isMeantAsOne(TextFile saved) {
     try {
-      return saved.text().isBlank()
+      // Kubernetes ignores an empty file.
+      return (saved.text().isBlank() && formOf(saved) != Form.RESOURCE)
           || documents(saved, formOf(saved)).stream()
               .flatMap(ConnectorFile::resources)
               .anyMatch(

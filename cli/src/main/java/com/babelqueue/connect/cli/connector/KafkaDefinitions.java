@@ -13,13 +13,17 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigValue;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.requests.JoinGroupRequest;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.runtime.SinkConnectorConfig;
 import org.apache.kafka.connect.runtime.SourceConnectorConfig;
 import org.apache.kafka.connect.runtime.TopicCreationConfig;
+import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
  * Kafka's own definitions of a connector's settings, in the command line's version. No other class
- * may use Connect's runtime; this one can, since the command line bundles it. Stateless.
+ * may use Kafka's internals; this one can, since the command line bundles them. Stateless.
  */
 public final class KafkaDefinitions {
   public static final String PRODUCER = "producer.override.";
@@ -52,6 +56,36 @@ public final class KafkaDefinitions {
           TOPIC_CREATION + group + ".", TopicCreationConfig.configDef(group, (short) 1, 1));
     }
     return groups;
+  }
+
+  /** Those of a topic, which a group passes on to the brokers. */
+  public static ConfigDef ofTopic() {
+    ConfigDef topic = new ConfigDef();
+    LogConfig.configKeys().values().forEach(topic::define);
+    return topic;
+  }
+
+  /** The values that a client's definition takes, and its constructor refuses. Resolves no host. */
+  static List<Finding> refusedByClient(ConnectorSettings settings, String prefix) {
+    List<Finding> found = new ArrayList<>();
+    String servers = prefix + "bootstrap.servers";
+    for (String address : settings.list(servers)) {
+      if (Utils.getHost(address) == null) {
+        // Older clients ignore any text before the last host and port.
+        found.add(
+            Finding.problem(servers, "An address is not host:port", "Write a:9092,b:9092.")
+                .warningIf(address.matches(".*:\\d+")));
+      }
+    }
+    String instance = prefix + ConsumerConfig.GROUP_INSTANCE_ID_CONFIG;
+    if (prefix.equals(CONSUMER) && settings.has(instance)) {
+      try {
+        JoinGroupRequest.validateGroupInstanceId(settings.text(instance));
+      } catch (InvalidConfigurationException e) {
+        found.add(refusal(instance, e, "Correct the value."));
+      }
+    }
+    return found;
   }
 
   /**

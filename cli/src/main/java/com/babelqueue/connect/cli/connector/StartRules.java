@@ -3,11 +3,16 @@ package com.babelqueue.connect.cli.connector;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.config.NearestName;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -24,6 +29,10 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 public final class StartRules {
   private static final String OFFSETS_TOPIC = "offsets.storage.topic";
   private static final String IDEMPOTENCE = "enable.idempotence";
+
+  /** Kafka declares these as mere lists. */
+  private static final Set<String> CLASS_LISTS =
+      Set.of("partition.assignment.strategy", "interceptor.classes", "metric.reporters");
 
   private final ConnectorSettings settings;
   private final Set<String> madeUp;
@@ -57,6 +66,7 @@ public final class StartRules {
     checkName(OFFSETS_TOPIC, List.of(settings.text(OFFSETS_TOPIC)), "");
     if (creates) {
       KafkaDefinitions.ofTopicCreation(settings).forEach(this::checkGroup);
+      checkCreationKeys();
     }
   }
 
@@ -71,6 +81,45 @@ public final class StartRules {
                 "Add it; -1 stands for Kafka's default."));
       }
     }
+    for (Finding one : KafkaDefinitions.refused(settings, prefix, KafkaDefinitions.ofTopic())) {
+      found.add(
+          Finding.warning(
+              one.setting(),
+              one.cause(),
+              "Correct the value, or the task fails when it has to create a topic."));
+    }
+  }
+
+  private void checkCreationKeys() {
+    String creation = KafkaDefinitions.TOPIC_CREATION;
+    Map<String, ConfigDef> groups = KafkaDefinitions.ofTopicCreation(settings);
+    Set<String> known = new HashSet<>(Set.of(creation + "groups"));
+    groups.forEach(
+        (prefix, group) -> {
+          group.names().forEach(name -> known.add(prefix + name));
+          KafkaDefinitions.ofTopic().names().forEach(name -> known.add(prefix + name));
+        });
+    for (String key : settings.asMap().keySet()) {
+      if (key.startsWith(creation) && !known.contains(key)) {
+        Optional<String> meant =
+            nearMiss(key, known)
+                .or(() -> nearMiss(key.replace(creation, creation + "default."), known));
+        if (meant.isPresent()) {
+          warnUnknown(key, "did you mean " + meant.get() + "?");
+        } else if (groups.keySet().stream().anyMatch(key::startsWith)) {
+          warnUnknown(key, "Unless the brokers know it, the task cannot create a topic.");
+        }
+      }
+    }
+  }
+
+  private static Optional<String> nearMiss(String name, Set<String> known) {
+    return Optional.ofNullable(NearestName.of(name, known))
+        .filter(nearest -> NearestName.isTypoOf(name, nearest));
+  }
+
+  private void warnUnknown(String key, String remedy) {
+    found.add(Finding.warning(key, "Unknown setting " + key, remedy));
   }
 
   private void checkSink() {
@@ -113,10 +162,74 @@ public final class StartRules {
             (prefix, def) ->
                 KafkaDefinitions.refused(settings, prefix, def)
                     .forEach(one -> found.add(one.warningIf(!used.getOrDefault(prefix, false)))));
-    if (!found.isEmpty()) {
-      return;
+    if (found.isEmpty()) {
+      checkContradictions(producer, consumer);
     }
-    // Only these overrides contradict others whatever the worker's own settings are.
+    KafkaDefinitions.ofClients()
+        .forEach((prefix, def) -> checkClient(prefix, def, used.getOrDefault(prefix, false)));
+  }
+
+  /** Checks what the client's definition leaves open. */
+  private void checkClient(String prefix, ConfigDef def, boolean used) {
+    List<Finding> own = new ArrayList<>(KafkaDefinitions.refusedByClient(settings, prefix));
+    for (String name : settings.withPrefix(prefix).keySet()) {
+      String key = prefix + name;
+      if (!def.names().contains(name)) {
+        nearMiss(name, def.names())
+            .ifPresent(meant -> warnUnknown(key, "did you mean " + prefix + meant + "?"));
+      } else if (CLASS_LISTS.contains(name)) {
+        settings.list(key).forEach(type -> missingClass(key, type).ifPresent(own::add));
+      }
+    }
+    if (prefix.equals(KafkaDefinitions.PRODUCER)) {
+      shortDeliveryTimeout(def).ifPresent(own::add);
+    }
+    own.forEach(one -> found.add(one.warningIf(!used)));
+  }
+
+  /** Only a worker knows the classes of other projects, and it may have a newer Kafka. */
+  private static Optional<Finding> missingClass(String key, String type) {
+    boolean qualified = type.contains(".");
+    boolean missing =
+        type.startsWith("org.apache.kafka.")
+            ? ConfigDef.class.getResource("/" + type.replace('.', '/') + ".class") == null
+            : !qualified;
+    return Optional.of(
+            Finding.problem(
+                    key, "Kafka has no class " + type, "Write the class's name with its package.")
+                .warningIf(qualified))
+        .filter(one -> missing);
+  }
+
+  /** Only a warning if it takes the defaults to exceed it, since a worker may have others. */
+  private Optional<Finding> shortDeliveryTimeout(ConfigDef producer) {
+    long written = 0;
+    long withDefaults = 0;
+    for (String name : List.of("linger.ms", "request.timeout.ms")) {
+      Number fallback = (Number) Objects.requireNonNull(producer.defaultValues().get(name));
+      written += producerNumber(name, 0).orElse(0);
+      withDefaults += producerNumber(name, fallback.longValue()).orElse(0);
+    }
+    // Connect's default has no limit, and the producer caps the sum at that value.
+    long timeout =
+        producerNumber("delivery.timeout.ms", Integer.MAX_VALUE).orElse(Integer.MAX_VALUE);
+    return timeout >= Math.min(withDefaults, Integer.MAX_VALUE)
+        ? Optional.empty()
+        : Optional.of(
+            Finding.problem(
+                    KafkaDefinitions.PRODUCER + "delivery.timeout.ms",
+                    "No producer starts with less than its linger.ms plus request.timeout.ms",
+                    "Set at least " + withDefaults + ", or lower those.")
+                .warningIf(timeout >= written));
+  }
+
+  private OptionalLong producerNumber(String name, long fallback) {
+    String key = KafkaDefinitions.PRODUCER + name;
+    return madeUp.contains(key) ? OptionalLong.empty() : settings.number(key, fallback);
+  }
+
+  /** Only these overrides contradict others whatever the worker's own settings are. */
+  private void checkContradictions(boolean producer, boolean consumer) {
     String idempotence = KafkaDefinitions.PRODUCER + IDEMPOTENCE;
     if (producer && (settings.isExactlyOnceSource() || settings.is(idempotence, "true"))) {
       checkTogether(
