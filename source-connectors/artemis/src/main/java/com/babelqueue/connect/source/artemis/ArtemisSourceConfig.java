@@ -22,7 +22,7 @@ public final class ArtemisSourceConfig extends SourceConfig {
               "Queues",
               "The anycast queues to read, or fully qualified ones as address::queue, assigned to "
                   + "at most tasks.max tasks. A wildcard such as orders-* also matches queues created "
-                  + "later, but no dead-letter or expiry queues. With auto-create-queues, the broker's "
+                  + "later, but by default not those that the broker has configured as dead-letter or expiry queues. With auto-create-queues, the broker's "
                   + "default, a mistyped name creates a queue. A redelivery-delay on the address also "
                   + "delays what a paused or stopped connector releases, so later messages overtake it.");
 

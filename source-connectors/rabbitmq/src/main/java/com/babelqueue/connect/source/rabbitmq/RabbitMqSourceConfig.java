@@ -27,7 +27,7 @@ public final class RabbitMqSourceConfig extends SourceConfig {
               "Queues",
               "The queues to read, assigned to at most tasks.max tasks. A wildcard such as "
                   + "orders-* matches the queues of the virtual host, including those created later, "
-                  + "but no dead-letter queues; it needs rabbitmq.management.url.");
+                  + "but by default not those that the broker has configured as dead-letter queues; it needs rabbitmq.management.url.");
 
   static final Setting<String> MANAGEMENT_URL =
       Setting.text("rabbitmq.management.url", null, new HttpAddress())

@@ -30,7 +30,7 @@ public final class RedisSourceConfig extends SourceConfig {
           .high(
               "Queues",
               "The keys of the lists or streams to read, assigned to at most tasks.max tasks. A "
-                  + "wildcard such as orders:* also matches keys created later, but no processing or "
+                  + "wildcard such as orders:* also matches keys created later, but no processing lists, and by default no "
                   + "dead-letter lists.");
 
   static final Setting<String> PROCESSING_LIST =

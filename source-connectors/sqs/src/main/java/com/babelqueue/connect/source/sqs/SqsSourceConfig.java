@@ -28,7 +28,7 @@ public final class SqsSourceConfig extends SourceConfig {
           .high(
               "Queues",
               "The queues to read, by name, URL or ARN. Each is assigned to one of at most tasks.max tasks. A wildcard such as"
-                  + " orders-* matches the queues of the account and region, including those created later, but not dead-letter queues.");
+                  + " orders-* matches the queues of the account and region, including those created later, but by default not those that the broker has configured as dead-letter queues.");
 
   static final Setting<Duration> WAIT =
       Setting.integer("sqs.wait.seconds", 20, Range.between(1, 20))
