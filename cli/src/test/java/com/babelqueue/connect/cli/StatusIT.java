@@ -425,6 +425,8 @@ class StatusIT {
         bridge.start().send("poison");
       }
       bridges.forEach(bridge -> assertThat(bridge.read(bridge.name + ".dlq", 1)).hasSize(1));
+      // A sink whose first commit falls into a call is rightly said to be flowing.
+      Await.until("every sink has committed its dead letter", LIMIT, this::sinksHaveCommitted);
       redis.send("idle1-sink", List.of(ENVELOPE));
 
       assertThat(said(cli.run("status --json").exits(0)).values()).hasSize(50).containsOnly("idle");
@@ -440,6 +442,22 @@ class StatusIT {
           .allMatch(said -> said.startsWith("stalled"));
     }
     assertThat(redis.list("idle1-sink")).containsExactly(ENVELOPE);
+  }
+
+  private boolean sinksHaveCommitted() throws Exception {
+    for (Bridge bridge : bridges) {
+      if (!bridge.isSource()
+          && admin
+              .listConsumerGroupOffsets("connect-" + bridge.name)
+              .partitionsToOffsetAndMetadata()
+              .get()
+              .values()
+              .stream()
+              .noneMatch(committed -> committed != null && committed.offset() == 1)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   @Test
