@@ -62,20 +62,20 @@ class StatusBenchmark {
                   "BABELQUEUE_BOOTSTRAP_SERVER",
                   kafka.bootstrapServers()));
 
-      measure(cli, "healthy", 0);
+      measure(cli, "healthy", "idle");
       proxy.stall();
-      measure(cli, "silent", 1);
+      measure(cli, "silent", "stalled", "unknown");
       proxy.refuse();
       proxy.dropConnections();
-      measure(cli, "down", 1);
+      measure(cli, "down", "stalled", "unknown");
     }
   }
 
-  private static void measure(Installation cli, String state, int exit) throws Exception {
+  private static void measure(Installation cli, String state, String... flows) throws Exception {
     long start = System.nanoTime();
     Run status = cli.run("status --json --timeout=5s");
     double seconds = (System.nanoTime() - start) / 1e9;
-    assertThat(status.exits(exit).json().path("connectors")).hasSize(CONNECTORS);
+    assertThat(status.json().findValuesAsText("flow")).hasSize(CONNECTORS).isSubsetOf(flows);
     System.out.printf(
         Locale.ROOT, "[benchmark] %5.1f s  status, the broker is %s%n", seconds, state);
   }
