@@ -92,16 +92,18 @@ public record StreamEntry(String id, List<byte[]> fields) {
         && name.substring(0, escapes).equals(ESCAPE.repeat(escapes / ESCAPE.length()));
   }
 
-  /** Renames the headers that would hide one of the fields. */
+  /** Renames the headers that would hide one of the body's fields, to a name that is not in use. */
   private static List<NativeHeader> besides(List<byte[]> fields, List<NativeHeader> headers) {
-    Set<String> taken = new HashSet<>();
+    Set<String> ofBody = new HashSet<>();
     for (int i = 0; i < fields.size(); i += 2) {
-      taken.add(HexText.of(fields.get(i)));
+      ofBody.add(HexText.of(fields.get(i)));
     }
+    Set<String> taken = new HashSet<>(ofBody);
+    headers.forEach(header -> taken.add(header.name()));
     List<NativeHeader> free = new ArrayList<>();
     for (NativeHeader header : headers) {
       StringBuilder name = new StringBuilder(header.name());
-      while (!taken.add(name.toString())) {
+      while (ofBody.contains(header.name()) && taken.contains(name.toString())) {
         name.insert(0, ESCAPE);
       }
       free.add(new NativeHeader(name.toString(), header.value()));

@@ -40,6 +40,18 @@ class EntryFieldsTest {
   }
 
   @Test
+  void repeatedHeadersKeepTheirName() {
+    assertThat(
+            fields(
+                "{\"a\":\"member\"}",
+                new NativeHeader(EntryFields.HEADER, "fields"),
+                new NativeHeader("hop", "1"),
+                new NativeHeader("hop", "2"),
+                new NativeHeader("mq_header_a", "3")))
+        .containsExactly("a", "member", "hop", "1", "hop", "2", "mq_header_a", "3");
+  }
+
+  @Test
   void aHeaderNamedLikeTheBodyIsStoredUnderAnotherNameAndComesBack() {
     List<NativeHeader> headers =
         List.of(
