@@ -29,8 +29,8 @@ import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * Receives from a stream as one consumer of its group: first what was delivered before and is in
- * nobody's hand, then what is new, so that the stream keeps its order.
+ * Receives from a stream as one consumer of its group: first what was delivered before and has no
+ * active consumer, then what is new, so that the stream keeps its order.
  *
  * <p>A named stream is created where it is missing. One that a wildcard found is not: while it is
  * gone, pulls bring nothing, and a new stream under its key is read from its first entry.
@@ -65,7 +65,7 @@ final class StreamPull {
   /** Whether the group was there when last asked; always so for a named stream. */
   private volatile boolean joined;
 
-  /** Whether the group was made anew behind entries in hand, which it then delivers again. */
+  /** Whether the group was recreated behind entries in flight, which it then delivers again. */
   private boolean rewound;
 
   /** Whether the task has joined this key's group before. */
@@ -139,7 +139,7 @@ final class StreamPull {
     return pages;
   }
 
-  /** What the task has in hand. */
+  /** The entries in flight. */
   ReceivedEntries received() {
     return received;
   }
@@ -448,7 +448,8 @@ final class StreamPull {
       StreamEntry entry = StreamEntry.of(reply);
       long size = entry.storedSize();
       delivered = entry.id();
-      // Somebody else may have made the group of a new stream, which reuses an id that is in hand.
+      // Somebody else may have made the group of a new stream, which reuses an id that is in
+      // flight.
       if (received.add(entry.id()) || (matched && !rewound)) {
         pulled.add(
             delivery(
