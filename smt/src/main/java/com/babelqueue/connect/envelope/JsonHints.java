@@ -1,5 +1,8 @@
 package com.babelqueue.connect.envelope;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
@@ -116,6 +119,33 @@ public final class JsonHints {
       }
     }
     return null;
+  }
+
+  /**
+   * The fields that may hold a member, in their order: by name, by hint, or as an additional one.
+   */
+  static List<Field> candidates(Schema struct, String member) {
+    List<@Nullable Field> fields = new ArrayList<>(2);
+    fields.add(struct.field(member));
+    Map<String, String> parameters = struct.parameters();
+    if (parameters != null) {
+      parameters.forEach(
+          (hint, value) -> {
+            if (hint.equals(ADDITIONAL)) {
+              fields.add(struct.field(value));
+            } else if (member.equals(value) && hint.startsWith(NAME)) {
+              fields.add(struct.field(hint.substring(NAME.length())));
+            }
+          });
+    }
+    List<Field> present = new ArrayList<>(0);
+    for (Field field : fields) {
+      if (field != null) {
+        present.add(field);
+      }
+    }
+    present.sort(Comparator.comparingInt(Field::index));
+    return present;
   }
 
   /** The name that a field has in JSON. */

@@ -124,13 +124,9 @@ public final class JsonScalars {
     T found = null;
     int best = choices.size() - 1;
     for (int i = 0; object ? reader.nextMember() : reader.nextItem(); i++) {
-      String step = object ? reader.name() : Integer.toString(i);
-      int choice = 0;
-      while (choice <= best && !choices.get(choice).name().equals(step)) {
-        choice++;
-      }
+      int choice = path.choiceOf(object ? reader.name() : null, i);
       reader.readValue();
-      if (choice <= best) {
+      if (choice >= 0 && choice <= best) {
         best = choice;
         found = walk(reader, choices.get(choice).rest(), read);
       } else {

@@ -2,8 +2,11 @@ package com.babelqueue.connect.envelope;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A path in keys, templates and transforms: names of members and positions in arrays, separated by
@@ -22,7 +25,17 @@ public final class MemberPath {
    * @param name of a member, or a position counted from 0
    * @param rest the path within that member or item
    */
-  public record Choice(String name, MemberPath rest) {}
+  public record Choice(String name, MemberPath rest) {
+    /** The name as a position; -1 unless it has up to nine digits and no leading zero. */
+    public int position() {
+      boolean number =
+          !name.isEmpty() && name.length() <= 9 && (name.length() == 1 || name.charAt(0) != '0');
+      for (int i = 0; number && i < name.length(); i++) {
+        number = name.charAt(i) >= '0' && name.charAt(i) <= '9';
+      }
+      return number ? Integer.parseInt(name) : -1;
+    }
+  }
 
   /** What stands between two dots, without its backticks. */
   private record Step(String text, int quotedLength) {}
@@ -32,6 +45,12 @@ public final class MemberPath {
   private static final MemberPath END = new MemberPath(List.of(), true);
   private static final Pattern QUOTED =
       Pattern.compile("`(.*?)`((?:\\[\\d++])*+)(?=\\.|\\z)", Pattern.DOTALL);
+
+  /** Templates name their paths as text for each record. Paths come from settings, so are few. */
+  private static final Map<String, MemberPath> PARSED = new ConcurrentHashMap<>();
+
+  private static final Map<String, MemberPath> PARSED_WITH_DOTTED_END = new ConcurrentHashMap<>();
+  private static final int MOST_PARSED = 4_096;
 
   private final List<Choice> choices;
   private final boolean mayEnd;
@@ -43,12 +62,24 @@ public final class MemberPath {
 
   /** Reads a path. Any text is one. */
   public static MemberPath of(String path) {
-    return parse(path, false);
+    return parsed(PARSED, path, false);
   }
 
   /** As {@link #of}, but the last name may hold dots without backticks, which is tried first. */
   public static MemberPath withDottedEnd(String path) {
-    return parse(path, true);
+    return parsed(PARSED_WITH_DOTTED_END, path, true);
+  }
+
+  private static MemberPath parsed(Map<String, MemberPath> known, String text, boolean dottedEnd) {
+    MemberPath path = known.get(text);
+    if (path == null) {
+      if (known.size() >= MOST_PARSED) {
+        known.clear();
+      }
+      path = parse(text, dottedEnd);
+      known.put(text, path);
+    }
+    return path;
   }
 
   /** The path of exactly these names and positions; without any, that of the whole value. */
@@ -73,6 +104,17 @@ public final class MemberPath {
   /** The members or items that the path may lead into, the most literal one first. */
   public List<Choice> choices() {
     return choices;
+  }
+
+  /** The index of the first choice for a member's name or, without one, an item; -1 for none. */
+  int choiceOf(@Nullable String name, int position) {
+    for (int i = 0; i < choices.size(); i++) {
+      Choice choice = choices.get(i);
+      if (name == null ? choice.position() == position : choice.name().equals(name)) {
+        return i;
+      }
+    }
+    return -1;
   }
 
   /** Whether the path names the value itself, if that has none of the {@link #choices}. */

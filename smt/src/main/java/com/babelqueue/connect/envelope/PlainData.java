@@ -83,7 +83,7 @@ public final class PlainData {
   }
 
   /** Debezium's form of a NUMERIC column without a scale; null for any other Struct. */
-  private static @Nullable BigDecimal variableScaleDecimal(Struct struct) {
+  static @Nullable BigDecimal variableScaleDecimal(Struct struct) {
     Schema schema = struct.schema();
     if (!"io.debezium.data.VariableScaleDecimal".equals(schema.name())
         || schema.field("scale") == null

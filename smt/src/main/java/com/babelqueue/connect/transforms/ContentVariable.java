@@ -12,16 +12,17 @@ import com.babelqueue.connect.envelope.MemberPath;
 import com.babelqueue.connect.envelope.PayloadText;
 import com.babelqueue.connect.envelope.PayloadText.Fragment;
 import com.babelqueue.connect.envelope.PlainData;
+import com.babelqueue.connect.envelope.PlainView;
 import com.babelqueue.connect.envelope.StructuredEnvelope;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.connector.ConnectRecord;
@@ -66,7 +67,6 @@ final class ContentVariable {
       Map.of("id", Envelope::id, "type", Envelope::urn, "correlation.id", Envelope::traceId);
 
   private static final EnvelopeScanner SCANNER = new EnvelopeScanner();
-  private static final Pattern POSITION = Pattern.compile("0|[1-9]\\d{0,8}");
 
   private final String variable;
   private final String family;
@@ -172,10 +172,11 @@ final class ContentVariable {
     }
     for (MemberPath.Choice choice : path.choices()) {
       String step = choice.name();
-      if (value instanceof List<?> items
-          && POSITION.matcher(step).matches()
-          && Integer.parseInt(step) < items.size()) {
-        return inData(elementOf(schema), items.get(Integer.parseInt(step)), choice.rest());
+      if (value instanceof List<?> items) {
+        int position = choice.position();
+        if (position >= 0 && position < items.size()) {
+          return inData(elementOf(schema), items.get(position), choice.rest());
+        }
       }
       if (value instanceof Map<?, ?> map) {
         // Keys need not be text.
@@ -186,10 +187,22 @@ final class ContentVariable {
         }
       }
     }
-    if (value instanceof List || value instanceof Map) {
+    return value instanceof Collection || value instanceof Map
+        ? null
+        : inPlain(PlainView.of(schema, value), path);
+  }
+
+  private static @Nullable Object inPlain(PlainView view, MemberPath path) {
+    if (view.isObject() || view.isArray()) {
+      for (MemberPath.Choice choice : path.choices()) {
+        PlainView child = view.child(choice);
+        if (child != null) {
+          return inPlain(child, choice.rest());
+        }
+      }
       return null;
     }
-    Object plain = PlainData.of(schema, value);
+    Object plain = view.plain();
     if (plain instanceof Fragment fragment) {
       return fragment.isStructured() || path.mayEnd()
           ? JsonScalars.valueAt(fragment.json(), path)
@@ -200,18 +213,19 @@ final class ContentVariable {
 
   /** The plain form resolves unions, and the members that ParseJson renamed. */
   private static @Nullable Object inStruct(Struct struct, MemberPath path) {
-    Object plain = null;
+    PlainView view = null;
     for (MemberPath.Choice choice : path.choices()) {
       Field field = isUnion(struct.schema()) ? null : struct.schema().field(choice.name());
       if (field != null) {
         return inData(field.schema(), StructuredEnvelope.valueOf(struct, field), choice.rest());
       }
-      plain = plain == null ? PlainData.of(struct.schema(), struct) : plain;
-      if (plain instanceof Map<?, ?> members && members.containsKey(choice.name())) {
-        break;
+      view = view == null ? PlainView.of(struct.schema(), struct) : view;
+      PlainView member = view.isObject() ? view.child(choice) : null;
+      if (member != null) {
+        return inPlain(member, choice.rest());
       }
     }
-    return inData(null, plain, path);
+    return view == null || view.isObject() ? null : inPlain(view, path);
   }
 
   private static boolean isUnion(Schema struct) {
@@ -224,10 +238,7 @@ final class ContentVariable {
 
   private static @Nullable Object scalar(@Nullable Object plain) {
     byte[] bytes = PlainData.bytes(plain);
-    if (bytes != null) {
-      return Base64.getEncoder().encodeToString(bytes);
-    }
-    return plain instanceof Map || plain instanceof List ? null : plain;
+    return bytes == null ? plain : Base64.getEncoder().encodeToString(bytes);
   }
 
   @Override

@@ -1,13 +1,12 @@
 package com.babelqueue.connect.transforms;
 
 import com.babelqueue.connect.envelope.HeaderText;
-import com.babelqueue.connect.envelope.JsonScalars;
+import com.babelqueue.connect.envelope.JsonDescent;
 import com.babelqueue.connect.envelope.MemberPath;
 import com.babelqueue.connect.envelope.PayloadText.Fragment;
 import com.babelqueue.connect.envelope.PlainData;
 import com.babelqueue.connect.envelope.StructuredEnvelope;
 import java.nio.charset.StandardCharsets;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.connector.ConnectRecord;
@@ -67,16 +66,21 @@ final class RecordView {
   }
 
   private static @Nullable SchemaAndValue member(SchemaAndValue at, MemberPath path) {
-    for (Iterator<MemberPath.Choice> choices = path.choices().iterator(); choices.hasNext(); ) {
-      MemberPath.Choice choice = choices.next();
-      SchemaAndValue child = child(at, choice.name());
+    byte[] json = path.choices().isEmpty() ? null : json(at.value());
+    JsonDescent descent = json == null ? null : JsonDescent.of(json, path);
+    if (descent != null) {
+      Object value = descent.value();
+      SchemaAndValue reached =
+          present(value instanceof String ? Schema.STRING_SCHEMA : null, value);
+      return reached == null ? null : member(reached, descent.rest());
+    }
+    for (MemberPath.Choice choice : path.choices()) {
+      SchemaAndValue child = child(at, choice);
       if (child != null) {
         return member(child, choice.rest());
       }
       // A null under a name with dots does not hide the path of the same spelling.
-      if ((choices.hasNext() || path.mayEnd())
-          && !choice.name().contains(".")
-          && has(at.value(), choice.name())) {
+      if (!choice.name().contains(".") && has(at.value(), choice.name())) {
         return null;
       }
     }
@@ -87,14 +91,11 @@ final class RecordView {
     if (parent instanceof Map<?, ?> map) {
       return map.containsKey(name);
     }
-    if (parent instanceof Struct struct) {
-      return struct.schema().field(name) != null;
-    }
-    byte[] json = json(parent);
-    return json != null && JsonScalars.has(json, name);
+    return parent instanceof Struct struct && struct.schema().field(name) != null;
   }
 
-  private static @Nullable SchemaAndValue child(SchemaAndValue parent, String name) {
+  private static @Nullable SchemaAndValue child(SchemaAndValue parent, MemberPath.Choice choice) {
+    String name = choice.name();
     Object value = parent.value();
     if (value instanceof Map<?, ?> map) {
       Schema schema = parent.schema() == null ? null : parent.schema().valueSchema();
@@ -108,12 +109,10 @@ final class RecordView {
     }
     if (value instanceof List<?> list) {
       Schema schema = parent.schema() == null ? null : parent.schema().valueSchema();
-      int position = name.matches("0|[1-9]\\d{0,8}") ? Integer.parseInt(name) : list.size();
-      return position < list.size() ? present(schema, list.get(position)) : null;
+      int position = choice.position();
+      return position >= 0 && position < list.size() ? present(schema, list.get(position)) : null;
     }
-    byte[] json = json(value);
-    Object member = json == null ? null : JsonScalars.child(json, name);
-    return present(member instanceof String ? Schema.STRING_SCHEMA : null, member);
+    return null;
   }
 
   private static byte @Nullable [] json(Object value) {

@@ -1,0 +1,77 @@
+package com.babelqueue.connect.envelope;
+
+import com.babelqueue.connect.envelope.PayloadText.Fragment;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far a {@link MemberPath#withDottedEnd path} leads into a JSON text, found in one pass however
+ * many choices it has. Of a member that occurs more than once the last one counts.
+ *
+ * @param value a String for a string, which may hold JSON itself, and a {@link Fragment} for any
+ *     other value; null for JSON's null, or where the path leads nowhere
+ * @param rest what remains of the path within a string
+ */
+public record JsonDescent(@Nullable Object value, MemberPath rest) {
+  private static final MemberPath END = MemberPath.ofNames(List.of());
+  private static final JsonDescent NOWHERE = new JsonDescent(null, END);
+
+  /** Null when the text has none of the path's first choices, or is not one JSON text in UTF-8. */
+  public static @Nullable JsonDescent of(byte[] json, MemberPath path) {
+    JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
+    try {
+      reader.readValue();
+      JsonDescent found = below(json, reader, path);
+      reader.finish();
+      return found != null && Utf8.isValid(json) ? found : null;
+    } catch (BrokenJson e) {
+      return null;
+    }
+  }
+
+  /** Reads the value that the reader has begun to its end; null if it has none of the choices. */
+  private static @Nullable JsonDescent below(byte[] json, JsonReader reader, MemberPath path)
+      throws BrokenJson {
+    List<MemberPath.Choice> choices = path.choices();
+    boolean object = reader.type() == JsonType.OBJECT;
+    if (choices.isEmpty() || (!object && reader.type() != JsonType.ARRAY)) {
+      reader.finishValue();
+      return null;
+    }
+    @Nullable JsonDescent[] found = new JsonDescent[choices.size()];
+    for (int item = 0; object ? reader.nextMember() : reader.nextItem(); item++) {
+      int taken = path.choiceOf(object ? reader.name() : null, item);
+      JsonType type = reader.readValue();
+      if (taken < 0) {
+        reader.finishValue();
+      } else if (type == JsonType.NULL) {
+        // A null under a name with dots does not hide the path of the same spelling.
+        found[taken] = choices.get(taken).name().contains(".") ? null : NOWHERE;
+      } else {
+        found[taken] = within(json, reader, choices.get(taken).rest());
+      }
+    }
+    for (JsonDescent descent : found) {
+      if (descent != null) {
+        return descent;
+      }
+    }
+    return null;
+  }
+
+  private static JsonDescent within(byte[] json, JsonReader reader, MemberPath path)
+      throws BrokenJson {
+    if (reader.type() == JsonType.STRING) {
+      return new JsonDescent(reader.text(), path);
+    }
+    int start = reader.valueStart();
+    JsonDescent found = below(json, reader, path);
+    if (found != null) {
+      return found;
+    }
+    return path.mayEnd()
+        ? new JsonDescent(new Fragment(Arrays.copyOfRange(json, start, reader.valueEnd())), END)
+        : NOWHERE;
+  }
+}
