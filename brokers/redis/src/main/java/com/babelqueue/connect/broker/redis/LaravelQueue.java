@@ -89,9 +89,7 @@ public final class LaravelQueue {
    *     without which a worker loses it
    */
   public static CommandArguments push(String queue, List<byte[]> jobs) {
-    CommandArguments command = script(PUSH, queue);
-    jobs.forEach(command::add);
-    return command;
+    return UncopiedArgument.addAll(script(PUSH, queue), jobs);
   }
 
   /**

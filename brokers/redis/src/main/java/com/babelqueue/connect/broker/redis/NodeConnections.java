@@ -59,6 +59,12 @@ public final class NodeConnections implements AutoCloseable {
     return open;
   }
 
+  /** Closes a connection of {@link #holding}, which opens another when it is next needed. */
+  public void discard(Connection connection) {
+    nodes.values().remove(connection);
+    close(connection);
+  }
+
   /**
    * A connection to the node to which another one has sent us for a key, since it is moving the
    * key's slot there. The node takes the next command only.
@@ -123,13 +129,15 @@ public final class NodeConnections implements AutoCloseable {
   }
 
   private static void close(Map<HostAndPort, Connection> open) {
-    for (Connection connection : open.values()) {
-      try {
-        connection.close();
-      } catch (JedisException e) {
-        LOG.debug("A connection to Redis did not close in good order", e);
-      }
-    }
+    open.values().forEach(NodeConnections::close);
     open.clear();
+  }
+
+  private static void close(Connection connection) {
+    try {
+      connection.close();
+    } catch (JedisException e) {
+      LOG.debug("A connection to Redis did not close in good order", e);
+    }
   }
 }

@@ -177,7 +177,8 @@ public final class RedisFailures {
     return BEFORE_CROSS_SLOT.matcher(SCRIPT_PREFIX.matcher(said).replaceFirst("")).replaceFirst("");
   }
 
-  private static String code(JedisDataException refusal) {
+  /** The code in capitals by which an error is judged. */
+  public static String code(JedisDataException refusal) {
     String said = text(refusal);
     if (SCRIPT_REFUSED.matcher(said).find()) {
       return "NOPERM";

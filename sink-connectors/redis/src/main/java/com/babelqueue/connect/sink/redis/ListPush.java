@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.redis.RedisFailures;
+import com.babelqueue.connect.broker.redis.UncopiedArgument;
 import com.babelqueue.connect.sink.Send;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +85,9 @@ class ListPush {
     if (accepted) {
       return Optional.ofNullable(next);
     }
+    if (!isWritten()) {
+      return Optional.of(this);
+    }
     for (ListPush behind = next; behind != null; behind = behind.next) {
       behind.sends.forEach(send -> send.retry("earlier messages for its queue were refused"));
     }
@@ -96,15 +100,22 @@ class ListPush {
    * @throws redis.clients.jedis.exceptions.JedisException when the connection is lost
    */
   void write(Connection to) {
-    to.sendCommand(command());
+    send(to);
     connection = to;
+  }
+
+  void send(Connection to) {
+    to.sendCommand(command());
+  }
+
+  /** The most arguments for messages in one of the commands that were written. */
+  int largestCommand() {
+    return arguments();
   }
 
   /** The command for all that was added. */
   CommandArguments command() {
-    CommandArguments command = new CommandArguments(push).add(list.getBytes(UTF_8));
-    elements.forEach(command::add);
-    return command;
+    return UncopiedArgument.addAll(new CommandArguments(push).add(list.getBytes(UTF_8)), elements);
   }
 
   /** What it pushes to. */
@@ -128,18 +139,27 @@ class ListPush {
    */
   void settle(boolean fixed, RedisFailures failures) throws BrokerException {
     try {
-      replied(Objects.requireNonNull(connection).getOne());
+      accepted = read(Objects.requireNonNull(connection));
+      if (!accepted) {
+        connection = null;
+      }
     } catch (JedisAskDataException e) {
       throw e;
     } catch (JedisDataException e) {
       refused(e, fixed, failures);
-      return;
     }
-    accepted = true;
   }
 
-  /** Takes the reply of a server that accepted the command. */
-  void replied(@Nullable Object reply) {}
+  /**
+   * Reads the reply.
+   *
+   * @return false if the server has done nothing, and this is to be written again in another form
+   * @throws JedisDataException the server's refusal
+   */
+  boolean read(Connection from) {
+    from.getOne();
+    return true;
+  }
 
   boolean isAccepted() {
     return accepted;

@@ -46,6 +46,7 @@ final class ListSender implements Sender {
   private final ListElements elements;
   private final long maxElementBytes;
   private final RequestLimit limit = new RequestLimit();
+  private final TransactionSupport transactions;
 
   /** Null while closed. */
   private @Nullable NodeConnections nodes;
@@ -72,6 +73,8 @@ final class ListSender implements Sender {
     this.elements = new ListElements(config);
     this.maxElementBytes = RedisSinkConfig.MAX_ELEMENT_BYTES.of(config);
     this.connections = new RedisConnections(config.redis(), config.clientName());
+    this.transactions =
+        new TransactionSupport(config.writesStreams() && !config.deduplicatesByOffset());
     this.audit =
         config.deduplicatesByOffset()
             ? new OffsetAudit(config, connections.failures(), System::nanoTime)
@@ -92,7 +95,7 @@ final class ListSender implements Sender {
     boolean fixed = config.destination().isFixed();
     String list = fixed ? RedisSinkConfig.QUEUE.of(config) : "";
     try {
-      Connection connection = nodes.holding(list);
+      Connection connection = transactions.holding(nodes, list);
       if (fixed) {
         Command length = config.writesStreams() ? Command.XLEN : Command.LLEN;
         connection.executeCommand(new CommandArguments(length).add(list.getBytes(UTF_8)));
@@ -253,7 +256,7 @@ final class ListSender implements Sender {
       return new LaravelPush(list);
     }
     if (config.writesStreams()) {
-      return new StreamPush(list, config, once);
+      return new StreamPush(list, config, once, transactions);
     }
     ListEnd tail = ListEnd.PUSH.of(config);
     return once == null
@@ -272,7 +275,7 @@ final class ListSender implements Sender {
     try {
       for (ListPush push : pushes) {
         list = push.list();
-        push.write(open.holding(list));
+        push.write(transactions.holding(open, list));
       }
       open.flush();
       return null;
@@ -302,7 +305,8 @@ final class ListSender implements Sender {
       suspicious |= said.startsWith("ERR");
       oversized |=
           said.startsWith("ERR Protocol error")
-              || (said.startsWith("ERR") && push.arguments() > ServerRules.MOST_MESSAGE_ARGUMENTS);
+              || (said.startsWith("ERR")
+                  && push.largestCommand() > ServerRules.MOST_MESSAGE_ARGUMENTS);
       return e;
     } catch (JedisException e) {
       suspicious = true;
@@ -350,6 +354,7 @@ final class ListSender implements Sender {
   @Override
   public void close() {
     unread = List.of();
+    transactions.disconnected();
     if (nodes != null) {
       nodes.close();
       nodes = null;

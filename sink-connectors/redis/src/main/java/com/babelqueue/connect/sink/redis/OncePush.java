@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.PartitionIds;
+import com.babelqueue.connect.broker.redis.UncopiedArgument;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.Send;
 import java.util.ArrayList;
@@ -13,7 +14,9 @@ import java.util.Map;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
+import redis.clients.jedis.Connection;
 import redis.clients.jedis.Protocol.Command;
+import redis.clients.jedis.exceptions.JedisConnectionException;
 
 /**
  * Pushes all elements in one step of the server, and each record once, whatever crashed or was
@@ -68,7 +71,8 @@ class OncePush extends ListPush {
   /** By partition id. */
   private final Map<String, Span> spans = new HashMap<>();
 
-  private final List<byte[]> arguments = new ArrayList<>();
+  private final List<Element> added = new ArrayList<>();
+  private int arguments;
 
   /**
    * @param offsets the key of the hash with the offsets, in the list's own hash slot
@@ -92,15 +96,18 @@ class OncePush extends ListPush {
       }
     }
     List<byte[]> pushed = pushed(send, element);
-    arguments.add(partition.getBytes(UTF_8));
-    arguments.add(Long.toString(offset).getBytes(UTF_8));
-    arguments.add(Integer.toString(pushed.size()).getBytes(UTF_8));
-    arguments.addAll(pushed);
+    added.add(new Element(partition, offset, pushed));
+    arguments += 3 + pushed.size();
+  }
+
+  /** What {@link #pushed} gave for each element. */
+  List<List<byte[]>> allPushed() {
+    return added.stream().map(Element::pushed).toList();
   }
 
   @Override
   int arguments() {
-    return arguments.size();
+    return arguments;
   }
 
   @Override
@@ -124,7 +131,10 @@ class OncePush extends ListPush {
       command.add(offsets.getBytes(UTF_8));
     }
     command.add(push().name()).add(expected());
-    arguments.forEach(command::add);
+    for (Element element : added) {
+      command.add(element.partition()).add(element.offset()).add(element.pushed().size());
+      UncopiedArgument.addAll(command, element.pushed());
+    }
     return command;
   }
 
@@ -141,10 +151,15 @@ class OncePush extends ListPush {
   }
 
   @Override
-  void replied(@Nullable Object reply) {
-    if (reply instanceof Long skipped && skipped > 0) {
+  boolean read(Connection from) {
+    // Such as QUEUED, where a proxy has refused an EXEC and left the transaction open.
+    if (!(from.getOne() instanceof Long skipped)) {
+      throw new JedisConnectionException("the server did not run the script");
+    }
+    if (skipped > 0) {
       LOG.info("Skipped {} records as already sent to queue {}", skipped, list());
     }
+    return true;
   }
 
   @Override
@@ -158,6 +173,8 @@ class OncePush extends ListPush {
 
   /** What it takes to push each record once. */
   record Once(PartitionIds partitions, OffsetAudit audit) {}
+
+  private record Element(String partition, long offset, List<byte[]> pushed) {}
 
   /** The records of one partition in this push. */
   private static final class Span {

@@ -23,11 +23,11 @@ final class RequestLimit {
   }
 
   void accepted(ListPush push) {
-    disproved |= push.arguments() > ServerRules.MOST_ARGUMENTS;
+    disproved |= push.largestCommand() > ServerRules.MOST_ARGUMENTS;
   }
 
   void failed(ListPush push) {
-    if (!disproved && !enforced && push.arguments() > ServerRules.MOST_MESSAGE_ARGUMENTS) {
+    if (!disproved && !enforced && push.largestCommand() > ServerRules.MOST_MESSAGE_ARGUMENTS) {
       enforced = true;
       LOG.info(
           "A large batch for queue {} failed. In case the server limits its requests, as ElastiCache"

@@ -10,9 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.Connection;
 import redis.clients.jedis.Protocol.Command;
 
-/** Adds entries to a stream, with the headers as fields beside the body. */
+/**
+ * Adds entries to a stream, with the headers as fields beside the body: in a {@link
+ * StreamTransaction} where that is possible, and otherwise with the script.
+ */
 final class StreamPush extends OncePush {
   /** More values than this do not fit into one command of a script. */
   static final int MOST_HEADERS = 3_000;
@@ -22,11 +26,21 @@ final class StreamPush extends OncePush {
   /** What stands between the key and the fields. */
   private final List<byte[]> options;
 
+  private final TransactionSupport support;
+
+  /** What was written last; null if that was the script. */
+  private @Nullable StreamTransaction transaction;
+
+  /** Zero until it is written. */
+  private int largestCommand;
+
   /**
    * @param once null where records may arrive more than once
    */
-  StreamPush(String stream, RedisSinkConfig config, @Nullable Once once) {
+  StreamPush(
+      String stream, RedisSinkConfig config, @Nullable Once once, TransactionSupport support) {
     super(stream, Command.XADD, config.offsetsKey(stream), once);
+    this.support = support;
     this.bodyField = config.bodyField();
     long length = RedisSinkConfig.STREAM_MAX_LENGTH.of(config);
     this.options =
@@ -58,5 +72,27 @@ final class StreamPush extends OncePush {
     List<byte[]> arguments = new ArrayList<>(options);
     arguments.addAll(fields(send.message(), bodyField));
     return arguments;
+  }
+
+  @Override
+  void send(Connection to) {
+    StreamTransaction possible = new StreamTransaction(list(), allPushed(), support);
+    transaction = support.allows(to, possible) ? possible : null;
+    largestCommand = transaction == null ? arguments() : transaction.largestCommand();
+    if (transaction == null) {
+      super.send(to);
+    } else {
+      transaction.write(to);
+    }
+  }
+
+  @Override
+  int largestCommand() {
+    return largestCommand;
+  }
+
+  @Override
+  boolean read(Connection from) {
+    return transaction == null ? super.read(from) : transaction.read(from);
   }
 }

@@ -1,7 +1,11 @@
 package com.babelqueue.connect.broker.redis.internal;
 
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Connection;
@@ -9,16 +13,19 @@ import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.JedisSocketFactory;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.args.Rawable;
+import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.util.RedisInputStream;
+import redis.clients.jedis.util.RedisOutputStream;
 
 /**
  * A connection that can read past large values without holding them: Redis cannot be asked for the
  * size of a list element before it sends it. A {@link SkippedValue} stands in their place.
  *
  * <p>It also waits longer for the responses to large requests. A write returns once buffers on the
- * way have the bytes, and giving up what the server then still receives would duplicate it. Used by
- * one thread at a time.
+ * way have the bytes, and giving up what the server then still receives would duplicate it. Such
+ * requests go through a larger buffer than the client's, which exists only until they are flushed.
+ * Used by one thread at a time.
  */
 public class BoundedConnection extends Connection {
   /** Ids and the like are read whatever the limit. */
@@ -31,6 +38,15 @@ public class BoundedConnection extends Connection {
 
   private static final int MOST_TRANSIT_SECONDS = 60;
 
+  /** The most that the JDK passes to the operating system in one call. */
+  private static final int WRITE_BUFFER = 128 * 1024;
+
+  /** Null while the superclass's constructor logs in. */
+  private final @Nullable LatestSocket sockets;
+
+  /** Takes all requests from when they exceed its size until the next flush; otherwise null. */
+  private @Nullable RedisOutputStream large;
+
   /** Bytes of the requests since the last read. */
   private long written;
 
@@ -41,7 +57,12 @@ public class BoundedConnection extends Connection {
   private @Nullable Long largest;
 
   public BoundedConnection(JedisSocketFactory sockets, JedisClientConfig login) {
+    this(new LatestSocket(sockets), login);
+  }
+
+  private BoundedConnection(LatestSocket sockets, JedisClientConfig login) {
     super(sockets, login);
+    this.sockets = sockets;
   }
 
   /** Skips values of more bytes from now on. */
@@ -62,10 +83,44 @@ public class BoundedConnection extends Connection {
 
   @Override
   public void sendCommand(CommandArguments command) {
-    super.sendCommand(command);
+    try {
+      if (large == null && written > WRITE_BUFFER && sockets != null) {
+        super.flush();
+        large = new RedisOutputStream(sockets.output(), WRITE_BUFFER);
+      }
+      if (large == null) {
+        super.sendCommand(command);
+      } else {
+        Protocol.sendCommand(large, command);
+      }
+    } catch (IOException | JedisConnectionException e) {
+      throw broken(e);
+    }
     for (Rawable argument : command) {
       written += argument.getRaw().length;
     }
+  }
+
+  @Override
+  protected void flush() {
+    RedisOutputStream pending = large;
+    large = null;
+    if (pending != null) {
+      try {
+        pending.flush();
+      } catch (IOException e) {
+        throw broken(e);
+      }
+    }
+    super.flush();
+  }
+
+  private JedisConnectionException broken(Exception cause) {
+    large = null;
+    setBroken();
+    return cause instanceof JedisConnectionException own
+        ? own
+        : new JedisConnectionException(cause);
   }
 
   private void allowForTransit() {
@@ -120,5 +175,25 @@ public class BoundedConnection extends Connection {
     in.readByte();
     in.readByte();
     return skips ? SkippedValue.of(size) : bytes;
+  }
+
+  /** Remembers the socket, which the client keeps to itself. */
+  private static final class LatestSocket implements JedisSocketFactory {
+    private final JedisSocketFactory sockets;
+    private @Nullable Socket socket;
+
+    LatestSocket(JedisSocketFactory sockets) {
+      this.sockets = sockets;
+    }
+
+    @Override
+    public Socket createSocket() {
+      socket = sockets.createSocket();
+      return socket;
+    }
+
+    OutputStream output() throws IOException {
+      return Objects.requireNonNull(socket).getOutputStream();
+    }
   }
 }

@@ -1,0 +1,174 @@
+package com.babelqueue.connect.sink.redis;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.babelqueue.connect.broker.redis.RedisFailures;
+import com.babelqueue.connect.broker.redis.UncopiedArgument;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.CommandArguments;
+import redis.clients.jedis.Connection;
+import redis.clients.jedis.Protocol.Command;
+import redis.clients.jedis.exceptions.JedisConnectionException;
+import redis.clients.jedis.exceptions.JedisDataException;
+
+/**
+ * Adds entries to one stream with MULTI, an XADD for each, and EXEC, in one round trip. That spares
+ * the server a script's copies of each body.
+ *
+ * <p>The server discards all of them if it refuses one while it queues them (memory, permission,
+ * role, hash slot), if such a state holds at EXEC, or if the connection ends before EXEC. An error
+ * within EXEC rolls nothing back, but those of XADD concern the key, so they also meet every later
+ * entry. Used by the task's thread.
+ */
+final class StreamTransaction {
+  private static final byte[] QUEUED = "QUEUED".getBytes(UTF_8);
+
+  /** Codes that name no state of the server, so that the fault may lie with the transaction. */
+  private static final Set<String> UNEXPLAINED = Set.of("ERR", "EXECABORT");
+
+  private final String stream;
+  private final List<List<byte[]>> entries;
+  private final TransactionSupport support;
+  private final long bytes;
+  private final int largestCommand;
+
+  /**
+   * @param entries for each, what follows the key in XADD
+   */
+  StreamTransaction(String stream, List<List<byte[]>> entries, TransactionSupport support) {
+    this.stream = stream;
+    this.entries = entries;
+    this.support = support;
+    long sum = 0;
+    int most = 0;
+    for (List<byte[]> entry : entries) {
+      most = Math.max(most, entry.size());
+      for (byte[] argument : entry) {
+        sum += argument.length;
+      }
+    }
+    this.bytes = sum;
+    this.largestCommand = most;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  /** The most arguments of an entry. */
+  int largestCommand() {
+    return largestCommand;
+  }
+
+  /**
+   * Does not wait for a reply.
+   *
+   * @throws JedisConnectionException when the connection is lost
+   */
+  void write(Connection to) {
+    List<byte[]> key = List.of(stream.getBytes(UTF_8));
+    try {
+      to.sendCommand(Command.MULTI);
+      for (List<byte[]> entry : entries) {
+        CommandArguments add = UncopiedArgument.addAll(new CommandArguments(Command.XADD), key);
+        to.sendCommand(UncopiedArgument.addAll(add, entry));
+      }
+      to.sendCommand(Command.EXEC);
+    } catch (JedisConnectionException e) {
+      support.lost(stream, bytes);
+      throw e;
+    }
+  }
+
+  /**
+   * Reads all replies, also behind an error, since the connection stays in use.
+   *
+   * @return false if the server refused the transaction as such, and added nothing
+   * @throws JedisDataException the refusal of an entry, which holds for all
+   * @throws JedisConnectionException when the connection is lost
+   */
+  boolean read(Connection from) {
+    try {
+      boolean begun = !(reply(from) instanceof JedisDataException);
+      JedisDataException refusal = null;
+      boolean queued = false;
+      for (int i = 0; i < entries.size(); i++) {
+        Object reply = reply(from);
+        if (reply instanceof JedisDataException error) {
+          refusal = refusal == null ? error : refusal;
+        } else {
+          queued |= reply instanceof byte[] status && Arrays.equals(status, QUEUED);
+        }
+      }
+      Object results = reply(from);
+      return begun ? executed(refusal, results) : ranSingly(refusal, queued);
+    } catch (JedisConnectionException e) {
+      support.lost(stream, bytes);
+      throw e;
+    }
+  }
+
+  private static @Nullable Object reply(Connection from) {
+    try {
+      return from.getOne();
+    } catch (JedisDataException e) {
+      // The server closes the connection behind this one, so there is no further reply.
+      if (RedisFailures.text(e).startsWith("ERR Protocol error")) {
+        throw e;
+      }
+      return e;
+    }
+  }
+
+  /**
+   * @param refusal the first one while the entries were queued
+   * @param results the reply to EXEC
+   */
+  private boolean executed(@Nullable JedisDataException refusal, @Nullable Object results) {
+    if (results instanceof List<?> ids) {
+      for (Object id : ids) {
+        if (id instanceof JedisDataException error) {
+          throw error;
+        }
+      }
+      if (ids.size() != entries.size()) {
+        support.refused();
+        throw new JedisConnectionException("the server ran only a part of a transaction", refusal);
+      }
+      support.accepted(bytes);
+      return true;
+    }
+    if (refusal != null && !UNEXPLAINED.contains(RedisFailures.code(refusal))) {
+      throw refusal;
+    }
+    if (refusal == null && results instanceof JedisDataException error && namesState(error)) {
+      throw error;
+    }
+    support.refused();
+    return false;
+  }
+
+  /** The script needs no permission for EXEC. */
+  private static boolean namesState(JedisDataException ofExec) {
+    String code = RedisFailures.code(ofExec);
+    return !UNEXPLAINED.contains(code) && !code.equals("NOPERM");
+  }
+
+  /**
+   * The user lost the permission for MULTI after the probe, so each XADD has run by itself, in
+   * order. If one was refused, all are sent again, as after a lost connection.
+   */
+  private boolean ranSingly(@Nullable JedisDataException refusal, boolean queued) {
+    support.refused();
+    if (queued) {
+      throw new JedisConnectionException("the server had not ended the previous transaction");
+    }
+    if (refusal != null) {
+      throw refusal;
+    }
+    return true;
+  }
+}
