@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.config.EnumSetting;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -79,6 +80,7 @@ final class BrokerRow {
         .isEqualTo(call(row, "destinationKey"));
     String group = call(row, "groupKey").toString();
     assertThat(group.isEmpty() || definition.names().contains(group)).as(group).isTrue();
+    verifyFields(call(configure(example), "nativeFields"));
     Enum<?> strongest =
         (Enum<?>) call(ReflectionSupport.newInstance(connector), "strongestDelivery");
     for (Object delivery : strongest.getDeclaringClass().getEnumConstants()) {
@@ -91,6 +93,28 @@ final class BrokerRow {
         return;
       }
     }
+  }
+
+  private void verifyFields(Object declared) throws ReflectiveOperationException {
+    Field field = declared.getClass().getDeclaredField("fields");
+    field.setAccessible(true);
+    List<Object> settable = new ArrayList<>();
+    for (Object property : ((Map<?, ?>) field.get(declared)).keySet()) {
+      settable.add(call(property, "key"));
+    }
+    settable.remove("body.types");
+    // Pulsar's field only tells whether there is a body, which no setting changes.
+    settable.removeIf(key -> key.equals("body.kind") && row.toString().equals("pulsar"));
+    List<Object> listed = new ArrayList<>();
+    for (String entry : field("fields").split("\\s", -1)) {
+      String[] parts = entry.split("=", -1);
+      listed.add(parts[0]);
+      if (parts.length > 1 && !parts[1].startsWith("rabbitmq.property.")) {
+        assertThat(definition.names()).contains(parts[1]);
+      }
+    }
+    listed.remove("");
+    assertThat(listed).containsExactlyInAnyOrderElementsOf(settable);
   }
 
   private Object configure(Map<String, String> settings) {

@@ -1,9 +1,12 @@
 package com.babelqueue.connect.broker.rules;
 
+import com.babelqueue.connect.broker.message.MessageProperty;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * One row of the table of brokers: what rules and the command line know of a broker without its
@@ -27,15 +30,26 @@ public final class BrokerFacts {
     SQS.readsGroupsKey = "sqs.queues";
     SQS.showsGroups = queue -> queue.matches("(?i).*[.]fifo");
     SQS.groupKey = "sqs.message.group.id";
+    SQS.fields = "group=sqs.message.group.id";
 
     RABBITMQ.addressKeys = List.of("rabbitmq.addresses", "rabbitmq.uri");
     RABBITMQ.streamKey = "rabbitmq.stream.offset";
+    RABBITMQ.fields =
+        """
+        id correlation.id type timestamp app.id content.encoding reply.to=rabbitmq.property.reply.to
+        content.type=rabbitmq.property.content.type persistent=rabbitmq.property.delivery.mode
+        priority=rabbitmq.property.priority ttl.ms=rabbitmq.property.expiration""";
 
     SERVICE_BUS.addressKeys = List.of("servicebus.namespace", "servicebus.connection.string");
     SERVICE_BUS.numbersEveryQueue = true;
     SERVICE_BUS.readsGroupsKey = "servicebus.sessions.enabled";
     SERVICE_BUS.showsGroups = "true"::equalsIgnoreCase;
     SERVICE_BUS.groupKey = "servicebus.session.id";
+    SERVICE_BUS.fields =
+        """
+        id correlation.id type timestamp content.type content.encoding reply.to.group body.kind
+        group=servicebus.session.id partition.key=servicebus.partition.key to=servicebus.to
+        reply.to=servicebus.reply.to ttl.ms=servicebus.time.to.live.ms""";
 
     PULSAR.addressKeys = List.of("pulsar.service.url");
     PULSAR.qualifiesNames = true;
@@ -45,6 +59,8 @@ public final class BrokerFacts {
     PULSAR.readsGroupsKey = "pulsar.subscription.type";
     PULSAR.showsGroups = "Key_Shared"::equalsIgnoreCase;
     PULSAR.skipsByOffsetWith = "exactly-once";
+    PULSAR.hasOptionalGroups = true;
+    PULSAR.fields = "timestamp group partition.key";
 
     REDIS.addressKeys = List.of("redis.host.and.ports", "redis.uri");
     REDIS.streamKey = "redis.queue.type";
@@ -56,6 +72,12 @@ public final class BrokerFacts {
     ARTEMIS.subscriptionKey = "artemis.subscription";
     ARTEMIS.groupKey = "artemis.group.id";
     ARTEMIS.skipsByOffsetWith = "effectively-once";
+    ARTEMIS.hasOptionalGroups = true;
+    ARTEMIS.fields =
+        """
+        id correlation.id type timestamp content.type content.encoding reply.to reply.to.group
+        persistent body.kind group=artemis.group.id priority=artemis.priority
+        ttl.ms=artemis.time.to.live.ms""";
   }
 
   private final String name;
@@ -72,6 +94,10 @@ public final class BrokerFacts {
   private Predicate<String> showsGroups = value -> false;
   private String groupKey = "";
   private String skipsByOffsetWith = "";
+  private boolean hasOptionalGroups;
+
+  /** The properties that have a field, each with the sink's own setting for it, if there is one. */
+  private String fields = "";
 
   private BrokerFacts(String name, String queuesSuffix, String destinationSuffix) {
     this.name = name;
@@ -149,6 +175,20 @@ public final class BrokerFacts {
   /** Whether the settings show that a source reads FIFO groups, sessions or keys in their order. */
   public boolean readsGroups(ConnectorSettings source) {
     return source.list(readsGroupsKey).stream().anyMatch(showsGroups);
+  }
+
+  /** Whether any message may have a group or key, so that no setting shows whether some do. */
+  public boolean hasOptionalGroups() {
+    return hasOptionalGroups;
+  }
+
+  /** Empty if the property has no field; else the key that overrides it, or "" for none. */
+  Optional<String> fieldKey(MessageProperty property) {
+    return Stream.of(fields.split("\\s", -1))
+        .map(entry -> (entry + "=").split("=", -1))
+        .filter(entry -> entry[0].equals(property.key()))
+        .map(entry -> entry[1])
+        .findFirst();
   }
 
   /** Whether a queue's name alone shows that it has groups. */

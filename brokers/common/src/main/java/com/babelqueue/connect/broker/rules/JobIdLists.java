@@ -4,10 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Recognizes the Redis lists in which a job framework keeps only ids, or nothing. The source and
- * the command line share it. Stateless.
+ * Recognizes the Redis lists in which a job framework keeps only ids, or nothing. The connectors
+ * and the command line share it. Stateless.
  */
 public final class JobIdLists {
   private static final String SETTING = BrokerFacts.REDIS.queuesKey();
@@ -19,6 +20,19 @@ public final class JobIdLists {
   private static final Pattern DRAMATIQ = Pattern.compile("(.*:)?\\{?dramatiq[^:]*:.+");
 
   private JobIdLists() {}
+
+  /** For a setting that names the lists which a sink writes. */
+  static Stream<Finding> ofSink(ConnectorSettings sink, String setting) {
+    String cause =
+        "List %s looks like a queue of %s, which holds only job ids. A worker would take each message for the id of a job without data";
+    String remedy = "If so, write to another list, from which your own code adds the jobs";
+    return sink.list(setting).stream()
+        .filter(key -> !BrokerFacts.REDIS.readsStreams(sink))
+        // A variable's own colons are no part of the key.
+        .map(key -> key.replaceAll("\\$\\{[^}]*}", "*"))
+        .flatMap(key -> frameworkOf(key).map(name -> cause.formatted(key, name)).stream())
+        .map(text -> Finding.warning(setting, text, remedy));
+  }
 
   /** For the lists that the settings of a Redis source or sink name. */
   public static List<Finding> of(ConnectorSettings settings) {
@@ -38,13 +52,17 @@ public final class JobIdLists {
 
   /** Empty unless the key is one of such a list. */
   public static Optional<Finding> warningOfKey(String key) {
+    return frameworkOf(key).map(framework -> warning(key, framework));
+  }
+
+  private static Optional<String> frameworkOf(String key) {
     if (RQ.matcher(key).matches()) {
-      return Optional.of(warning(key, "RQ"));
+      return Optional.of("RQ");
     }
     if (DRAMATIQ.matcher(key).matches()) {
-      return Optional.of(warning(key, "Dramatiq"));
+      return Optional.of("Dramatiq");
     }
-    return BULLMQ.matcher(key).matches() ? Optional.of(warning(key, "BullMQ")) : Optional.empty();
+    return BULLMQ.matcher(key).matches() ? Optional.of("BullMQ") : Optional.empty();
   }
 
   /**

@@ -1,6 +1,8 @@
 package com.babelqueue.connect.broker.rules;
 
+import com.babelqueue.connect.broker.HeaderFilter;
 import com.babelqueue.connect.broker.message.MessageFormat;
+import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +35,17 @@ public final class SettingRules {
     if (settings.isSource()) {
       RequestsInFlight.warning(settings, oldWorker).ifPresent(found::add);
       unusedTasks(settings).ifPresent(found::add);
+    } else if (settings.broker().isListed()) {
+      JobIdLists.ofSink(settings, "redis.queue").forEach(found::add);
+      JobIdLists.ofSink(settings, "redis.queue.allowed").forEach(found::add);
+      for (MessageProperty property : MessageProperty.ALL) {
+        String key = "message." + property.key();
+        // An empty value removes the property's header, on any broker.
+        String why = settings.has(key) ? whyUnused(settings, property) : "";
+        if (!why.isEmpty()) {
+          found.add(Finding.warning(key, key + " has no effect" + why, "remove it"));
+        }
+      }
     }
     if (ConverterRules.lackingFormat(settings).isPresent()) {
       found.add(
@@ -52,6 +65,35 @@ public final class SettingRules {
     illegalDeadLetterTopic(settings).ifPresent(found::add);
     found.addAll(ConverterRules.warnings(settings));
     return found;
+  }
+
+  /** Ends the sentence that a sink's setting of this property has no effect; empty if it has. */
+  private static String whyUnused(ConnectorSettings sink, MessageProperty property) {
+    String own = sink.broker().fieldKey(property).orElse(null);
+    if (property == MessageProperty.ID && !sink.is("idempotency.store", "", "none")) {
+      return "";
+    } else if (own != null) {
+      // A template gives way where a variable has no value.
+      return sink.has(own) && !sink.text(own).contains("${") ? ": " + own + " overrides it" : "";
+    }
+    String header = property.header();
+    // A broker would have to act on these. The others inform a consumer, as their header does too.
+    if (property.key().matches("ttl.ms|priority|persistent|group|partition.key|body.kind")) {
+      return " on " + sink.broker() + ", which has no such field and ignores the header " + header;
+    }
+    boolean list = sink.broker() == BrokerFacts.REDIS && sink.is("redis.queue.type", "", "list");
+    if (list && (sink.is("redis.laravel", "true") || sink.is("redis.frame.enabled", "false"))) {
+      return ": the list's elements are bare bodies";
+    } else if (list
+        && !sink.has("redis.frame.enabled")
+        && sink.is("message.format", "raw", "auto")) {
+      return " on ordinary messages in a list without redis.frame.enabled=true";
+    }
+    List<String> included = ConnectorSettings.entries(sink.text(Keys.HEADERS_INCLUDE, "*"));
+    boolean sent = new HeaderFilter(included, sink.list(Keys.HEADERS_EXCLUDE)).carries(header);
+    return sent || sink.isUnknown(Keys.HEADERS_INCLUDE)
+        ? ""
+        : ": the broker has no such field, and headers.include or headers.exclude drops " + header;
   }
 
   private static Optional<Finding> illegalDeadLetterTopic(ConnectorSettings sink) {

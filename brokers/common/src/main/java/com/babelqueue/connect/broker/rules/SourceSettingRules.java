@@ -3,7 +3,9 @@ package com.babelqueue.connect.broker.rules;
 import com.babelqueue.connect.broker.rules.TransformChain.Step;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -13,6 +15,18 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class SourceSettingRules {
+  /** Artemis translates these JMS names in a queue's selector, but not in a subscription's. */
+  private static final Map<String, String> CORE_NAMES =
+      Map.of(
+          "JMSPriority", "AMQPriority",
+          "JMSDeliveryMode", "AMQDurable, which is 'DURABLE' or 'NON_DURABLE'",
+          "JMSTimestamp", "AMQTimestamp",
+          "JMSExpiration", "AMQExpiration",
+          "JMSMessageID", "AMQUserID",
+          "JMSXGroupID", "AMQGroupID");
+
+  private static final String HIDDEN_FROM_SELECTORS =
+      "JMS(Redelivered|Destination|DeliveryTime|ReplyTo|XDeliveryCount|XUserID|XGroupSeq)";
 
   private SourceSettingRules() {}
 
@@ -41,7 +55,23 @@ public final class SourceSettingRules {
     settings.queues().stream()
         .filter(queue -> queue.matches("(?i).*/\\$deadletterqueue"))
         .forEach(queue -> ofDeadLetterQueue(settings, queue).ifPresent(warnings::add));
+    String withoutLiterals = settings.text("artemis.selector").replaceAll("'[^']*'", " ");
+    Stream.of(withoutLiterals.split("[^\\p{javaJavaIdentifierPart}.]+", -1))
+        .distinct()
+        .forEach(name -> ofSelectorName(settings, name).ifPresent(warnings::add));
     return warnings;
+  }
+
+  private static Optional<Finding> ofSelectorName(ConnectorSettings settings, String name) {
+    String core = settings.has("artemis.subscription") ? CORE_NAMES.get(name) : null;
+    String cause =
+        "In this selector, Artemis has no value for %s in the messages of some or all producers, so the source gets the wrong messages or none";
+    String remedy =
+        core == null
+            ? "Select by a property that the producers set"
+            : "Write " + core + ". Changing the selector drops what waits in the subscription";
+    return Optional.of(Finding.warning("artemis.selector", cause.formatted(name), remedy))
+        .filter(any -> core != null || name.matches(HIDDEN_FROM_SELECTORS));
   }
 
   /** For a dead-letter queue of SQS or Service Bus, where a message keeps its delivery count. */

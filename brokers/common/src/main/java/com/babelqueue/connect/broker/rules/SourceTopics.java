@@ -63,7 +63,7 @@ public final class SourceTopics {
   /**
    * Whether records may go to all partitions at once. Without a key they fill one after another.
    */
-  boolean maySpread() {
+  public boolean maySpread() {
     return !areKeyless() || settings.has(ProducerSettings.PREFIX + "partitioner.class");
   }
 

@@ -106,7 +106,7 @@ public final class TopicRules {
 
   /** All that is wrong with them. */
   public List<Finding> findings(Lookup kafka) throws BrokerException, InterruptedException {
-    return atLeast(Severity.WARNING, kafka);
+    return atLeast(Severity.NOTE, kafka);
   }
 
   /**
@@ -180,6 +180,15 @@ public final class TopicRules {
                 Keys.KAFKA_KEY,
                 fact + "keeps only the last message of each queue",
                 "Choose another kafka.key, or give the topic cleanup.policy=delete."));
+      }
+      if (settings.is(Keys.KAFKA_KEY, Keys.GROUP_AS_KEY)
+          && settings.broker().hasOptionalGroups()
+          && settings.is("kafka.key.fallback", "", Keys.NO_KEY)
+          && !settings.transforms().maySetKey()) {
+        String cause =
+            "keeps only the last message of each group or key, and refuses those without one";
+        return Optional.of(
+            Finding.note(Keys.KAFKA_KEY, fact + cause, "For those, set kafka.key.fallback."));
       }
       Severity severity = facts.exists() ? one.severity() : Severity.WARNING;
       return source.areKeyless()

@@ -109,6 +109,56 @@ class SourceSettingRulesTest {
   }
 
   /** The keys of the transforms a and b lack their prefix. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          JMSPriority>5 AND JMSPriority<9 | s | AMQPriority
+          "JMSPriority" > 5 | s | AMQPriority
+          a = 'it''s' OR (JMSDeliveryMode = 'PERSISTENT') | s | AMQDurable
+          JMSTimestamp > 5 | s | AMQTimestamp
+          JMSExpiration > 5 | s | AMQExpiration
+          JMSMessageID LIKE 'ID:%' | s | AMQUserID
+          JMSXGroupID = 'g' | s | AMQGroupID
+          JMSPriority > 5 | |
+          a = 'JMSPriority' OR a = 'it''s JMSRedelivered' | s |
+          myJMSPriority = 1 OR JMSPriorityä = 1 OR jmspriority = 1 | s |
+          JMSType = 't' AND JMSCorrelationID = 'c' AND AMQPriority > 5 | s |
+          JMSRedelivered = FALSE | | no value for JMSRedelivered
+          JMSXDeliveryCount > 1 | s | no value for JMSXDeliveryCount
+          """)
+  void warnsOfJmsNamesThatArtemisDoesNotKnow(String selector, String subscription, String said) {
+    Map<String, String> settings = new HashMap<>(Map.of("artemis.selector", selector));
+    settings.put("artemis.subscription", subscription);
+
+    assertThat(SourceSettingRules.of(new ConnectorSettings(settings)))
+        .hasSize(said == null ? 0 : 1)
+        .allMatch(one -> one.line().contains(said));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "connector.class=PulsarSource, [NOTE]",
+    "connector.class=ArtemisSource kafka.key.fallback=id, []",
+    "connector.class=SqsSource, []"
+  })
+  void aCompactedTopicRefusesMessagesWithoutAGroup(String pairs, String found) throws Exception {
+    assertThat(
+            TopicRules.ofSource(settings("kafka.key=group " + pairs), List.of())
+                .findings(
+                    topic ->
+                        topic.equals("orders")
+                            ? new TopicFacts(TopicState.COMPACTED, true, Integer.MAX_VALUE)
+                            : TopicFacts.EXISTING)
+                .stream()
+                .filter(one -> one.setting().equals("kafka.key"))
+                .map(Finding::severity)
+                .toList())
+        .hasToString(found);
+  }
+
   private static ConnectorSettings settings(String pairs) {
     Map<String, String> settings = new HashMap<>(Map.of("kafka.topic", "orders"));
     for (String pair : pairs.split(" ", -1)) {
