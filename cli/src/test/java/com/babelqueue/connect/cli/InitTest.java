@@ -38,6 +38,9 @@ class InitTest {
               "config-examples",
               broker + "-" + direction + ".json");
       JsonNode example = new ObjectMapper().readTree(file.toFile());
+      if ((broker + " " + direction).matches("(pulsar|artemis) source")) {
+        ((ObjectNode) example.path("config")).put("kafka.key", "group");
+      }
 
       assertThat(InProcess.piped("init", direction, broker).exits(0).json()).isEqualTo(example);
 
@@ -102,6 +105,15 @@ class InitTest {
     "sqs --queue orders.fifo --set kafka.key=, ''",
     "sqs --queue orders.fifo --set transforms=k --set transforms.k.type=ValueToKey, ''",
     "sqs --queue fifo, ''",
+    "pulsar, group",
+    "pulsar --set pulsar.subscription.type=Failover, group",
+    "pulsar --exactly-once, group",
+    "artemis --set artemis.subscription=s, group",
+    "artemis --set kafka.key=none, none",
+    "pulsar --set kafka.key=, ''",
+    "pulsar --set key.converter=, ''",
+    "artemis --set transforms=k --set transforms.k.type=ValueToKey, ''",
+    "redis, ''",
     "rabbitmq --queue orders.fifo, ''"
   })
   void groupsBecomeKeysUnlessTheUserChoosesAnother(String words, String key) {
@@ -122,6 +134,12 @@ class InitTest {
     source pulsar | from the subscription babelqueue | --set pulsar.subscription.name=mine
     sink artemis | starts at the beginning | --set consumer.override.auto.offset.reset=latest
     sink sqs --queue q.fifo | sqs.message.group.id=${key} | --set message.group=${topic}
+    sink pulsar | pulsar.batching=key | --set pulsar.batching=topic
+    sink pulsar --set delivery.guarantee=exactly-once | pulsar.batching=none | --set pulsar.batching=none
+    source redis | redis.list.push=left | --set redis.list.push=right
+    source redis | redis.list.push=left | --set redis.laravel=true
+    sink redis | redis.list.push=left | --set redis.queue.type=stream
+    source redis --set redis.queue.type=stream | consumer group orders-from-redis | --set redis.stream.group=
     source sqs --queue orders,payments | --topic '${queue}' | --topic all
     source redis --queue orders-* | --topic '${queue}' | --topic ${queue}
     """)
@@ -133,6 +151,54 @@ class InitTest {
                 .exits(0)
                 .err())
         .doesNotContain(said);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "source redis --set redis.queue.type=stream, orders-from-redis",
+    "source redis --set redis.queue.type=STREAM --queue Jobs:* --exactly-once, jobs-all-from-redis",
+    "source redis --set redis.queue.type=stream --name ü:a\\b=, ü:a\\b=",
+    "source redis --set redis.queue.type=stream --set name=mine, mine",
+    "source redis --set redis.queue.type=stream --set redis.stream.group=g, g",
+    "source redis --set redis.queue.type=stream --set redis.stream.group=,",
+    "source redis,",
+    "sink redis --set redis.queue.type=stream,"
+  })
+  void writesOutTheGroupThatAStreamSourceHasByDefault(String words, String group)
+      throws IOException {
+    Function<String, Run> init =
+        form -> InProcess.piped((Object[]) ("init " + words + form).split(" ", -1)).exits(0);
+    Properties properties = new Properties();
+    properties.load(new ByteArrayInputStream(init.apply(" --format properties").bytes()));
+    JsonNode resource = new YAMLMapper().readTree(init.apply(" --format strimzi").bytes());
+
+    assertThat(init.apply(" --json").json().at("/config/redis.stream.group").textValue())
+        .isEqualTo(group);
+    assertThat(properties.getProperty("redis.stream.group")).isEqualTo(group);
+    assertThat(resource.at("/spec/config/redis.stream.group").textValue()).isEqualTo(group);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "source, All,",
+    "source, None, 'Allow batch.size, linger.ms.'",
+    "sink, Principal, Allow isolation.level."
+  })
+  void readsTheWorkersPropertiesWithoutAConversion(String direction, String policy, String note)
+      throws IOException {
+    Path worker =
+        Files.writeString(
+            folder.resolve("worker.properties"),
+            "key.converter=a\nvalue.converter=a\nconnector.client.config.override.policy="
+                + policy);
+    Run run = InProcess.piped("init", direction, "sqs", "--worker-config", worker).exits(0);
+
+    assertThat(run.out()).isEqualTo(InProcess.piped("init", direction, "sqs").out());
+    if (note == null) {
+      assertThat(run.err()).doesNotContain("forbids");
+    } else {
+      assertThat(run.err()).containsIgnoringWhitespaces(note);
+    }
   }
 
   @Test

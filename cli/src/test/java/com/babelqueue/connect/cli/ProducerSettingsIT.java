@@ -120,6 +120,18 @@ class ProducerSettingsIT {
         "init --from old.properties --worker-config worker.properties", batch, codec, note);
   }
 
+  @Test
+  void aNewSourceHeedsTheWorkerAndItsOwnKey() throws Exception {
+    Files.writeString(
+        folder.resolve("zstd.properties"),
+        "key.converter=a\nvalue.converter=a\nproducer.compression.type=zstd");
+
+    assertWrites(
+        "init source sqs --topic small --worker-config zstd.properties", "117900", "", "128 KiB");
+    assertWrites("init source pulsar --topic wide", "65536", "", "40 partitions");
+    assertWrites("init source artemis --topic small", "117900", "lz4", "1 partition");
+  }
+
   private static void assertWrites(String command, String batch, String codec, String note)
       throws Exception {
     Run init = cli.run(command + " --bootstrap-server " + kafka.bootstrapServers()).exits(0);

@@ -1,5 +1,7 @@
 package com.babelqueue.connect.cli.check;
 
+import com.babelqueue.connect.broker.rules.BrokerFacts;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.config.WildcardPattern;
@@ -14,6 +16,7 @@ import java.util.stream.Stream;
  */
 record SourceQueue(ConnectorState source, String setting, QueueAddress address) {
   private static final String REGEX = "pulsar.topics.pattern";
+  private static final String SESSIONS = "servicebus.sessions.enabled";
 
   static Stream<SourceQueue> allOf(ConnectorState source) {
 
@@ -45,7 +48,21 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
     return address.isOnBrokerOf(other.address)
         && (matches(other.address) || other.matches(address))
         && subscription().equals(other.subscription())
+        && source.view().is(SESSIONS, "true") == other.source.view().is(SESSIONS, "true")
         && (selector.equals(otherSelector) || selector.isEmpty() || otherSelector.isEmpty());
+  }
+
+  /**
+   * For a source that shares its messages with another consumer, which may be its former self.
+   *
+   * @param stop what ends the sharing, without a full stop
+   */
+  static String remedyForSharing(ConnectorState source, String stop) {
+    BrokerFacts broker = source.view().broker();
+    return broker.subscriptionOf(source.view()).isEmpty()
+        ? stop + ", or give the source a queue of its own that gets a copy of each message."
+        : "%s. After a rename, keep %s, since a new one repeats or skips messages. Set another only if both need every message."
+            .formatted(stop, broker.subscriptionKey());
   }
 
   /** The Kafka topic for the messages of a queue that it reads. */
@@ -60,9 +77,25 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
 
   /** Only the broker knows the other dead-letter queues. */
   private boolean isSkipped(QueueAddress queue) {
-    boolean deadLetters = address.broker().equals("redis") && queue.name().endsWith(".dlq");
-    return (deadLetters && !source.view().is("queues.include.dead.letters", "true"))
+    ConnectorSettings view = source.view();
+    boolean rejects =
+        Stream.of(Keys.POISON_POLICY, "oversize.policy", Keys.DROPPED_RECORDS)
+            .anyMatch(key -> view.is(key, "reject"));
+    boolean byName =
+        switch (address.broker()) {
+          case "redis" ->
+              !view.is("queues.include.dead.letters", "true")
+                  && (queue.name().endsWith(".dlq") || isNamedBy("redis.dead.letter.list", queue));
+          case "pulsar" -> rejects && isNamedBy("pulsar.dead.letter.topic", queue);
+          case "servicebus" -> queue.name().matches(".*/(\\$deadletterqueue|subscriptions/.*)");
+          default -> false;
+        };
+    return byName
         || source.list("queues.exclude").stream().anyMatch(entry -> excludes(entry, queue));
+  }
+
+  private boolean isNamedBy(String template, QueueAddress queue) {
+    return excludes(source.view().text(template, "*.dlq").replaceAll("\\$\\{\\w+}", "*"), queue);
   }
 
   /** An entry without an address or namespace applies to all of them. */

@@ -100,7 +100,7 @@ public final class ValidationFindings {
     if (message.startsWith(REQUIRED)) {
       return ("Add this setting. " + purpose).strip();
     }
-    if (message.contains("could not be found")) {
+    if (message.matches("(?s)Invalid value .*: Class .* could not be found.*")) {
       return "Correct the class name, or install its plugin on the worker.";
     }
     if (message.contains("client config override policy")) {

@@ -16,7 +16,15 @@ final class Assumptions {
    * @param topicChosen whether the user has named the topic
    */
   static List<String> of(ConnectorSettings settings, boolean topicChosen) {
-    return settings.isSource() ? ofSource(settings, topicChosen) : ofSink(settings);
+    List<String> lines = settings.isSource() ? ofSource(settings, topicChosen) : ofSink(settings);
+    if (settings.broker() == BrokerFacts.REDIS
+        && !settings.broker().readsStreams(settings)
+        && !settings.has("redis.list.push")
+        && !settings.is("redis.laravel", "true")) {
+      lines.add(
+          "The file is for a list that is filled with RPUSH and read with LPOP. For Celery, Sidekiq and others that use LPUSH, add --set redis.list.push=left, or the newest message goes first.");
+    }
+    return lines;
   }
 
   private static List<String> ofSource(ConnectorSettings source, boolean topicChosen) {
@@ -32,6 +40,10 @@ final class Assumptions {
                   .formatted(queues)
               : "The source removes what it reads from the subscription %s. If another source or application uses that name, add --set %s=NAME."
                   .formatted(subscription, broker.subscriptionKey()));
+    } else if (source.has(broker.subscriptionKey())) {
+      lines.add(
+          "The source reads in the consumer group %s. Keep %s if you rename the source; a source in another Connect cluster needs its own."
+              .formatted(broker.subscriptionOf(source), broker.subscriptionKey()));
     }
     if (!topicChosen && (source.queues().size() > 1 || queues.contains("*"))) {
       lines.add(
@@ -47,6 +59,13 @@ final class Assumptions {
       lines.add(
           "A new sink starts at the beginning of its topic. To send only new records, add --set %s=latest."
               .formatted(Keys.OFFSET_RESET));
+    }
+    if (sink.broker() == BrokerFacts.PULSAR && !sink.has("pulsar.batching")) {
+      lines.add(
+          "Batches mix keys, so Key_Shared consumers would share a key's messages. For such consumers, add --set pulsar.batching="
+              + (sink.broker().skipsByOffset(sink)
+                  ? "none."
+                  : "key, which keeps only each key's order."));
     }
     GroupRules.ofSingleGroup(sink).map(Finding::line).ifPresent(lines::add);
     return lines;

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.GroupRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.SourceSettingRules;
+import com.babelqueue.connect.broker.rules.SourceTopics;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.CommandFailure;
@@ -135,7 +136,8 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--worker-config",
       paramLabel = "FILE",
-      description = "With --from: the old worker's properties, for its converters.")
+      description =
+          "The worker's properties, for its client settings. With --from: the old worker's, also for its converters.")
   @Nullable Path workerConfig;
 
   @Option(
@@ -230,8 +232,8 @@ public final class InitCommand implements Callable<Integer> {
       }
       return convert(from);
     }
-    if (workerConfig != null || !accepted.isEmpty()) {
-      throw usage("--worker-config and --accept need --from");
+    if (!accepted.isEmpty()) {
+      throw usage("--accept needs --from");
     }
     if (words < 2) {
       throw usage("Missing required parameters: 'source|sink' and 'BROKER', or --from");
@@ -277,8 +279,18 @@ public final class InitCommand implements Callable<Integer> {
                     .replaceAll("^-|-$", "")
                 + (direction == Direction.source ? "-from-" : "-to-")
                 + broker;
+    ConnectorSettings view = new ConnectorSettings(config);
+    if (view.isSource()
+        && broker == BrokerFacts.REDIS
+        && broker.readsStreams(view)
+        && !settings.containsKey(broker.subscriptionKey())) {
+      // The default follows the name, so a renamed source would read the whole stream again.
+      config.put(broker.subscriptionKey(), config.getOrDefault("name", connector));
+    }
+    Map<String, String> worker = worker();
+    ProducerOptions.noteForbidden(terminal, "these settings of the file", config.keySet(), worker);
     write(
-        producer.fit(context, config, settings.keySet(), Map.of()),
+        producer.fit(context, config, settings.keySet(), worker),
         false,
         shown -> chosenFormat().write(connector, shown, cluster, ""));
     noteDefaults(config, topicName);
@@ -400,8 +412,14 @@ public final class InitCommand implements Callable<Integer> {
       config.put(Keys.BOUNDARY, "connector");
     }
     config.putAll(settings);
-    if (!settings.containsKey(Keys.KAFKA_KEY)
-        && GroupRules.lacksKey(new ConnectorSettings(config))) {
+    ConnectorSettings view = new ConnectorSettings(config);
+    // A message without a group still gets no key. Validation refuses a key without its converter.
+    boolean mayLackKey =
+        direction == Direction.source
+            && broker.hasOptionalGroups()
+            && view.has(Keys.KEY_CONVERTER)
+            && !new SourceTopics(view).maySpread();
+    if (!settings.containsKey(Keys.KAFKA_KEY) && (mayLackKey || GroupRules.lacksKey(view))) {
       config.put(Keys.KAFKA_KEY, Keys.GROUP_AS_KEY);
     }
     decideOnIdenticalMessages(config);
@@ -555,7 +573,8 @@ public final class InitCommand implements Callable<Integer> {
             .allMatch(key -> worker.getOrDefault(key, "").matches("[^\"'\\s]+\\s*"))) {
       throw new CommandFailure(
           workerConfig
-              + " is no properties file with key.converter and value.converter. Name them with --set instead.");
+              + " is no properties file with key.converter and value.converter. "
+              + (from == null ? "Leave it out." : "Name them with --set instead."));
     }
     return worker;
   }

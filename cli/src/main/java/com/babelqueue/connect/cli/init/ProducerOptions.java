@@ -127,19 +127,24 @@ final class ProducerOptions {
       Map<String, String> worker) {
     Map<String, String> overrides = new LinkedHashMap<>(advised);
     overrides.keySet().removeAll(chosen);
-    List<String> forbidden =
-        overrides.keySet().stream().filter(key -> !allows(worker, key)).toList();
+    noteForbidden(terminal, "faster settings", overrides.keySet(), worker);
+    overrides.keySet().removeIf(key -> !allows(worker, key));
+    return overrides;
+  }
+
+  static void noteForbidden(
+      Terminal terminal, String what, Set<String> keys, Map<String, String> worker) {
+    List<String> forbidden = keys.stream().filter(key -> !allows(worker, key)).toList();
     if (!forbidden.isEmpty()) {
       terminal.note(
-          "The worker's %s forbids faster settings. Allow %s."
+          "The worker's %s forbids %s. Allow %s."
               .formatted(
                   POLICY,
+                  what,
                   forbidden.stream()
                       .map(ProducerOptions::ofClient)
                       .collect(Collectors.joining(", "))));
     }
-    forbidden.forEach(overrides::remove);
-    return overrides;
   }
 
   private static void note(
@@ -157,7 +162,7 @@ final class ProducerOptions {
   }
 
   private static boolean allows(Map<String, String> worker, String key) {
-    if (!key.contains(OVERRIDE)) {
+    if (!key.matches("(producer|consumer|admin)\\.override\\..+")) {
       return true;
     }
     String policy = worker.getOrDefault(POLICY, "All");

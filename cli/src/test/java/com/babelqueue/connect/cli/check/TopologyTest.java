@@ -110,6 +110,14 @@ class TopologyTest {
           Artemis | .queues=a::q-1 | .queues=q-* queues.exclude=b::* | true
           Redis | .queues=jobs.dlq | .queues=jobs* | false
           Redis | .queues=jobs.dlq | .queues=jobs* queues.include.dead.letters=true | true
+          Redis | .queues=jobs:dead | .queues=jobs* .dead.letter.list=${queue}:dead | false
+          Redis | .queues=jobs:dead | .queues=jobs* | true
+          Pulsar | .topics=jobs.dlq | .topics= .topics.pattern=jobs.* poison.policy=reject | false
+          Pulsar | .topics=jobs.dlq | .topics= .topics.pattern=jobs.* | true
+          ServiceBus | .queues=jobs/$DeadLetterQueue | .queues=jobs* | false
+          ServiceBus | .queues=jobs/subscriptions/a | .queues=jobs* | false
+          ServiceBus | .queues=jobs-1 | .queues=jobs* | true
+          ServiceBus | .queues=jobs* | .sessions.enabled=true | false
           Redis | .queues=q .queue.type=stream | kafka.topic=u | false
           Redis | .queues=q .queue.type=stream | .stream.group=old | true
           Pulsar | .topics=q | .subscription.name=babelqueue | true
@@ -149,6 +157,18 @@ class TopologyTest {
     assertThat(topology.otherConsumers(planned, List.of(CheckKey.CONSUMERS.answerOn("q", "2"))))
         .hasSize(warns ? 1 : 0)
         .allMatch(warning -> warning.cause().startsWith("q has 2 consumers"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Redis, .queue.type=stream .stream.group=g, 'After a rename, keep redis.stream.group'",
+    "Pulsar, .topics=q, 'After a rename, keep pulsar.subscription.name'",
+    "Artemis, .subscription=s, 'After a rename, keep artemis.subscription'",
+    "Redis, .queues=q, a queue of its own"
+  })
+  void aRenamedSourceIsToldToKeepItsSubscription(String broker, String settings, String remedy) {
+    assertThat(SourceQueue.remedyForSharing(connector("new", broker + "Source", settings), "Stop"))
+        .contains(remedy);
   }
 
   @Test
