@@ -22,7 +22,7 @@ final class LossLog {
   }
 
   void update() {
-    metrics.details().losses().forEach(this::log);
+    metrics.forEachLoss(this::log);
     warnings.logSums();
   }
 

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 
 /**
  * The state and the counters of one task, as an operator reads them over JMX. Written by the task's
@@ -150,9 +151,14 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   @Override
   public TaskDetails details() {
     Map<Loss, Long> losses = new EnumMap<>(Loss.class);
-    losses.put(Loss.UNROUTED, getUnrouted());
-    losses.put(Loss.SKIPPED, skippedAfterErrors);
+    forEachLoss(losses::put);
     losses.values().removeIf(count -> count == 0);
     return new TaskDetails(losses, List.of());
+  }
+
+  /** Gives each kind of loss that a sink counts, also with a count of zero. */
+  void forEachLoss(ObjLongConsumer<Loss> counts) {
+    counts.accept(Loss.UNROUTED, getUnrouted());
+    counts.accept(Loss.SKIPPED, skippedAfterErrors);
   }
 }
