@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.amqp.AmqpValues;
 import com.babelqueue.connect.broker.amqp.internal.WholeCharacters;
 import com.babelqueue.connect.broker.artemis.internal.BodyLimit;
 import com.babelqueue.connect.broker.artemis.internal.BodyReader;
+import com.babelqueue.connect.broker.artemis.internal.InboundMessage;
 import com.babelqueue.connect.broker.artemis.internal.JmsTypes;
 import com.babelqueue.connect.broker.artemis.internal.LargeMessageFilter;
 import com.babelqueue.connect.broker.artemis.internal.MessageSections;
@@ -12,10 +13,8 @@ import com.babelqueue.connect.broker.artemis.internal.SectionReader;
 import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
-import jakarta.jms.BytesMessage;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
-import jakarta.jms.TextMessage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -56,7 +55,7 @@ public final class ArtemisBody {
   private static final String NOT_CONVERTED = "Conversion to AMQP error: ";
 
   private byte @Nullable [] bytes;
-  private int receivedSize;
+  private byte @Nullable [] received;
   private long size;
   private BodyKind kind = BodyKind.NULL;
 
@@ -70,36 +69,31 @@ public final class ArtemisBody {
   /**
    * Reads a body.
    *
-   * @param message as the client delivers it
+   * @param message as a connection of {@link ArtemisConnections} delivers it
    */
   public static ArtemisBody of(Message message) {
     ArtemisBody body = new ArtemisBody();
+    InboundMessage inbound = (InboundMessage) message;
+    byte[] content = inbound.content();
+    if (content != null) {
+      body.read(inbound, content);
+    }
     try {
-      if (message instanceof TextMessage text && text.getText() != null) {
-        body.receive(text.getText().getBytes(StandardCharsets.UTF_8));
-        body.kind = BodyKind.TEXT;
-      } else if (message instanceof BytesMessage tagged && tagged.getBodyLength() > 0) {
-        body.read(tagged);
-      }
       body.checkConversion(message);
     } catch (JMSException e) {
-      throw new IllegalStateException("the client does not give out the body", e);
+      throw new IllegalStateException("the client does not give out the properties", e);
     }
     return body;
   }
 
-  private void receive(byte[] content) {
+  private void read(InboundMessage message, byte[] content) {
     bytes = content;
-    receivedSize = content.length;
+    received = content;
     size = content.length;
-  }
-
-  private void read(BytesMessage tagged) throws JMSException {
-    byte[] content = new byte[(int) tagged.getBodyLength() - 1];
-    byte tag = tagged.readByte();
-    tagged.readBytes(content);
-    receive(content);
-    if (tag == BodyReader.ENCODED) {
+    byte tag = message.tag();
+    if (tag == BodyReader.TEXT) {
+      kind = BodyKind.TEXT;
+    } else if (tag == BodyReader.ENCODED) {
       kind = BodyKind.AMQP;
       if (content.length <= LARGEST_VALUE) {
         convert(content);
@@ -108,7 +102,7 @@ public final class ArtemisBody {
       kind = BodyKind.VALUE;
       value = content;
     } else {
-      kind = isObject(MessageSections.of(tagged)) ? BodyKind.OBJECT : BodyKind.BYTES;
+      kind = isObject(MessageSections.of(message)) ? BodyKind.OBJECT : BodyKind.BYTES;
     }
   }
 
@@ -183,7 +177,7 @@ public final class ArtemisBody {
     }
     long trueSize = sections.property(TRUE_SIZE) instanceof Long known ? known : -1;
     if (claimed == JmsTypes.MESSAGE) {
-      String text = message instanceof TextMessage converted ? converted.getText() : null;
+      String text = kind == BodyKind.TEXT ? message.getBody(String.class) : null;
       if (text == null ? (bytes == null && trueSize > 0) : text.startsWith(NOT_CONVERTED)) {
         damage =
             "Artemis cannot convert the body of a Core message without a type; send it as text or"
@@ -224,7 +218,12 @@ public final class ArtemisBody {
 
   /** The size that {@link BodyLimit#keeps} was asked about. */
   public int receivedSize() {
-    return receivedSize;
+    return received == null ? 0 : received.length;
+  }
+
+  /** Whether {@link #bytes} is the array that the message holds, and no second one. */
+  public boolean isShared() {
+    return bytes == received;
   }
 
   /** The value of {@link #TYPE_HEADER}: map, list, value or amqp; null for text and bytes. */

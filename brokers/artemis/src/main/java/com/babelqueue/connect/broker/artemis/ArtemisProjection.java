@@ -60,6 +60,7 @@ public final class ArtemisProjection {
             session,
             sections.jmsType(),
             sections.sections(),
+            sections.content(),
             section -> complete(section, sections, fields));
     if (fields.raw()) {
       headers.writeUnchanged(message, fields.head().headers());

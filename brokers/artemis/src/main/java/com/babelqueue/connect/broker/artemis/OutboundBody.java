@@ -1,11 +1,11 @@
 package com.babelqueue.connect.broker.artemis;
 
 import com.babelqueue.connect.broker.amqp.AmqpValues;
+import com.babelqueue.connect.broker.artemis.internal.EncodedText;
 import com.babelqueue.connect.broker.artemis.internal.JmsTypes;
 import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
-import com.babelqueue.connect.envelope.HeaderText;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -14,19 +14,21 @@ import java.util.regex.Pattern;
 import org.apache.qpid.proton.amqp.Binary;
 import org.apache.qpid.proton.amqp.messaging.AmqpSequence;
 import org.apache.qpid.proton.amqp.messaging.AmqpValue;
-import org.apache.qpid.proton.amqp.messaging.Data;
 import org.apache.qpid.proton.amqp.messaging.Section;
 import org.apache.qpid.proton.codec.DecoderImpl;
 import org.apache.qpid.proton.codec.EncoderImpl;
 import org.apache.qpid.proton.codec.EncodingCodes;
+import org.apache.qpid.proton.codec.WritableBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A body as AMQP sections: the inverse of {@link ArtemisBody}.
  *
  * @param jmsType the annotation by which a JMS consumer chooses the message's class
+ * @param sections writes the sections, up to where the content begins
+ * @param content the rest, which is sent from the record's own array
  */
-record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections) {
+record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections, ByteBuffer content) {
   private static final Pattern TEXT_TYPE = Pattern.compile("(?i)^text/|[/+-](json|xml|yaml)\\b");
   private static final Pattern OTHER_CHARSET =
       Pattern.compile("(?i)charset=(?!\"?(utf-?8|us-ascii)\\b)");
@@ -35,6 +37,9 @@ record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections) {
   /** The descriptor in front of a section, as {@link ArtemisBody} keeps it. */
   private static final int DESCRIPTOR_BYTES = 3;
 
+  private static final int LONGEST_SHORT_VALUE = 255;
+
+  private static final byte DATA = 0x75;
   private static final byte SEQUENCE = 0x76;
   private static final byte VALUE = 0x77;
 
@@ -48,15 +53,16 @@ record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections) {
     return switch (kind) {
       case TEXT -> text(body);
       case BYTES -> bytes(body);
-      case NULL -> new OutboundBody(JmsTypes.MESSAGE, encoder -> {});
-      case OBJECT -> of(JmsTypes.OBJECT_MESSAGE, new Data(new Binary(body)));
+      case NULL -> new OutboundBody(JmsTypes.MESSAGE, encoder -> {}, ByteBuffer.allocate(0));
+      case OBJECT -> data(JmsTypes.OBJECT_MESSAGE, body);
       case AMQP -> isBodySections(body) ? encoded(body) : bytes(body);
       case MAP, LIST, SEQUENCE, VALUE -> value(kind, properties.bodyValue(body), body);
     };
   }
 
   private static OutboundBody of(byte jmsType, Section section) {
-    return new OutboundBody(jmsType, encoder -> encoder.writeObject(section));
+    return new OutboundBody(
+        jmsType, encoder -> encoder.writeObject(section), ByteBuffer.allocate(0));
   }
 
   private static boolean mayBeText(MessageProperties properties) {
@@ -67,12 +73,38 @@ record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections) {
   }
 
   private static OutboundBody text(byte[] body) {
-    String text = HeaderText.of(body);
-    return text == null ? bytes(body) : of(JmsTypes.TEXT_MESSAGE, new AmqpValue(text));
+    return EncodedText.isValid(ByteBuffer.wrap(body))
+        ? sized(JmsTypes.TEXT_MESSAGE, VALUE, EncodingCodes.STR8, EncodingCodes.STR32, body)
+        : bytes(body);
   }
 
   private static OutboundBody bytes(byte[] body) {
-    return of(JmsTypes.BYTES_MESSAGE, new Data(new Binary(body)));
+    return data(JmsTypes.BYTES_MESSAGE, body);
+  }
+
+  private static OutboundBody data(byte jmsType, byte[] body) {
+    return sized(jmsType, DATA, EncodingCodes.VBIN8, EncodingCodes.VBIN32, body);
+  }
+
+  /** A section with a string or a binary, as the client's encoder would write it. */
+  private static OutboundBody sized(
+      byte jmsType, byte section, byte shortCode, byte longCode, byte[] body) {
+    return new OutboundBody(
+        jmsType,
+        encoder -> {
+          WritableBuffer prefix = encoder.getBuffer();
+          prefix.put(EncodingCodes.DESCRIBED_TYPE_INDICATOR);
+          prefix.put(EncodingCodes.SMALLULONG);
+          prefix.put(section);
+          if (body.length <= LONGEST_SHORT_VALUE) {
+            prefix.put(shortCode);
+            prefix.put((byte) body.length);
+          } else {
+            prefix.put(longCode);
+            prefix.putInt(body.length);
+          }
+        },
+        ByteBuffer.wrap(body));
   }
 
   /** Where the body is no such value, or AMQP cannot hold it, it is sent as the record has it. */
@@ -104,8 +136,7 @@ record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections) {
             : code == EncodingCodes.MAP8 || code == EncodingCodes.MAP32
                 ? JmsTypes.MAP_MESSAGE
                 : JmsTypes.OBJECT_MESSAGE;
-    return new OutboundBody(
-        jmsType, encoder -> encoder.getBuffer().put(sections, 0, sections.length));
+    return new OutboundBody(jmsType, encoder -> {}, ByteBuffer.wrap(sections));
   }
 
   /**

@@ -81,13 +81,13 @@ final class DeliveryReader {
     if (body.type() != null && !tooLarge) {
       headers.add(new NativeHeader(ArtemisBody.TYPE_HEADER, body.type()));
     }
+    int keptByClient = body.isShared() && !tooLarge ? 0 : body.receivedSize();
     reading
         .headers(headers)
         .typedHeaders(ArtemisHeaders.typed(message))
         .properties((tooLarge ? properties : body.describe(properties)).build())
         .versionField(NativeHeader.valueOf(headers, ArtemisBinding.VERSION_PROPERTY))
-        // The client keeps its own copy of the body until the message is settled.
-        .overhead(FIXED_OVERHEAD + body.receivedSize() + NativeHeader.sizeOf(headers));
+        .overhead(FIXED_OVERHEAD + keptByClient + NativeHeader.sizeOf(headers));
   }
 
   /** Senders choose the id, and may give the same one again, but not in the same millisecond. */

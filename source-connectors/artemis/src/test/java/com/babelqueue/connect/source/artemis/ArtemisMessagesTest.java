@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.artemis.internal.InboundMessage;
+import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.source.Delivery;
@@ -66,6 +68,39 @@ class ArtemisMessagesTest extends ReceiverFixture {
     assertThat(received.get(4).body()).startsWith(0xac, 0xed, 0, 5);
     assertThat(received.get(5).body()).isEmpty();
     assertThat(received.get(6).body()).isEmpty();
+  }
+
+  @Test
+  void aStringIsTextIfItIsUtf8AndOtherwiseItsBytes() throws Exception {
+    List<String> bodies = List.of("", "f09f9880", "f09f98", "eda080");
+    for (String body : bodies) {
+      String value = "005377a1%02x%s".formatted(body.length() / 2, body);
+      broker.send(queue, EncodedMessage.of(HexFormat.of().parseHex(value)));
+    }
+    open(Map.of());
+
+    List<Delivery> received = receive(4);
+
+    assertThat(received).map(one -> HexFormat.of().formatHex(one.body())).isEqualTo(bodies);
+    assertThat(received)
+        .map(one -> one.properties().bodyKind())
+        .containsExactly(BodyKind.TEXT, BodyKind.TEXT, BodyKind.BYTES, BodyKind.BYTES);
+  }
+
+  @Test
+  void aBodyIsHeldAndCountedOnceUnlessItIsConverted() throws Exception {
+    String text = "x".repeat(20_000);
+    MapMessage map = broker.session().createMapMessage();
+    map.setString("text", text);
+    broker.send(queue, broker.session().createTextMessage(text), map);
+    open(Map.of());
+
+    List<Delivery> received = receive(2);
+
+    InboundMessage held = (InboundMessage) received.get(0).handle();
+    assertThat(held.content()).isSameAs(received.get(0).body());
+    assertThat(held.getFacade().hasBody()).isFalse();
+    assertThat(received).map(one -> one.size() / text.length()).containsExactly(1, 2);
   }
 
   @Test

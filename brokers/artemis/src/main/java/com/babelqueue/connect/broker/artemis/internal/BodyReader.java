@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.artemis.internal;
 
-import com.babelqueue.connect.broker.artemis.ArtemisBody;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.qpid.proton.amqp.Binary;
@@ -9,12 +9,11 @@ import org.apache.qpid.proton.amqp.messaging.Section;
 import org.apache.qpid.proton.codec.DecoderImpl;
 import org.apache.qpid.proton.codec.EncodingCodes;
 import org.apache.qpid.proton.codec.FastPathDescribedTypeConstructor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a message's body whole, where the client keeps the last of several sections only.
  *
- * <p>Text stays text. Everything else becomes one binary value for {@link ArtemisBody}: a tag, then
+ * <p>A body becomes one binary value for {@link InboundMessage}: a tag, then the UTF-8 of text,
  * data sections one after the other, or any other value in AMQP's own encoding. A data section
  * would not do, since the client decodes that as text under many content types, and fails where it
  * is none. Nothing is looked into, so that no nesting is too deep.
@@ -35,6 +34,9 @@ public final class BodyReader implements FastPathDescribedTypeConstructor<Sectio
   /** The tag of bytes that are the body, and came as a value and not as data. */
   public static final byte BINARY_VALUE = 2;
 
+  /** The tag of a string's valid UTF-8. */
+  public static final byte TEXT = 3;
+
   /** That of the connection whose bytes this thread decodes; connections may share a thread. */
   static final ThreadLocal<BodyLimit> LIMIT = ThreadLocal.withInitial(() -> bytes -> true);
 
@@ -51,65 +53,77 @@ public final class BodyReader implements FastPathDescribedTypeConstructor<Sectio
 
   @Override
   public Section readValue() {
-    if (kind == VALUE && isNullOrText()) {
-      int from = decoder.getBuffer().position();
-      int prefix = decoder.getBuffer().get(from) == EncodingCodes.STR32 ? 5 : 2;
-      try {
-        String text = decoder.readString();
-        return kept(text, decoder.getBuffer().position() - from - prefix);
-      } catch (RuntimeException e) {
-        // Text that is no UTF-8 stays the bytes that it is.
-        decoder.getBuffer().position(from);
-      }
+    Binary value = SectionReader.encoded(decoder);
+    if (kind == VALUE && code(value) == EncodingCodes.NULL) {
+      return new AmqpValue(null);
     }
-    Binary all = next();
+    // Text that is no UTF-8 stays the bytes that it is.
+    if (kind == VALUE && isText(value)) {
+      return kept(tagged(value, prefix(value), TEXT));
+    }
+    Binary all = tagged(value);
     if (isFollowed()) {
       List<Binary> parts = new ArrayList<>(List.of(all));
       while (isFollowed()) {
         decoder.readConstructor();
-        Binary part = next();
+        Binary part = tagged(SectionReader.encoded(decoder));
         parts.add(part.subBinary(1, part.getLength() - 1));
       }
       all = Binary.combine(parts);
     }
-    return kept(all, all.getLength() - 1);
+    return kept(all);
   }
 
-  private static Section kept(@Nullable Object body, int bytes) {
-    return new AmqpValue(bytes <= 0 || LIMIT.get().keeps(bytes) ? body : null);
+  private static Section kept(Binary tagged) {
+    int bytes = tagged.getLength() - 1;
+    return new AmqpValue(bytes <= 0 || LIMIT.get().keeps(bytes) ? tagged : null);
   }
 
-  private boolean isNullOrText() {
-    byte encoding = decoder.getBuffer().get(decoder.getBuffer().position());
-    return encoding == EncodingCodes.NULL
-        || encoding == EncodingCodes.STR8
-        || encoding == EncodingCodes.STR32;
+  /** Whether it is a string with all its bytes, and those are UTF-8. */
+  private static boolean isText(Binary value) {
+    byte code = code(value);
+    if ((code != EncodingCodes.STR8 && code != EncodingCodes.STR32)
+        || value.getLength() < prefix(value)) {
+      return false;
+    }
+    ByteBuffer rest = value.subBinary(1, value.getLength() - 1).asByteBuffer();
+    int length = code == EncodingCodes.STR8 ? Byte.toUnsignedInt(rest.get()) : rest.getInt();
+    return length == rest.remaining() && EncodedText.isValid(rest);
+  }
+
+  private static byte code(Binary value) {
+    return value.asByteBuffer().get();
+  }
+
+  /** How many bytes come before the content; zero for a value that has none as bytes. */
+  private static int prefix(Binary value) {
+    return switch (code(value)) {
+      case EncodingCodes.NULL -> 1;
+      case EncodingCodes.VBIN8, EncodingCodes.STR8 -> 2;
+      case EncodingCodes.VBIN32, EncodingCodes.STR32 -> 5;
+      default -> 0;
+    };
   }
 
   private boolean isFollowed() {
     return decoder.getBuffer().hasRemaining() && decoder.peekConstructor() == this;
   }
 
-  /** The next section's content behind its tag. */
-  private Binary next() {
-    byte[] value = SectionReader.encoded(decoder);
-    return switch (value[0]) {
-      case EncodingCodes.NULL -> tagged(value, 1);
-      case EncodingCodes.VBIN8, EncodingCodes.STR8 -> tagged(value, 2);
-      case EncodingCodes.VBIN32, EncodingCodes.STR32 -> tagged(value, 5);
-      default ->
-          Binary.combine(
-              List.of(
-                  new Binary(new byte[] {ENCODED, 0, EncodingCodes.SMALLULONG, (byte) kind}),
-                  new Binary(value)));
-    };
+  /** A section's content behind its tag. */
+  private Binary tagged(Binary value) {
+    if (prefix(value) == 0) {
+      byte[] descriptor = {ENCODED, 0, EncodingCodes.SMALLULONG, (byte) kind};
+      return Binary.combine(List.of(new Binary(descriptor), value));
+    }
+    boolean binary = code(value) == EncodingCodes.VBIN8 || code(value) == EncodingCodes.VBIN32;
+    return tagged(value, prefix(value), kind == VALUE && binary ? BINARY_VALUE : BYTES);
   }
 
-  /** The tag overwrites the end of the prefix, which saves a copy. */
-  private Binary tagged(byte[] value, int prefix) {
-    boolean binary = value[0] == EncodingCodes.VBIN8 || value[0] == EncodingCodes.VBIN32;
-    value[prefix - 1] = kind == VALUE && binary ? BINARY_VALUE : BYTES;
-    return new Binary(value, prefix - 1, value.length - prefix + 1);
+  /** The tag overwrites the end of the prefix, which saves a copy. Nobody reads that again. */
+  private static Binary tagged(Binary value, int prefix, byte tag) {
+    // A value that ends within its prefix is cut off by the end of the array, and fails here.
+    value.getArray()[value.getArrayOffset() + prefix - 1] = tag;
+    return value.subBinary(prefix - 1, value.getLength() - prefix + 1);
   }
 
   @Override

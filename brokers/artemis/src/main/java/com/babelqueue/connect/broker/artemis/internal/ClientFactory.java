@@ -3,10 +3,10 @@ package com.babelqueue.connect.broker.artemis.internal;
 import java.net.URI;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.apache.qpid.jms.message.JmsInboundMessageDispatch;
-import org.apache.qpid.jms.message.JmsMessage;
 import org.apache.qpid.jms.provider.Provider;
 import org.apache.qpid.jms.provider.ProviderWrapper;
 import org.apache.qpid.jms.util.IdGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the connectors' connections. */
 @SuppressWarnings("serial") // The client's factory can be stored in JNDI; this one never is.
@@ -28,30 +28,31 @@ public final class ClientFactory extends JmsConnectionFactory {
 
   @Override
   protected Provider createProvider(URI address) throws Exception {
-    Provider provider = super.createProvider(address);
-    return getPrefetchPolicy() instanceof ConsumerWindows windows
-        ? new DirectDispatch(provider, windows)
-        : provider;
+    return new Dispatch(
+        super.createProvider(address),
+        getPrefetchPolicy() instanceof ConsumerWindows windows ? windows : null);
   }
 
   /**
-   * Buffers each message in its consumer and reports it, on the client's thread. The client's own
-   * listeners would wake two more threads for each message.
+   * Makes an {@link InboundMessage} of each message. For a source it also buffers it in its
+   * consumer and reports it, on the client's thread. The client's own listeners would wake two more
+   * threads for each message.
    */
-  private static final class DirectDispatch extends ProviderWrapper<Provider> {
-    private final ConsumerWindows windows;
+  private static final class Dispatch extends ProviderWrapper<Provider> {
+    private final @Nullable ConsumerWindows windows;
 
-    DirectDispatch(Provider next, ConsumerWindows windows) {
+    Dispatch(Provider next, @Nullable ConsumerWindows windows) {
       super(next);
       this.windows = windows;
     }
 
     @Override
     public void onInboundMessage(JmsInboundMessageDispatch envelope) {
-      JmsMessage message = envelope.getMessage();
-      message.setReadOnlyBody(true);
-      message.setReadOnlyProperties(true);
-      message.setValidatePropertyNames(false);
+      envelope.setMessage(new InboundMessage(envelope.getMessage()));
+      if (windows == null) {
+        super.onInboundMessage(envelope);
+        return;
+      }
       envelope.getConsumerInfo().getDispatcher().onInboundMessage(envelope);
       windows.arrived(envelope.getConsumerInfo());
     }

@@ -1,9 +1,11 @@
 package com.babelqueue.connect.broker.artemis.internal;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Session;
+import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.apache.qpid.jms.message.JmsMessage;
 import org.apache.qpid.jms.provider.amqp.message.AmqpCodec;
@@ -22,11 +24,14 @@ import org.jspecify.annotations.Nullable;
 public final class OutboundFacade extends AmqpJmsMessageFacade {
   private final byte jmsType;
   private final Consumer<EncoderImpl> body;
+  private final ByteBuffer content;
   private final Consumer<Properties> fields;
 
-  private OutboundFacade(byte jmsType, Consumer<EncoderImpl> body, Consumer<Properties> fields) {
+  private OutboundFacade(
+      byte jmsType, Consumer<EncoderImpl> body, ByteBuffer content, Consumer<Properties> fields) {
     this.jmsType = jmsType;
     this.body = body;
+    this.content = content;
     this.fields = fields;
   }
 
@@ -34,16 +39,18 @@ public final class OutboundFacade extends AmqpJmsMessageFacade {
    * Makes a message without sending it.
    *
    * @param jmsType the annotation by which a JMS consumer chooses the message's class
-   * @param body writes the body's sections
+   * @param body writes the body's sections, up to where the content begins
+   * @param content the rest of them; not copied, so it must stay as it is
    * @param fields changes the properties section after the client has filled it
    */
   public static Message message(
       @Nullable Session session,
       byte jmsType,
       Consumer<EncoderImpl> body,
+      ByteBuffer content,
       Consumer<Properties> fields)
       throws JMSException {
-    OutboundFacade facade = new OutboundFacade(jmsType, body, fields);
+    OutboundFacade facade = new OutboundFacade(jmsType, body, content, fields);
     facade.initialize(
         session == null ? null : MessageSections.of(session.createMessage()).connection());
     return new JmsMessage(facade);
@@ -76,6 +83,9 @@ public final class OutboundFacade extends AmqpJmsMessageFacade {
     } finally {
       encoder.setByteBuffer((WritableBuffer) null);
     }
-    return encoded;
+    // The client's buffer would grow in powers of two, and stay until the broker confirms.
+    return content.remaining() <= encoded.writableBytes()
+        ? encoded.writeBytes(content.duplicate())
+        : Unpooled.wrappedBuffer(encoded, Unpooled.wrappedBuffer(content));
   }
 }

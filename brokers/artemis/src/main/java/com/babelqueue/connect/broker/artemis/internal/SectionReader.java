@@ -42,13 +42,13 @@ public final class SectionReader<V> implements FastPathDescribedTypeConstructor<
 
   private final DecoderImpl decoder;
   private final FastPathDescribedTypeConstructor<V> usual;
-  private final Function<byte[], V> substitute;
+  private final Function<Binary, V> substitute;
   private final Consumer<V> correction;
 
   private SectionReader(
       DecoderImpl decoder,
       FastPathDescribedTypeConstructor<V> usual,
-      Function<byte[], V> substitute,
+      Function<Binary, V> substitute,
       Consumer<V> correction) {
     this.decoder = decoder;
     this.usual = usual;
@@ -94,7 +94,7 @@ public final class SectionReader<V> implements FastPathDescribedTypeConstructor<
         new SectionReader<>(
             decoder,
             new FastPathApplicationPropertiesType(encoder),
-            raw -> new ApplicationProperties(new HashMap<>(Map.of(UNREADABLE, new Binary(raw)))),
+            raw -> new ApplicationProperties(new HashMap<>(Map.of(UNREADABLE, raw))),
             section -> {}));
     register(
         decoder,
@@ -140,16 +140,17 @@ public final class SectionReader<V> implements FastPathDescribedTypeConstructor<
       return section;
     } catch (RuntimeException | StackOverflowError e) {
       decoder.getBuffer().position(from);
-      return substitute.apply(encoded(decoder));
+      return substitute.apply(Binary.copy(encoded(decoder)));
     }
   }
 
   /**
    * Takes the next value off the buffer without looking into it.
    *
-   * @return as it is encoded; all that is left where not even its size can be read
+   * @return as it is encoded, perhaps within the array of the whole message; all that is left where
+   *     not even its size can be read
    */
-  static byte[] encoded(DecoderImpl decoder) {
+  static Binary encoded(DecoderImpl decoder) {
     ReadableBuffer buffer = decoder.getBuffer();
     int from = buffer.position();
     int to;
@@ -159,10 +160,15 @@ public final class SectionReader<V> implements FastPathDescribedTypeConstructor<
     } catch (RuntimeException | StackOverflowError e) {
       to = buffer.limit();
     }
-    byte[] value = new byte[to - from];
     buffer.position(from);
+    if (buffer.hasArray()) {
+      Binary view = new Binary(buffer.array(), buffer.arrayOffset() + from, to - from);
+      buffer.position(to);
+      return view;
+    }
+    byte[] value = new byte[to - from];
     buffer.get(value);
-    return value;
+    return new Binary(value);
   }
 
   @Override
