@@ -95,7 +95,7 @@ public final class Benchmarks {
     List<String> command = new ArrayList<>(PacketDelay.launcher(root, broker, options));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx8g", "-Xms1g", "-Xmn512m", "-D" + ROOT + "=" + root));
-    command.addAll(SOON_WARM);
+    command.addAll(BridgeBenchmark.jvmOptions(options));
     command.addAll(List.of(BridgeBenchmark.class.getName(), folder.toString()));
     command.addAll(options);
     ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(Redirect.INHERIT);

@@ -95,11 +95,9 @@ final class MarkdownTables {
 
   private static void table(StringBuilder page, Question question, List<JsonNode> rows) {
     boolean all = question.columns().isEmpty();
+    boolean ofBrokers = question == Question.SIZES || question == Question.SIZING;
     List<Column> columns = new ArrayList<>(all ? everyFigure(rows) : question.columns());
-    columns.add(
-        0,
-        new Column(
-            all ? "Subject" : question == Question.SIZING ? "Broker" : "Connector", "subject"));
+    columns.add(0, new Column(all ? "Subject" : ofBrokers ? "Broker" : "Connector", "subject"));
     line(page, columns, Column::heading);
     line(page, columns, column -> figure(rows.get(0), column).isNumber() ? "---:" : "---");
     rows.forEach(row -> line(page, columns, column -> cell(row, column)));

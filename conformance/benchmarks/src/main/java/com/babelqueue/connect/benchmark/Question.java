@@ -23,12 +23,17 @@ public enum Question {
       column("Spread, %", Question.SPREAD)),
   SIZES(
       "Larger messages",
-      "The same examples with larger JSON bodies.\n",
+      """
+      A backlog circles from a topic of six partitions through a sink, a queue and a source, with the settings that `init --bootstrap-server` writes.
+      The worker is [warm](../README.md#the-warm-benchmark), and Redis uses a stream. CPU is for both directions, without the JIT compiler.
+      """,
       column("Body", "condition"),
       column("Messages a second", "value"),
       column("MB a second", Question.MEGABYTES),
       column("CPU a message, µs", Question.CPU),
-      column("Heap, MiB", Question.HEAP)),
+      column("Collector, % of CPU", Question.COLLECTOR),
+      column("Heap, MiB", Question.HEAP),
+      column("Spread, %", Question.SPREAD)),
   SIZING(
       "Many quiet connectors",
       """
@@ -125,6 +130,8 @@ public enum Question {
   ROUTES("A thousand routes against ten"),
   OTHER_BUILD,
   OTHER_SIZES,
+  DISTANT_SIZES,
+  FLAGS,
   FIRST_MINUTE_CPU,
   TRICKLE,
   OTHER_EXACTLY_ONCE;
@@ -133,7 +140,7 @@ public enum Question {
   public static final String CPU = "CPU, µs a message";
   public static final String CPU_RATIO = "CPU ratio";
   public static final String HEAP = "live heap, MiB";
-
+  public static final String COLLECTOR = "collector, % of CPU";
   public static final String HEAP_RATIO = "live heap ratio";
   public static final String MEGABYTES = "MB/s";
   public static final String MOVED = "messages/s of each";
@@ -150,7 +157,7 @@ public enum Question {
   @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
   private final List<Column> columns;
 
-  /** A comparison with another build, which the page leaves to {@code benchmarks.json}. */
+  /** Such as a comparison with another build, which the page leaves to {@code benchmarks.json}. */
   Question() {
     this("");
   }

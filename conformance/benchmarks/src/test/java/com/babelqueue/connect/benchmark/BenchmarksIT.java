@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -76,6 +77,35 @@ class BenchmarksIT {
               assertThat(result.path("referenceValue").asDouble()).isPositive();
               assertThat(result.path("more").has("worker's CPU, µs a message")).isTrue();
             });
+  }
+
+  /** The run itself fails unless each circle ends with every message once. */
+  @Test
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  void letsABacklogCircleInTurnsWithOtherFlags() throws Exception {
+    Benchmarks.measure(
+        "redis",
+        folder,
+        List.of(
+            "parts=sizes",
+            "flags=-Xms1g,-XX:+AlwaysPreTouch",
+            "bytes=20000",
+            "rounds=2",
+            "steady=1",
+            "messages=200"));
+
+    JsonNode all = new ObjectMapper().readTree(folder.resolve("benchmarks.json").toFile());
+    JsonNode own = all.path("sizes").findParent("subject");
+    JsonNode flags = all.path("flags").findParent("subject");
+    assertThat(own.path("value").asDouble()).isPositive();
+    assertThat(own.path("more").path(Question.HEAP).asDouble()).isBetween(10.0, 200.0);
+    assertThat(flags.path("condition").asText()).isEqualTo("20 KB, -Xms1g -XX:+AlwaysPreTouch");
+    assertThat(flags.path("referenceValue")).isEqualTo(own.path("value"));
+    if (OS.LINUX.isCurrentOs()) {
+      // The flags take precedence over the stock -Xms256m.
+      assertThat(flags.path("more").path("resident, MiB").asDouble()).isGreaterThan(1024);
+    }
+    assertThat(folder.resolve("benchmarks.md")).content().containsOnlyOnce("| Redis | 20 KB |");
   }
 
   /** A window limits the rate from above, however fast or busy the machine is. */

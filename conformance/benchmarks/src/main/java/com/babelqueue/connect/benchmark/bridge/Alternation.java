@@ -56,7 +56,7 @@ record Alternation(List<Move> subject, List<Move> reference) {
   }
 
   /** How far the runs lie apart: the highest figure less the lowest, in percent of the median. */
-  private static <T> double spread(List<T> runs, ToDoubleFunction<T> figure) {
+  static <T> double spread(List<T> runs, ToDoubleFunction<T> figure) {
     DoubleSummaryStatistics all = runs.stream().mapToDouble(figure).summaryStatistics();
     return 100 * (all.getMax() - all.getMin()) / median(runs, figure);
   }

@@ -5,22 +5,28 @@ import static java.util.stream.Collectors.toMap;
 import com.babelqueue.connect.harness.KafkaServer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** The topics that runs read or write. One thread. */
@@ -42,6 +48,12 @@ final class BenchedTopics implements AutoCloseable {
 
   void create(String topic, int partitions) {
     kafka.createTopic(topic, partitions, Map.of());
+  }
+
+  /** The same with settings of its own; returns its partitions. */
+  List<TopicPartition> create(String topic, int partitions, Map<String, String> settings) {
+    kafka.createTopic(topic, partitions, settings);
+    return IntStream.range(0, partitions).mapToObj(i -> new TopicPartition(topic, i)).toList();
   }
 
   /** Makes many in one request, and returns their partitions. */
@@ -127,14 +139,58 @@ final class BenchedTopics implements AutoCloseable {
   /** How many records partitions hold together. */
   long size(List<TopicPartition> partitions)
       throws InterruptedException, ExecutionException, TimeoutException {
+    return ends(partitions).values().stream().mapToLong(ListOffsetsResultInfo::offset).sum();
+  }
+
+  private Map<TopicPartition, ListOffsetsResultInfo> ends(Collection<TopicPartition> partitions)
+      throws InterruptedException, ExecutionException, TimeoutException {
     return admin
         .listOffsets(partitions.stream().collect(toMap(one -> one, one -> OffsetSpec.latest())))
         .all()
-        .get(ADMIN_SECONDS, TimeUnit.SECONDS)
-        .values()
-        .stream()
-        .mapToLong(ListOffsetsResultInfo::offset)
-        .sum();
+        .get(ADMIN_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /** Deletes all but the last records of each partition. They still count for {@link #size}. */
+  void keepLast(List<TopicPartition> partitions, int records)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    Map<TopicPartition, RecordsToDelete> old = new HashMap<>();
+    ends(partitions)
+        .forEach(
+            (partition, end) ->
+                old.put(
+                    partition, RecordsToDelete.beforeOffset(Math.max(0, end.offset() - records))));
+    admin.deleteRecords(old).all().get(ADMIN_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /** The offsets that a group has committed; 0 for none. */
+  Map<TopicPartition, Long> offsets(String group, List<TopicPartition> partitions) {
+    return partitions.stream().collect(toMap(one -> one, one -> kafka.committed(group, one)));
+  }
+
+  /** Reads the values from these offsets to the end. */
+  void read(Map<TopicPartition, Long> from, Consumer<byte[]> values) throws Exception {
+    Map<TopicPartition, ListOffsetsResultInfo> ends = ends(from.keySet());
+    try (KafkaConsumer<byte[], byte[]> consumer =
+        new KafkaConsumer<>(
+            Map.of(
+                "bootstrap.servers",
+                kafka.bootstrapServers(),
+                "auto.offset.reset",
+                "none",
+                "fetch.max.wait.ms",
+                "20"),
+            new ByteArrayDeserializer(),
+            new ByteArrayDeserializer())) {
+      consumer.assign(from.keySet());
+      from.forEach(consumer::seek);
+      Watch.until(
+          "the topic is read",
+          () -> {
+            consumer.poll(Duration.ofMillis(100)).forEach(record -> values.accept(record.value()));
+            return from.keySet().stream()
+                .allMatch(one -> consumer.position(one) >= ends.get(one).offset());
+          });
+    }
   }
 
   /** So many records on their way into a topic that was empty. */

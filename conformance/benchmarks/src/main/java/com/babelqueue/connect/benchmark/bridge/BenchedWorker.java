@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -25,6 +26,11 @@ final class BenchedWorker implements AutoCloseable {
   private static final Pattern OF_THE_EXAMPLE =
       Pattern.compile("message\\.format|(\\w+\\.override|errors|topic\\.creation)\\..*");
 
+  private static final int HEAP_ATTEMPTS = 20;
+  private static final int FREEZE_ATTEMPTS = 40;
+  private static final int FREEZE_PAUSE_MILLIS = 30;
+
+  private final HeapLog heapLog = HeapLog.create();
   private final ConnectWorkerProcess process;
   private final Map<String, String> asked;
   private final boolean stock;
@@ -32,23 +38,19 @@ final class BenchedWorker implements AutoCloseable {
   /**
    * Starts it.
    *
-   * @param jvm its options beside the heap
+   * @param jvm more options, which take precedence over the run's
    */
   BenchedWorker(WorkerSettings settings, BenchmarkOptions run, List<String> jvm) {
     asked = run.connectorSettings();
     stock = run.isStock();
-    List<String> options = new ArrayList<>(jvm);
-    options.addAll(run.jvmOptions());
+    List<String> options = new ArrayList<>(run.jvmOptions());
+    options.add(heapLog.option());
+    options.addAll(jvm);
     options.add("-XX:+ExitOnOutOfMemoryError");
     process = ConnectWorkerProcess.start(settings, run.heap(), options);
   }
 
-  /** Settings for the connectors of a broker, otherwise as a worker has them by itself. */
-  static WorkerSettings settings(KafkaServer kafka, String broker) {
-    return settings(kafka, broker, Path.of(System.getProperty("babelqueue.root")));
-  }
-
-  /** The same with the plugin jars of any checkout. */
+  /** Settings for the plugin jars of a checkout, otherwise as a worker has them by itself. */
   static WorkerSettings settings(KafkaServer kafka, String broker, Path checkout) {
     return WorkerSettings.of(kafka)
         .withLongSession()
@@ -103,6 +105,23 @@ final class BenchedWorker implements AutoCloseable {
     return process.pid();
   }
 
+  HeapLog heapLog() {
+    return heapLog;
+  }
+
+  /** The MiB that a full collection leaves. The JVM skips it while lz4 is at work. */
+  double liveHeapMib() throws IOException {
+    heapLog.mark();
+    for (int attempt = 0; attempt < HEAP_ATTEMPTS; attempt++) {
+      WorkerFigures.jcmd(pid(), "GC.class_histogram");
+      OptionalDouble mib = heapLog.afterFullCollection();
+      if (mib.isPresent()) {
+        return mib.getAsDouble();
+      }
+    }
+    throw new IllegalStateException("The worker skipped " + HEAP_ATTEMPTS + " full collections");
+  }
+
   void post(String name, Map<String, String> settings, int tasks) {
     settings.put("tasks.max", Integer.toString(tasks));
     // As in the examples of configurations; the worker's default parses headers and writes them
@@ -115,6 +134,29 @@ final class BenchedWorker implements AutoCloseable {
     process.rest().put(name, settings);
   }
 
+  /**
+   * Suspends it, so that it uses no CPU. Where possible not during a collection, after which the
+   * JVM would size its heap as if collections took seconds.
+   */
+  void freeze() throws InterruptedException {
+    process.freeze();
+    for (int attempt = 0; attempt < FREEZE_ATTEMPTS && heapLog.isCollecting(); attempt++) {
+      process.thaw();
+      Thread.sleep(FREEZE_PAUSE_MILLIS);
+      process.freeze();
+    }
+  }
+
+  void thaw() {
+    process.thaw();
+  }
+
+  /** Leaves the others running, and does not wait. */
+  void delete(String name) {
+    process.rest().delete(name);
+  }
+
+  /** Removes the last connector. */
   void remove(String name) throws Exception {
     ConnectRest rest = process.rest();
     rest.delete(name);
@@ -152,6 +194,7 @@ final class BenchedWorker implements AutoCloseable {
       process.warnings().forEach(System.out::println);
     } finally {
       process.close();
+      heapLog.close();
     }
   }
 }

@@ -24,9 +24,11 @@ final class BenchmarkOptions {
     DEFAULTS.put("rounds", "3");
     DEFAULTS.put("seconds", "5");
     DEFAULTS.put("warmup", "20");
+    DEFAULTS.put("steady", "80");
     DEFAULTS.put("messages", "0");
     DEFAULTS.put("partitions", "1");
-    DEFAULTS.put("bytes", "20000,200000");
+    DEFAULTS.put("bytes", "330,20000,200000");
+    DEFAULTS.put("far", "");
     DEFAULTS.put("connectors", "30,300");
     DEFAULTS.put("kib", "900");
     DEFAULTS.put("heap", "2g");
@@ -38,12 +40,17 @@ final class BenchmarkOptions {
     DEFAULTS.put("minute", "60");
     DEFAULTS.put("rates", "100,2000");
     DEFAULTS.put("other", "");
+    DEFAULTS.put("build", "");
+    DEFAULTS.put("flags", "");
+    DEFAULTS.put("profiles", "");
     DEFAULTS.put("directions", "source,sink");
     DEFAULTS.put("producers", "");
     DEFAULTS.put("variants", "");
     DEFAULTS.put("converter", "");
     DEFAULTS.put("registry", "");
   }
+
+  private static final List<String> CIRCLES = List.of("sizes", "other-sizes");
 
   /** What Kafka's connect-distributed.sh starts a worker with. */
   private static final List<String> STOCK_JVM =
@@ -99,7 +106,10 @@ final class BenchmarkOptions {
     page.given.put("rounds", "2");
     page.given.put("minute", "40");
     page.given.put("kafka", "0,20");
-    page.given.put("distances", "0,20");
+    page.given.put("steady", given.getOrDefault("warmup", DEFAULTS.get("steady")));
+    if (page.parts().contains("distance")) {
+      page.given.put("distances", "0,20");
+    }
     page.given.putAll(given);
     page.given.put("parts", parts);
     return page;
@@ -138,7 +148,12 @@ final class BenchmarkOptions {
     return numbers("bytes");
   }
 
-  /** The same for the parts that compare distances, which have other defaults. */
+  /** Those of them that also circle at a distance. */
+  List<Integer> farBytes() {
+    return text("far").isEmpty() ? bytes() : numbers("far");
+  }
+
+  /** The sizes for the parts that compare distances, which have other defaults. */
   List<Integer> distantBytes() {
     return given.containsKey("bytes") ? bytes() : List.of(330, 20_000);
   }
@@ -162,7 +177,11 @@ final class BenchmarkOptions {
   List<Integer> delays() {
     List<Integer> ofBroker =
         delaysOf(distances(), "source", "sink", "queues", "other", "other-sizes", "distance");
-    return Stream.concat(kafkaDelays().stream(), ofBroker.stream()).distinct().sorted().toList();
+    return Stream.of(kafkaDelays(), ofBroker, delaysOf(circleDistances(true), "sizes"))
+        .flatMap(List::stream)
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   private List<Integer> delaysOf(List<Integer> distances, String... parts) {
@@ -184,6 +203,47 @@ final class BenchmarkOptions {
   /** Round trips to the broker, in milliseconds; the shortest first. */
   List<Integer> distances() {
     return numbers("distances").stream().sorted().toList();
+  }
+
+  /** The same for circles. The page's need no root unless a distance is asked for. */
+  List<Integer> circleDistances(boolean forThePage) {
+    return forThePage && !given.containsKey("distances") ? List.of(0) : distances();
+  }
+
+  /** Whether a part lets a backlog circle. */
+  boolean hasCircles() {
+    return parts().stream().anyMatch(CIRCLES::contains);
+  }
+
+  boolean hasOnlyCircles() {
+    return CIRCLES.containsAll(parts());
+  }
+
+  /** How long a round of a circle lasts. It needs no start, so it can be short. */
+  int circleSeconds() {
+    return given.containsKey("seconds") ? seconds() : 2;
+  }
+
+  /** The most seconds that a new worker's circle gets to become steady. */
+  int longestWarmUp() {
+    return given.containsKey("warmup") && !given.containsKey("steady")
+        ? warmUp()
+        : number("steady");
+  }
+
+  /** Sets of JVM flags to compare with the stock ones: commas within a set, a slash between two. */
+  List<List<String>> flags() {
+    return Arrays.stream(text("flags").split("/(?=-)", -1))
+        .filter(set -> !set.isEmpty())
+        .map(set -> List.of(set.split(",", -1)))
+        .toList();
+  }
+
+  /** The folder for flight recordings of a circle's measured rounds, if one was named. */
+  Optional<Path> profiles() {
+    return text("profiles").isEmpty()
+        ? Optional.empty()
+        : Optional.of(Path.of(text("profiles")).toAbsolutePath());
   }
 
   /** How many queues a source reads at a time, one of them busy. */
@@ -264,6 +324,11 @@ final class BenchmarkOptions {
   /** Messages a second at which latency is measured. */
   List<Integer> rates() {
     return numbers("rates");
+  }
+
+  /** The built checkout whose plugin jars are measured. */
+  Path build() {
+    return Path.of(text("build").isEmpty() ? System.getProperty("babelqueue.root") : text("build"));
   }
 
   /** A built checkout whose plugin jars are the reference. */
@@ -348,11 +413,12 @@ final class BenchmarkOptions {
   }
 
   /**
-   * The name under which the results are kept: runs with another heap, topic or settings, or
+   * The name under which the results are kept: runs with another build, heap, topic or settings, or
    * against loops that do less, are ones of their own.
    */
   String run(String broker) {
     return broker
+        + (text("build").isEmpty() ? "" : "-build")
         + (isStock() ? "" : "-hurried")
         + (text("heap").equals(DEFAULTS.get("heap")) ? "" : "-" + heap())
         + (partitions() == 1 ? "" : "-" + partitions() + "-partitions")

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.benchmark.bridge;
 
 import com.babelqueue.connect.bareloop.BareLoops;
+import com.babelqueue.connect.benchmark.Benchmarks;
 import com.babelqueue.connect.benchmark.Bound;
 import com.babelqueue.connect.benchmark.Failures;
 import com.babelqueue.connect.benchmark.Question;
@@ -48,6 +49,7 @@ public final class BridgeBenchmark {
   private final WarmWorker envelopes;
   private final ExampleBenchmark example;
   private final PlanBenchmark plan;
+  private final CircleBenchmark circles;
   private final ConditionsBenchmark conditions;
   private final LatencyBenchmark latency;
   private final DistantKafkaBenchmark distantKafka;
@@ -65,10 +67,21 @@ public final class BridgeBenchmark {
     this.envelopes = new WarmWorker(stage, options, "envelopes", Load.ENVELOPES, Map.of());
     this.example = new ExampleBenchmark(name, stage, envelopes, options, this::add);
     this.plan = new PlanBenchmark(name, stage, worker, options, this::add);
+    this.circles = new CircleBenchmark(broker, stage, options, this::add);
     this.conditions = new ConditionsBenchmark(name, stage, worker, options, this::add);
     this.distantKafka = new DistantKafkaBenchmark(broker, stage, worker, options, this::add);
     this.distantBroker = new DistantBrokerBenchmark(name, stage, options, this::add);
     this.latency = new LatencyBenchmark(name, stage, options, this::add);
+  }
+
+  /**
+   * The flags for the JVM that measures, and runs Kafka. A circle never lets it idle, so lower
+   * thresholds would only have it compile cold code while the worker warms up.
+   */
+  public static List<String> jvmOptions(List<String> options) {
+    return new BenchmarkOptions(options).hasOnlyCircles()
+        ? List.of("-XX:+AlwaysPreTouch")
+        : Benchmarks.SOON_WARM;
   }
 
   /**
@@ -142,6 +155,8 @@ public final class BridgeBenchmark {
         idleQueues(Collections.max(options.queues()), millis);
       }
 
+      case "sizes" -> circles.run(true);
+      case "other-sizes" -> circles.run(false);
       case "large" -> largeMessages(0);
       case "growing" -> largeMessages(SMALL_BEFORE);
       case "large-sink" -> largeRecords();
@@ -164,7 +179,6 @@ public final class BridgeBenchmark {
   private void run(String part, String direction) throws Exception {
     switch (part) {
       case "plan" -> plan.plan(direction);
-      case "sizes" -> plan.sizes(direction);
       case "steady-state" -> conditions.steadyState(direction);
       case "kafka" -> distantKafka.run(direction);
       case "distance" -> distantBroker.run(direction);
@@ -180,7 +194,6 @@ public final class BridgeBenchmark {
       case "backlog" -> conditions.backlog(direction);
       case "raw" -> example.rawFormat(direction);
       case "other" -> example.otherBuild(direction);
-      case "other-sizes" -> example.otherSizes(direction);
       case "latency" -> latency.againstBareLoop(direction);
       case "trickle" -> latency.againstOtherBuild(direction);
       default -> throw new IllegalArgumentException("no such part: " + part);

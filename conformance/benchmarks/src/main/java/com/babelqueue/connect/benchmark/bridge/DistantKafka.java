@@ -36,6 +36,15 @@ final class DistantKafka implements AutoCloseable {
     return server;
   }
 
+  /** Restarts the broker so that it frees what is deleted within a second, and not in minutes. */
+  void deleteSoon() {
+    server.restartWith(
+        Map.of(
+            "log.retention.check.interval.ms", "1000",
+            "log.initial.task.delay.ms", "0",
+            "log.segment.delete.delay.ms", "1000"));
+  }
+
   /** Restarts the broker if its socket buffers have another size. */
   void useBuffers(String size) {
     if (!size.equals(buffers)) {

@@ -3,14 +3,11 @@ package com.babelqueue.connect.benchmark.bridge;
 import com.babelqueue.connect.benchmark.Question;
 import com.babelqueue.connect.benchmark.Result;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -74,7 +71,8 @@ record DistantKafkaBenchmark(
   /** By label, the example's first. */
   private Map<String, Map<String, String>> settings(String direction)
       throws IOException, InterruptedException {
-    Map<String, String> init = ofInit(direction);
+    Map<String, String> init = InitSettings.of(stage.distantKafka().server(), broker, direction, 1);
+    init.keySet().removeIf(key -> !key.contains(".override."));
     Map<String, Map<String, String>> settings = new LinkedHashMap<>();
     settings.put(EXAMPLE, Map.of());
     settings.put(INIT, init);
@@ -141,43 +139,6 @@ record DistantKafkaBenchmark(
           direction.equals("source") ? Question.PRODUCER : Question.KAFKA_DISTANCE,
           new Alternation(setup.moves(), setups.get(0).moves())
               .withCpu(options.run(broker) + " " + direction, condition, EXAMPLE, null));
-    }
-  }
-
-  /** Runs the built command line, for a topic with the brokers' defaults. */
-  private Map<String, String> ofInit(String direction) throws IOException, InterruptedException {
-    String topic = "init-" + System.nanoTime();
-    stage.distantKafka().server().createTopic(topic, 1, Map.of());
-    Process init =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-jar",
-                Path.of(
-                        System.getProperty("babelqueue.root", ""),
-                        "cli/target/babelqueue-connect.jar")
-                    .toString(),
-                "init",
-                direction,
-                broker,
-                "--topic=" + topic,
-                "--queue=any",
-                "--format=properties",
-                "--timeout=1m",
-                "--bootstrap-server=" + stage.distantKafka().server().bootstrapServers())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    try {
-      if (!init.waitFor(2, TimeUnit.MINUTES) || init.exitValue() != 0) {
-        throw new IllegalStateException("babelqueue-connect init failed; see its output above");
-      }
-      Properties file = new Properties();
-      file.load(init.getInputStream());
-      Map<String, String> overrides = new HashMap<>();
-      file.forEach((key, value) -> overrides.put(key.toString(), value.toString()));
-      overrides.keySet().removeIf(key -> !key.contains(".override."));
-      return overrides;
-    } finally {
-      init.destroyForcibly();
     }
   }
 }

@@ -37,7 +37,7 @@ final class ExactlyOnceRuns implements AutoCloseable {
     this.usual = usual;
     this.transactional =
         new BenchedWorker(
-            BenchedWorker.settings(kafka, broker.name())
+            BenchedWorker.settings(kafka, broker.name(), options.build())
                 .withExactlyOnce()
                 .withProperty("offset.storage.topic", OFFSETS),
             options,

@@ -112,49 +112,6 @@ final class ExampleBenchmark {
     }
   }
 
-  /**
-   * Ordinary JSON of each size. This build has the stage's worker, so no part should come before.
-   */
-  void otherSizes(String direction) throws Exception {
-    try (BenchedWorker other = stage.newWorker(options.other(), UnaryOperator.identity())) {
-      int warmUp = options.warmUp();
-      for (int bytes : options.bytes()) {
-        Load load = Load.orders(bytes);
-        Side subject = asInProduction(direction, stage.worker(), load);
-        Side reference = asInProduction(direction, other, load);
-        Side both =
-            (run, messages) -> {
-              Alternation.run(subject, run + "-own", messages);
-              return reference.move(run, messages);
-            };
-        Pace pace = new Pace(options.seconds(), options.messages(), bytes);
-        String run = "other-" + direction + bytes;
-        stage.distance(0);
-        pace.find(both, run + "-warm", warmUp);
-        warmUp = 0;
-        for (int millis : options.distances()) {
-          stage.distance(millis);
-          add(
-              Question.OTHER_SIZES,
-              Alternation.of(
-                  subject, reference, options.rounds(), pace.messages(), run + "-" + millis),
-              direction,
-              load.size() + ", round trip " + millis + " ms",
-              "the other build",
-              null);
-        }
-      }
-    }
-  }
-
-  private Side asInProduction(String direction, BenchedWorker on, Load load) {
-    // The settings depend on the distance of each run.
-    return (run, messages) ->
-        stage
-            .connector(direction, on, stage.asInProduction(), load, UnaryOperator.identity())
-            .move(run, messages);
-  }
-
   private void firstMinuteCpu(String direction, Side subject, Side reference, Pace pace)
       throws Exception {
     List<Move> own = new ArrayList<>();

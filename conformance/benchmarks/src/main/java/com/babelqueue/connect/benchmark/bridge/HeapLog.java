@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,7 +40,7 @@ final class HeapLog implements AutoCloseable {
 
   /** What makes a JVM write it, over the empty file and not beside it. */
   String option() {
-    return "-Xlog:gc:file=" + file + "::filecount=0";
+    return "-Xlog:gc,gc+start:file=" + file + "::filecount=0";
   }
 
   /** Begins a part: what was logged so far no longer counts. */
@@ -54,16 +55,42 @@ final class HeapLog implements AutoCloseable {
    * @return figures by name; none where nothing was collected
    */
   Map<String, Double> figures() {
-    List<String> lines = lines();
     Map<String, Double> figures = new TreeMap<>();
-    for (String line : lines.subList(Math.min(begin, lines.size()), lines.size())) {
-      Matcher collection = COLLECTION.matcher(line);
-      if (collection.find()) {
-        figures.merge("worker heap MiB, peak", Double.valueOf(collection.group(1)), Math::max);
-        figures.merge(AFTER_COLLECTIONS, Double.valueOf(collection.group(2)), Math::max);
-      }
+    for (Matcher collection : collections("")) {
+      figures.merge("worker heap MiB, peak", Double.valueOf(collection.group(1)), Math::max);
+      figures.merge(AFTER_COLLECTIONS, Double.valueOf(collection.group(2)), Math::max);
     }
     return figures;
+  }
+
+  /** The MiB that the first full collection since the mark has left, if there was one. */
+  OptionalDouble afterFullCollection() {
+    return collections("Pause Full").stream()
+        .mapToDouble(one -> Double.parseDouble(one.group(2)))
+        .findFirst();
+  }
+
+  /** Whether a pause or a concurrent cycle has begun and not ended, by the end of the log. */
+  boolean isCollecting() {
+    List<String> lines = lines();
+    if (!lines.isEmpty() && lines.get(lines.size() - 1).contains("[gc,start")) {
+      return true;
+    }
+    // A cycle's first line ends with its name, and its last with its duration.
+    return lines.stream()
+        .filter(line -> line.contains(" Concurrent ") && line.contains(" Cycle"))
+        .reduce((earlier, later) -> later)
+        .filter(line -> line.endsWith("Cycle"))
+        .isPresent();
+  }
+
+  private List<Matcher> collections(String kind) {
+    return lines().stream()
+        .skip(begin)
+        .filter(line -> line.contains(kind))
+        .map(COLLECTION::matcher)
+        .filter(Matcher::find)
+        .toList();
   }
 
   private List<String> lines() {

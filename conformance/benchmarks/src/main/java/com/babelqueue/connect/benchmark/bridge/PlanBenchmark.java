@@ -27,9 +27,6 @@ record PlanBenchmark(
   /** Each message is three HTTP calls then, and an emulator on two cores falls behind at 1,000. */
   private static final int TIMED_RATE_ON_SQS = 100;
 
-  /** Sizes the first runs with large bodies, so that they outlast a look at the heap. */
-  private static final double FIRST_BYTES_A_SECOND = 60e6;
-
   void plan(String direction) throws Exception {
     int usual = worker.warm(direction);
     Pace pace = new Pace(2.0 * options.seconds(), options.messages());
@@ -42,7 +39,7 @@ record PlanBenchmark(
     Timing timing = latency(direction);
     more.put(Question.P50, timing.p50());
     more.put(Question.P99, timing.p99());
-    results.accept(Question.PLAN, row(direction, Load.ORDERS, runs, more));
+    results.accept(Question.PLAN, row(direction, runs, more));
   }
 
   private Timing latency(String direction) throws Exception {
@@ -67,26 +64,6 @@ record PlanBenchmark(
     return timing;
   }
 
-  void sizes(String direction) throws Exception {
-    worker.warm(direction);
-    for (int bytes : options.bytes()) {
-      Load load = Load.orders(bytes);
-      Side side = worker.with(direction, load, Map.of());
-      String run = "size-" + direction + bytes;
-      Pace pace = new Pace(options.seconds(), options.messages(), bytes);
-      pace.expect(FIRST_BYTES_A_SECOND / bytes);
-      // This run is also the warm-up for the size.
-      double heap = worker.heap(direction, load, pace.messages());
-      List<Move> runs = new ArrayList<>();
-      for (int i = 0; i < options.rounds(); i++) {
-        runs.add(pace.step(side, run + "-" + i));
-      }
-      Map<String, Double> more = figures(runs, heap);
-      more.put(Question.MEGABYTES, Alternation.median(runs, Move::rate) * bytes / 1e6);
-      results.accept(Question.SIZES, row(direction, load, runs, more));
-    }
-  }
-
   private static Map<String, Double> figures(List<Move> runs, double heap) {
     Map<String, Double> figures = new TreeMap<>(Alternation.spreads(runs, List.of(), Move::rate));
     figures.put(Question.CPU, Alternation.median(runs, Move::cpuMicros));
@@ -94,10 +71,18 @@ record PlanBenchmark(
     return figures;
   }
 
-  private Result row(String direction, Load load, List<Move> runs, Map<String, Double> more) {
+  private Result row(String direction, List<Move> runs, Map<String, Double> more) {
     double rate = Alternation.median(runs, Move::rate);
 
     return new Result(
-        name + " " + direction, load.size(), "itself", "messages/s", rate, rate, 1, null, more);
+        name + " " + direction,
+        Load.ORDERS.size(),
+        "itself",
+        "messages/s",
+        rate,
+        rate,
+        1,
+        null,
+        more);
   }
 }

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Kafka in this JVM, a broker, a worker and the bare loops in JVMs of their own. Both sides of a
@@ -30,7 +31,6 @@ final class Stage implements AutoCloseable {
   private final TestBroker broker;
   private final BenchmarkOptions options;
   private final BenchedQueues queues;
-  private final HeapLog heapLog = HeapLog.create();
   private final Set<String> learned = new HashSet<>();
 
   // Null until started; owned by the one thread.
@@ -74,10 +74,10 @@ final class Stage implements AutoCloseable {
     distant = new DistantKafka(encryption, options.kafkaDelays());
     kafka = distant.server();
     topics = new BenchedTopics(kafka);
-    List<String> jvm = new ArrayList<>(options.workerOptions());
-    jvm.add(heapLog.option());
-    jvm.addAll(encryption.jvmOptions());
-    WorkerSettings settings = BenchedWorker.settings(kafka, broker.name());
+    if (options.hasCircles()) {
+      distant.deleteSoon();
+    }
+    WorkerSettings settings = BenchedWorker.settings(kafka, broker.name(), options.build());
     if (options.converter().isPresent()) {
       // Apicurio's converter has no service manifest.
       settings =
@@ -85,7 +85,7 @@ final class Stage implements AutoCloseable {
               .withPlugin(options.converter().get())
               .withProperty("plugin.discovery", "hybrid_warn");
     }
-    worker = new BenchedWorker(settings, options, jvm);
+    worker = new BenchedWorker(settings, options, jvmOptions(List.of()));
     ownThreads = WorkerFigures.threads(worker.pid());
     Map<String, String> overrides = new HashMap<>();
     if (options.isStock()) {
@@ -94,6 +94,12 @@ final class Stage implements AutoCloseable {
       overrides.putAll(BenchedWorker.exampleOf(broker.sink("any", address).get("connector.class")));
     }
     bare = new BareProcess(options.jvmOptions(), kafka.bootstrapServers(), overrides);
+  }
+
+  private List<String> jvmOptions(List<String> more) {
+    return Stream.of(options.workerOptions(), encryption.jvmOptions(), more)
+        .flatMap(List::stream)
+        .toList();
   }
 
   /** Puts the broker so far away that a round trip takes this long; beside it for zero. */
@@ -116,12 +122,12 @@ final class Stage implements AutoCloseable {
 
   /** Begins a part whose heap is to be reported. */
   void markHeap() {
-    heapLog.mark();
+    worker.heapLog().mark();
   }
 
   /** How full the worker's heap was since the mark, by name. */
   Map<String, Double> workerHeap() {
-    return heapLog.figures();
+    return worker.heapLog().figures();
   }
 
   /**
@@ -199,7 +205,7 @@ final class Stage implements AutoCloseable {
   /** Starts another worker, which the caller closes. */
   BenchedWorker newWorker(UnaryOperator<WorkerSettings> change) {
     return new BenchedWorker(
-        change.apply(BenchedWorker.settings(kafka, broker.name())),
+        change.apply(BenchedWorker.settings(kafka, broker.name(), options.build())),
         options,
         options.workerOptions());
   }
@@ -210,6 +216,27 @@ final class Stage implements AutoCloseable {
         change.apply(BenchedWorker.settings(kafka, broker.name(), checkout)),
         options,
         encryption.jvmOptions());
+  }
+
+  /** The same with the JVM options of the worker that stays, and more. */
+  BenchedWorker workerLikeOwn(Path checkout, List<String> flags) {
+    return new BenchedWorker(
+        BenchedWorker.settings(kafka, broker.name(), checkout), options, jvmOptions(flags));
+  }
+
+  /** A backlog that is ready to circle on a worker. */
+  Circle circle(BenchedWorker on, String name, Load load, int backlog) throws Exception {
+    return new Circle(broker, topics, on, name, load, backlog);
+  }
+
+  /** What joins the queue and the topic of one name, {@link #asInProduction}. */
+  Map<String, String> settings(String direction, String name) {
+    Map<String, String> settings =
+        direction.equals("sink")
+            ? BenchedWorker.sink(broker, address, name)
+            : BenchedWorker.source(broker, address, List.of(name), name);
+    settings.putAll(asInProduction());
+    return settings;
   }
 
   DistantKafka distantKafka() {
@@ -438,7 +465,6 @@ final class Stage implements AutoCloseable {
     if (encryption != null) {
       closing.add(encryption::close);
     }
-    closing.add(heapLog::close);
     closing.forEach(Runnable::run);
   }
 }

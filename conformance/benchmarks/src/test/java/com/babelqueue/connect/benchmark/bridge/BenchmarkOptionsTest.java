@@ -49,6 +49,28 @@ class BenchmarkOptionsTest {
   }
 
   @Test
+  void sizesNeedNoRootUnlessADistanceIsNamed() {
+    assertThat(new BenchmarkOptions(List.of("parts=sizes")).delays()).isEmpty();
+    assertThat(new BenchmarkOptions(List.of("parts=page")).of("redis").delays()).isEmpty();
+    assertThat(new BenchmarkOptions(List.of("parts=sizes", "distances=0,20")).delays())
+        .containsExactly(20);
+  }
+
+  @Test
+  void thePagesShortWarmUpsDoNotLimitACircle() {
+    assertThat(new BenchmarkOptions(List.of("parts=page")).of("redis").longestWarmUp())
+        .isEqualTo(80);
+    assertThat(new BenchmarkOptions(List.of("warmup=7")).longestWarmUp()).isEqualTo(7);
+  }
+
+  @Test
+  void readsSetsOfFlagsThatMayContainPaths() {
+    assertThat(new BenchmarkOptions(List.of("flags=-Xms2g,-Xmn1g/-Xlog:gc:/tmp/gc")).flags())
+        .containsExactly(List.of("-Xms2g", "-Xmn1g"), List.of("-Xlog:gc:/tmp/gc"));
+    assertThat(new BenchmarkOptions(List.of()).flags()).isEmpty();
+  }
+
+  @Test
   void refusesOptionsThatDoNotExist() {
     assertThatThrownBy(() -> new BenchmarkOptions(List.of("sauce=1")))
         .isInstanceOf(IllegalArgumentException.class)
