@@ -89,6 +89,23 @@ class PathPropertyTest {
     assertThat(found).isGreaterThan(VALUES);
   }
 
+  /** Too rare for the random values. */
+  @Test
+  void anAdditionalMemberReplacesANullOne() {
+    Schema schema =
+        SchemaBuilder.struct()
+            .parameter(JsonHints.NAME + "a_b", "a-b")
+            .parameter(JsonHints.ADDITIONAL, "more")
+            .field("a_b", Schema.OPTIONAL_STRING_SCHEMA)
+            .field("more", SchemaBuilder.map(Schema.STRING_SCHEMA, Schema.STRING_SCHEMA).build())
+            .build();
+    Struct struct = new Struct(schema).put("more", Map.of("a-b", "x"));
+
+    assertThat(new ContentVariable("body.a-b").valueIn(record(new SchemaAndValue(schema, struct))))
+        .isEqualTo(CopyingPaths.inData(schema, struct, MemberPath.of("a-b")))
+        .isEqualTo("x");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"type", "$.type", "lines[0].id", "$.lines.0.id", "lines[0]", "absent"})
   void noSpellingCopiesAStructOrAJsonArray(String path) {
