@@ -12,26 +12,31 @@ import org.jspecify.annotations.Nullable;
  * Strict UTF-8, which neither the JSON parser (it lets overlong forms and surrogates pass) nor
  * {@code new String} (it replaces) gives.
  */
-final class Utf8 {
+public final class Utf8 {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final long HIGH_BITS = 0x8080808080808080L;
 
   private Utf8() {}
 
-  static boolean isValid(byte[] bytes) {
-    int i = firstNonAscii(bytes, 0);
-    while (i < bytes.length) {
+  public static boolean isValid(byte[] bytes) {
+    return isValid(bytes, 0, bytes.length);
+  }
+
+  /** Whether the bytes from one index up to before another are valid. Makes no copy. */
+  public static boolean isValid(byte[] bytes, int from, int to) {
+    int i = firstNonAscii(bytes, from, to);
+    while (i < to) {
       int length = sequenceLength(bytes, i);
       if (length == 0) {
         return false;
       }
       i += length;
-      if (i < bytes.length && bytes[i] >= 0) {
-        i = firstNonAscii(bytes, i);
+      if (i < to && bytes[i] >= 0) {
+        i = firstNonAscii(bytes, i, to);
       }
     }
-    return true;
+    return i == to;
   }
 
   /** A copy in which each byte that belongs to no well-formed sequence became a question mark. */
@@ -67,14 +72,14 @@ final class Utf8 {
     return (long) LONGS.get(bytes, from);
   }
 
-  private static int firstNonAscii(byte[] bytes, int from) {
+  private static int firstNonAscii(byte[] bytes, int from, int to) {
     int i = from;
-    for (int last = bytes.length - Long.BYTES; i <= last; i += Long.BYTES) {
+    for (int last = to - Long.BYTES; i <= last; i += Long.BYTES) {
       if ((eightBytes(bytes, i) & HIGH_BITS) != 0) {
         break;
       }
     }
-    while (i < bytes.length && bytes[i] >= 0) {
+    while (i < to && bytes[i] >= 0) {
       i++;
     }
     return i;

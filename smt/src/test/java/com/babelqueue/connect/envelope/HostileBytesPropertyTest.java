@@ -61,6 +61,10 @@ class HostileBytesPropertyTest {
       bytes[random.nextInt(bytes.length)] = (byte) (0x80 + random.nextInt(128));
     }
     assertThat(Utf8.isValid(bytes)).isEqualTo(isUtf8(bytes));
+    int from = bytes.length / 3;
+    int to = bytes.length - bytes.length / 4;
+    assertThat(Utf8.isValid(bytes, from, to))
+        .isEqualTo(isUtf8(Arrays.copyOfRange(bytes, from, to)));
     assertThat(isUtf8(Utf8.withoutInvalid(bytes))).isTrue();
   }
 

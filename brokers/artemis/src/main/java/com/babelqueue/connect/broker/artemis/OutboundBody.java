@@ -1,11 +1,11 @@
 package com.babelqueue.connect.broker.artemis;
 
 import com.babelqueue.connect.broker.amqp.AmqpValues;
-import com.babelqueue.connect.broker.artemis.internal.EncodedText;
 import com.babelqueue.connect.broker.artemis.internal.JmsTypes;
 import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.envelope.Utf8;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -73,7 +73,7 @@ record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections, ByteBuffer con
   }
 
   private static OutboundBody text(byte[] body) {
-    return EncodedText.isValid(ByteBuffer.wrap(body))
+    return Utf8.isValid(body)
         ? sized(JmsTypes.TEXT_MESSAGE, VALUE, EncodingCodes.STR8, EncodingCodes.STR32, body)
         : bytes(body);
   }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.envelope.HeaderText;
+import com.babelqueue.connect.envelope.Utf8;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
@@ -47,7 +48,7 @@ public final class RedisElement {
   /** The same for an ordinary message, whose body is framed as Base64 where it is no UTF-8. */
   public static byte[] ofAny(byte[] body, List<NativeHeader> headers) {
     Map<String, String> texts = texts(headers);
-    return texts.isEmpty() || HeaderText.of(body) != null
+    return texts.isEmpty() || Utf8.isValid(body)
         ? of(body, headers)
         : frame(RedisFrame.BINARY_BODY, Base64.getEncoder().encodeToString(body), texts);
   }

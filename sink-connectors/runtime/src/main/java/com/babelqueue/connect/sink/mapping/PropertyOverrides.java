@@ -4,7 +4,7 @@ import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.config.NameTemplate;
-import com.babelqueue.connect.envelope.HeaderText;
+import com.babelqueue.connect.envelope.Utf8;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.settings.PropertyTemplates;
 import com.babelqueue.connect.sink.settings.TemplateVariables;
@@ -71,7 +71,7 @@ final class PropertyOverrides {
                     + " must give "
                     + PropertyTemplates.expected(property));
           }
-          if (value == BodyKind.TEXT && HeaderText.of(body) == null) {
+          if (value == BodyKind.TEXT && !Utf8.isValid(body)) {
             throw new IllegalArgumentException(
                 PropertyTemplates.key(property) + " is text, and the body is not UTF-8; use bytes");
           }

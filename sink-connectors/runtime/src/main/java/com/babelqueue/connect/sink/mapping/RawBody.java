@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
-import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.PayloadText;
 import com.babelqueue.connect.envelope.RecordBody;
 import com.babelqueue.connect.envelope.RecordLocation;
+import com.babelqueue.connect.envelope.Utf8;
 import com.babelqueue.connect.logging.ConnectErrors;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -87,7 +87,7 @@ public final class RawBody {
     return kind == null
         || switch (kind) {
           case NULL -> body.length == 0;
-          case TEXT -> HeaderText.of(body) != null;
+          case TEXT -> Utf8.isValid(body);
           case MAP -> properties.bodyValue(body) instanceof Map;
           case LIST, SEQUENCE -> properties.bodyValue(body) instanceof List;
           case VALUE -> properties.bodyValue(body) != null;

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.broker.artemis.internal;
 
+import com.babelqueue.connect.envelope.Utf8;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +89,9 @@ public final class BodyReader implements FastPathDescribedTypeConstructor<Sectio
     }
     ByteBuffer rest = value.subBinary(1, value.getLength() - 1).asByteBuffer();
     int length = code == EncodingCodes.STR8 ? Byte.toUnsignedInt(rest.get()) : rest.getInt();
-    return length == rest.remaining() && EncodedText.isValid(rest);
+    return length == rest.remaining()
+        && Utf8.isValid(
+            rest.array(), rest.arrayOffset() + rest.position(), rest.arrayOffset() + rest.limit());
   }
 
   private static byte code(Binary value) {
