@@ -14,6 +14,13 @@ import org.jspecify.annotations.Nullable;
  * there cannot be settled or confirmed any more. Called on the client's threads.
  */
 public abstract class ConnectionLoss implements JmsConnectionListener {
+  /** For a connection that only asks questions, which fail by themselves. */
+  public static final ConnectionLoss UNHEARD =
+      new ConnectionLoss() {
+        @Override
+        protected void lost(@Nullable Throwable cause) {}
+      };
+
   /**
    * The connection, or a session, consumer or producer of it, is over. May come more than once.
    *

@@ -14,7 +14,8 @@ public record DestinationName(@Nullable RoutingType type, String name) {
   private static final Map<String, RoutingType> PREFIXES =
       Map.of("queue://", RoutingType.ANYCAST, "topic://", RoutingType.MULTICAST);
 
-  static final String QUALIFIER = "::";
+  /** Stands between an address and one of its queues. */
+  public static final String QUALIFIER = "::";
 
   /** Understands {@code queue://} and {@code topic://}. */
   public static DestinationName parse(String written) {
@@ -29,6 +30,11 @@ public record DestinationName(@Nullable RoutingType type, String name) {
       }
     }
     return new DestinationName(null, written);
+  }
+
+  /** Without what a consumer may add, as in {@code orders?consumer-priority=5}. */
+  public static String withoutParameters(String name) {
+    return name.replaceFirst("\\?.*", "");
   }
 
   /** Whether it names both an address and a queue. */

@@ -114,6 +114,14 @@ public final class ManagementClient implements AutoCloseable {
     return list("listQueues", filter("address", address));
   }
 
+  /** The queues of each address, in order, without a round trip for each. */
+  List<JsonNode> queuesOf(List<String> addresses) throws JMSException {
+    for (String address : addresses) {
+      request("listQueues", filter("address", address), FIRST_PAGE, PAGE);
+    }
+    return answers(addresses.size()).stream().map(page -> page.path("data")).toList();
+  }
+
   /** The queue of each name, in order, without a round trip for each; a missing node for none. */
   public List<JsonNode> queuesNamed(List<String> names) throws JMSException {
     for (String name : names) {

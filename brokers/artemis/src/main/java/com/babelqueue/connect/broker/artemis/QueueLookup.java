@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import jakarta.jms.JMSException;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.qpid.jms.JmsConnection;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,25 @@ public final class QueueLookup implements AutoCloseable {
     remember(names.size() > MOST_SINGLY ? management.queues() : management.queuesNamed(names));
   }
 
+  /** The same with the other queues of their addresses. */
+  public void preloadWithAddresses(Collection<DestinationName> names) throws JMSException {
+    List<String> queues = names.stream().map(DestinationName::queue).distinct().toList();
+    List<String> wanted = names.stream().map(DestinationName::address).distinct().toList();
+    preload(queues);
+    if (queues.size() > MOST_SINGLY) {
+      Map<String, List<QueueDescription>> all =
+          byName.values().stream()
+              .flatMap(Optional::stream)
+              .collect(Collectors.groupingBy(QueueDescription::address));
+      wanted.forEach(address -> byAddress.put(address, all.getOrDefault(address, List.of())));
+    } else {
+      List<JsonNode> listed = management.queuesOf(wanted);
+      for (int i = 0; i < wanted.size(); i++) {
+        byAddress.put(wanted.get(i), remember(listed.get(i)));
+      }
+    }
+  }
+
   private List<QueueDescription> remember(Iterable<JsonNode> listed) {
     List<QueueDescription> queues = new ArrayList<>();
     for (JsonNode one : listed) {
@@ -62,6 +83,11 @@ public final class QueueLookup implements AutoCloseable {
       }
     }
     return queues;
+  }
+
+  /** The names of all queues. */
+  List<String> names() throws JMSException {
+    return remember(management.queues()).stream().map(QueueDescription::name).toList();
   }
 
   /** The queue of this name, whatever its address. */

@@ -11,9 +11,12 @@ import com.babelqueue.connect.logging.EscapingLogger;
 import jakarta.jms.JMSException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.qpid.jms.JmsConnection;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +40,9 @@ final class Routes {
 
   private boolean mayAsk;
 
+  /** The ticker's value at the last {@link #renewAll}; null before the first. */
+  private @Nullable Long renewedAt;
+
   /** Null unless something was looked up since {@link #endLookups}. */
   private @Nullable QueueLookup lookup;
 
@@ -56,6 +62,12 @@ final class Routes {
    */
   Found find(String written, long now) throws JMSException, BrokerException {
     Found before = known.get(written);
+    if (before != null
+        && !before.isCurrent(now)
+        && (renewedAt == null || now - renewedAt >= LIFE)) {
+      renewAll(now);
+      before = known.get(written);
+    }
     if (before != null && before.isCurrent(now)) {
       return before;
     }
@@ -74,6 +86,43 @@ final class Routes {
     Found found = new Found(route, now);
     known.put(written, found);
     return found;
+  }
+
+  /**
+   * Renews the routes that the broker still confirms. Opening a lookup takes some ten round trips
+   * in which nothing is sent, so one serves all destinations. The others are looked up singly when
+   * they are used.
+   */
+  private void renewAll(long now) throws JMSException {
+    renewedAt = now;
+    if (!mayAsk) {
+      return;
+    }
+    try {
+      List<DestinationName> names =
+          known.entrySet().stream()
+              .flatMap(one -> Stream.of(one.getKey(), one.getValue().route().name()))
+              .map(name -> new DestinationName(null, name))
+              .toList();
+      lookup().preloadWithAddresses(names);
+      for (Map.Entry<String, Found> one : known.entrySet()) {
+        Route old = one.getValue().route();
+        if (!lookup().queuesOf(new DestinationName(null, old.name()).address()).isEmpty()) {
+          confirm(one.getKey(), old).ifPresent(route -> one.setValue(new Found(route, now)));
+        }
+      }
+    } catch (JMSException e) {
+      stopAsking(e);
+    }
+  }
+
+  private Optional<Route> confirm(String written, Route old) throws JMSException {
+    try {
+      return Optional.ofNullable(lookUp(written)).filter(old::leadsTo);
+    } catch (BrokerException e) {
+      // Its own lookup says so, if it is used again.
+      return Optional.empty();
+    }
   }
 
   /** Has the next {@link #find} look again, since the broker has refused the route. */

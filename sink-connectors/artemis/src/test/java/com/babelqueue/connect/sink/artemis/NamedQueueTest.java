@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.artemis.ArtemisConnections;
+import com.babelqueue.connect.broker.artemis.ConnectionLoss;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.contract.Envelopes;
@@ -19,11 +21,13 @@ import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.apache.qpid.jms.JmsConnection;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -282,6 +286,41 @@ class NamedQueueTest {
       assertThat(log.lines()).hasSize(1);
     }
     assertThat(filled()).isEqualTo("@orders @billing.in @prices.app @prices.other");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 120})
+  void oneLookupRenewsAllRoutesThatHaveNotMoved(int count) throws Exception {
+    List<String> names = new ArrayList<>(List.of(named("topic://@prices"), named("@billing")));
+    for (int i = 0; i < count; i++) {
+      create("@many" + i, "@many" + i, "ANYCAST");
+      names.add(named("@many" + i));
+    }
+    create("@old", "@moving", "ANYCAST");
+    ArtemisSinkConfig config = new ArtemisSinkConfig(settings(TEMPLATE));
+    long later = Duration.ofMinutes(1).toNanos();
+    try (JmsConnection connection =
+        new ArtemisConnections(config.broker(), "test")
+            .open(factory -> {}, ConnectionLoss.UNHEARD)) {
+      Routes routes = new Routes(config, connection, finding -> {});
+      for (String name : names) {
+        routes.find(name, 0);
+      }
+      routes.find(named("@moving"), 0);
+      routes.endLookups();
+      broker.deleteQueue(named("@moving"));
+      create("@new", "@moving", "ANYCAST");
+
+      routes.find(names.get(0), later);
+      routes.endLookups();
+
+      for (String name : names) {
+        assertThat(routes.find(name, later + 1).at()).as(name).isEqualTo(later);
+      }
+      assertThat(routes.find(named("@moving"), later + 1).route().name())
+          .isEqualTo(named("@new::@moving"));
+      routes.endLookups();
+    }
   }
 
   @Test

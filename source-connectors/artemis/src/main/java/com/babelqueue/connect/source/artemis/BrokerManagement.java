@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.qpid.jms.JmsConnection;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The questions that a source has for the broker's management address. Fails as {@link
@@ -30,7 +29,7 @@ final class BrokerManagement implements AutoCloseable {
   static <T> T ask(ArtemisSourceConfig config, Question<T> question) throws BrokerException {
     ArtemisConnections connections =
         new ArtemisConnections(config.broker(), config.connectorName() + "-search");
-    JmsConnection connection = connections.open(factory -> {}, new Unheard());
+    JmsConnection connection = connections.open(factory -> {}, ConnectionLoss.UNHEARD);
     try {
       ArtemisConnections.needArtemis(
           connection, ArtemisSourceConfig.QUEUES.key(), "lists no queues: name them one by one");
@@ -80,12 +79,6 @@ final class BrokerManagement implements AutoCloseable {
   @Override
   public void close() {
     client.close();
-  }
-
-  /** A question on a lost connection fails by itself. */
-  static final class Unheard extends ConnectionLoss {
-    @Override
-    protected void lost(@Nullable Throwable cause) {}
   }
 
   /** What is to be found out on one connection. */

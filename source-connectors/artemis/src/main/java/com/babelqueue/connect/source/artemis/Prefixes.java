@@ -49,7 +49,7 @@ final class Prefixes {
     try (QueueLookup lookup = QueueLookup.open(connection)) {
       Map<String, String> names = new HashMap<>();
       for (String written : prefixed) {
-        String plain = withoutParameters(written);
+        String plain = DestinationName.withoutParameters(written);
         DestinationName name = lookup.resolve(plain);
         QueueLookup.keptPrefix(SETTING, name).ifPresent(one -> PluginFindings.report(config, one));
         checkKind(name, attachment);
@@ -107,10 +107,5 @@ final class Prefixes {
         "%s is a topic; set %s, or name one of its queues as %1$s::queue"
             .formatted(topic, ArtemisSourceConfig.SUBSCRIPTION),
         null);
-  }
-
-  /** Without what a consumer may add, as in {@code orders?consumer-priority=5}. */
-  static String withoutParameters(String name) {
-    return name.replaceFirst("\\?.*", "");
   }
 }

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.SideBySide;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.artemis.ArtemisFailures;
+import com.babelqueue.connect.broker.artemis.ConnectionLoss;
 import com.babelqueue.connect.broker.artemis.DestinationName;
 import com.babelqueue.connect.broker.artemis.ManagementClient;
 import com.babelqueue.connect.broker.artemis.QueueDescription;
@@ -53,7 +54,7 @@ final class QueueCheck {
   static void run(ArtemisSourceConfig config) throws BrokerException {
     ArtemisConnections connections =
         new ArtemisConnections(config.broker(), config.connectorName() + "-validation");
-    JmsConnection connection = connections.open(factory -> {}, new BrokerManagement.Unheard());
+    JmsConnection connection = connections.open(factory -> {}, ConnectionLoss.UNHEARD);
     try {
       new QueueCheck(config, connection, connections.failures()).check();
     } catch (JMSException e) {
@@ -77,7 +78,7 @@ final class QueueCheck {
       return names;
     }
     try (QueueLookup lookup = QueueLookup.open(connection)) {
-      List<String> plain = names.stream().map(Prefixes::withoutParameters).toList();
+      List<String> plain = names.stream().map(DestinationName::withoutParameters).toList();
       lookup.preload(plain.stream().map(name -> DestinationName.parse(name).queue()).toList());
       List<String> harmless = new ArrayList<>();
       for (String name : plain) {
