@@ -24,12 +24,15 @@ public enum CheckKey {
   UNKNOWN(false),
   /** Answer: all other findings that a validation does not refuse, one a line. Since 1.5.0. */
   WARNINGS(false),
-  /**
-   * Never asked. Answers to {@link #WARNINGS}: the consumers that a source's queue has, by queue.
-   */
+  /** Beside {@link #WARNINGS}. Answer: the {@code SurveyResult} as JSON. Since 1.6.0. */
+  QUEUES(false),
+
+  /** Never asked. Answers to {@link #WARNINGS} alone: the consumers of a source's queues. */
   CONSUMERS(false),
-  /** Never asked. An answer to {@link #WARNINGS}: a sink's destination has sessions. */
+
+  /** Never asked. An answer to {@link #WARNINGS} alone: a sink's destination has sessions. */
   SESSIONS(false),
+
   /** Gives the id of the worker's Kafka cluster, which a plugin cannot see. Since 1.4.0. */
   CLUSTER(false),
   /** Never asked. An answer to {@link #CLUSTER}: {@code kafka.bootstrap.servers} is another one. */

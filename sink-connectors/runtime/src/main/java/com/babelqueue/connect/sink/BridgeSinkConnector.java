@@ -1,25 +1,28 @@
 package com.babelqueue.connect.sink;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.idempotency.IdempotencySettings;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.settings.TaskSettings;
+import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.broker.validation.ConnectionCheck.OtherServer;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
+import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.sink.SinkConfig.Delivery;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.sink.SinkConnector;
 import org.jspecify.annotations.Nullable;
 
@@ -67,13 +70,26 @@ public abstract class BridgeSinkConnector extends SinkConnector {
   }
 
   /**
-   * Asks the broker whether the destination refuses messages without a session. Only {@code check}
-   * and {@code apply} ask, and they ignore a failure. Any thread.
+   * Asks the broker whether the destination refuses messages without a session, for the default
+   * {@link #describeQueues}. Any thread.
    *
    * @return false, the default, also where the broker does not tell
    */
   protected boolean requiresSessions(SinkConfig parsed) throws BrokerException {
     return false;
+  }
+
+  /**
+   * Adds what the broker tells of some destinations, and changes nothing. Only {@code check} and
+   * {@code apply} ask, and a failure costs them only facts. Any thread.
+   *
+   * @param names at least one; those that the settings determine
+   */
+  protected void describeQueues(SinkConfig parsed, List<String> names, QueueSurvey survey)
+      throws BrokerException {
+    if (requiresSessions(parsed)) {
+      names.forEach(name -> survey.update(name, queue -> queue.sessions = true));
+    }
   }
 
   /** The strongest promise that the broker can keep; at-least-once by default. */
@@ -161,10 +177,27 @@ public abstract class BridgeSinkConnector extends SinkConnector {
     }
 
     @Override
-    public List<ConfigValue> survey(SinkConfig parsed) throws BrokerException {
-      return requiresSessions(parsed)
-          ? List.of(CheckKey.SESSIONS.answer(List.of("true")))
-          : List.of();
+    public void survey(SinkConfig parsed, QueueSurvey survey) throws BrokerException {
+      NameTemplate destination = parsed.destination();
+      boolean byTopic =
+          !destination.takesMoreThan(Set.of(SinkConfig.VARIABLE_TOPIC))
+              && !ConnectorSettings.of(parsed).transforms().mayRoute();
+      List<String> names =
+          destination.isFixed()
+              ? List.of(destination.render(""))
+              : parsed.topics().stream()
+                  .filter(any -> byTopic)
+                  .map(topic -> destination.render(RetryTopic.workTopicOf(topic.strip())))
+                  .distinct()
+                  .toList();
+      names.forEach(name -> survey.add(new QueueFacts(name, null)));
+      if (names.isEmpty()) {
+        survey.update(
+            parsed.getString(parsed.destinationSetting()),
+            queue -> queue.reason = "depends on each record");
+      } else {
+        describeQueues(parsed, names, survey);
+      }
     }
 
     @Override

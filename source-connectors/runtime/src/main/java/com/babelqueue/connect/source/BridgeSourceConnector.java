@@ -14,6 +14,8 @@ import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.SourceSettingRules;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.settings.TaskSettings;
+import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.broker.validation.ConnectionCheck;
 import com.babelqueue.connect.broker.validation.ConnectionCheck.OtherServer;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
@@ -35,7 +37,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigValue;
@@ -54,9 +55,6 @@ import org.jspecify.annotations.Nullable;
 public abstract class BridgeSourceConnector extends SourceConnector {
 
   private static final Duration DEPTH_WAIT = Duration.ofMillis(1_500);
-
-  /** Of the queues that wildcards match. Each may cost {@code check} a round trip. */
-  private static final int MOST_SURVEYED = 100;
 
   private Map<String, String> settings = Map.of();
 
@@ -128,8 +126,8 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   }
 
   /**
-   * Asks the broker how many consumers would share each queue's messages with this source. Only
-   * {@code check} and {@code apply} ask, and they ignore a failure. Any thread.
+   * Asks the broker how many consumers would share each queue's messages with this source, for the
+   * default {@link #describeQueues}. Any thread.
    *
    * @return by queue, without those whose count is unknown; empty by default
    */
@@ -138,8 +136,21 @@ public abstract class BridgeSourceConnector extends SourceConnector {
   }
 
   /**
+   * Adds what the broker tells of these queues, under their names in {@link SourceConfig#queues},
+   * and changes nothing. Only {@code check} and {@code apply} ask, and a failure costs them only
+   * facts. By default it adds the depths and the consumers. Any thread.
+   */
+  protected void describeQueues(SourceConfig parsed, QueueSurvey survey) throws BrokerException {
+    countConsumers(parsed)
+        .forEach((name, count) -> survey.update(name, queue -> queue.consumers = count));
+    try (DepthCheck depths = depthCheck(parsed)) {
+      depths.run().forEach((name, count) -> survey.update(name, queue -> queue.waiting = count));
+    }
+  }
+
+  /**
    * Reports as {@link PluginFindings} what takes requests that a validation does not need. Called
-   * like {@link #countConsumers}; does nothing by default.
+   * like {@link #describeQueues}; does nothing by default.
    */
   protected void surveyQueues(SourceConfig parsed) throws BrokerException {}
 
@@ -373,27 +384,24 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     }
 
     @Override
-    public List<ConfigValue> survey(SourceConfig parsed) throws BrokerException {
+    public void survey(SourceConfig parsed, QueueSurvey survey) throws BrokerException {
+      List<String> queues = new ArrayList<>(patterns.any() ? patterns.names() : parsed.queues());
+      queues.forEach(name -> survey.add(new QueueFacts(name, null)));
       SourceConfig real = parsed;
       if (patterns.any()) {
-        List<String> queues =
-            Stream.concat(
-                    patterns.names().stream(),
-                    patterns.in(Objects.requireNonNull(listing()), parsed).stream())
-                .distinct()
-                .limit(MOST_SURVEYED)
-                .toList();
-        if (queues.isEmpty()) {
-          return List.of();
-        }
-        real = configure(patterns.with(parsed.originalsStrings(), queues));
+        queues.addAll(patterns.survey(Objects.requireNonNull(listing()), parsed, survey));
+        real =
+            queues.isEmpty() ? parsed : configure(patterns.with(parsed.originalsStrings(), queues));
       }
-      surveyQueues(real);
-      PluginFindings.of(parsed).addAll(PluginFindings.of(real));
-      return countConsumers(real).entrySet().stream()
-          .filter(queue -> queue.getValue() > 0)
-          .map(queue -> CheckKey.CONSUMERS.answerOn(queue.getKey(), queue.getValue().toString()))
-          .toList();
+      if (!queues.isEmpty()) {
+        SourceConfig described = real;
+        survey.attempt("the queues' settings", () -> surveyQueues(described));
+        PluginFindings.of(parsed).addAll(PluginFindings.of(real));
+        describeQueues(real, survey);
+      }
+      if (patterns.any()) {
+        Objects.requireNonNull(listing()).explain(parsed, patterns.patterns(), survey);
+      }
     }
 
     /** New queues are tried before they are read; those that are named have to be there now. */

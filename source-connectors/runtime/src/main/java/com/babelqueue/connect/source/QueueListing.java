@@ -2,6 +2,7 @@ package com.babelqueue.connect.source;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.SkipReason;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.config.WildcardPattern;
 import java.time.Duration;
@@ -73,6 +74,9 @@ public interface QueueListing {
         .forEach(queue -> skipped.accept(queue, SkipReason.DEAD_LETTERS));
     return ordinary;
   }
+
+  /** Adds to a survey what only people need to know about the matches; nothing by default. */
+  default void explain(SourceConfig config, List<String> patterns, QueueSurvey survey) {}
 
   /**
    * Which queues a user means by a name or wildcard, in any spelling that the broker has for them.

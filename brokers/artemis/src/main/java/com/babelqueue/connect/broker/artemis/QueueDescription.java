@@ -1,12 +1,13 @@
 package com.babelqueue.connect.broker.artemis;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import org.jspecify.annotations.Nullable;
 
 /** What the broker's management has said of one queue. Immutable. */
 public final class QueueDescription {
   private final JsonNode said;
 
-  QueueDescription(JsonNode said) {
+  public QueueDescription(JsonNode said) {
     this.said = said;
   }
 
@@ -32,7 +33,23 @@ public final class QueueDescription {
 
   /** Whether it takes only the messages that match a filter. */
   public boolean hasFilter() {
-    return !said.path("filter").asText().isEmpty();
+    return !filter().isEmpty();
+  }
+
+  /** Empty for none. */
+  String filter() {
+    return said.path("filter").asText();
+  }
+
+  /** The messages that a consumer could get now; null if the broker does not count them. */
+  public @Nullable Long waiting() {
+    long all = said.path("messageCount").asLong(-1);
+    long notReady = said.path("deliveringCount").asLong() + said.path("scheduledCount").asLong();
+    return all < 0 ? null : Math.max(0, all - notReady);
+  }
+
+  int consumers() {
+    return said.path("consumerCount").asInt();
   }
 
   /** Whether messages are routed to it. */
@@ -54,8 +71,7 @@ public final class QueueDescription {
    * broker purge or delete the queue.
    */
   public boolean isDisturbedByConsumer() {
-    boolean unused =
-        said.path("consumerCount").asInt() == 0 && said.path("messageCount").asLong() == 0;
+    boolean unused = consumers() == 0 && said.path("messageCount").asLong() == 0;
     return said.path("maxConsumers").asInt(-1) >= 0
         || said.path("groupRebalance").asBoolean()
         || purgesOnNoConsumers()

@@ -1,5 +1,8 @@
 package com.babelqueue.connect.broker.metrics;
 
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Locale;
+
 /**
  * Why a source does not read a queue that its wildcard matches. The names travel to the command
  * line, so they never change.
@@ -22,6 +25,8 @@ public enum SkipReason {
   SESSIONS("its use of sessions differs from this source's; read it with another source"),
   NOT_RECEIVABLE("disabled for receiving, or forwards its messages"),
   UNSUPPORTED_NAME("its name has a comma, a * or surrounding spaces; rename it"),
+  OTHER_TYPE("not of the type that redis.queue.type names, which is list unless you set stream"),
+
   /** One that a later release has added. */
   OTHER("see the worker's log");
 
@@ -29,6 +34,12 @@ public enum SkipReason {
 
   SkipReason(String explanation) {
     this.explanation = explanation;
+  }
+
+  /** As the command line's JSON has it. */
+  @JsonValue
+  public String code() {
+    return name().toLowerCase(Locale.ROOT);
   }
 
   /** For people; follows the names of the queues. */

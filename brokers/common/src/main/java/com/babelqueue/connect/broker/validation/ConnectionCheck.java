@@ -69,12 +69,21 @@ public final class ConnectionCheck {
    */
   ConnectionCheck(
       String addressSetting, Duration limit, LongSupplier loadedClasses, LongSupplier ticker) {
+    this(addressSetting, limit, COLD_LIMIT, loadedClasses, ticker);
+  }
+
+  private ConnectionCheck(
+      String addressSetting,
+      Duration limit,
+      Duration coldLimit,
+      LongSupplier loadedClasses,
+      LongSupplier ticker) {
     this.addressSetting = addressSetting;
     this.lastTried = addressSetting;
     this.limit = limit;
     this.loadedClasses = loadedClasses;
     this.ticker = ticker;
-    this.deadline = ticker.getAsLong() + COLD_LIMIT.toNanos();
+    this.deadline = ticker.getAsLong() + coldLimit.toNanos();
   }
 
   /**
@@ -103,6 +112,24 @@ public final class ConnectionCheck {
     LongSupplier loaded = ManagementFactory.getClassLoadingMXBean()::getTotalLoadedClassCount;
     return new ConnectionCheck(addressSetting, limit, loaded, System::nanoTime)
         .check(attempt, others);
+  }
+
+  /**
+   * Runs an attempt once, and waits longer only while the worker loads classes.
+   *
+   * @return whether it has ended without a failure
+   */
+  static boolean succeeds(Attempt attempt, Duration limit, Duration coldLimit) {
+    LongSupplier loaded = ManagementFactory.getClassLoadingMXBean()::getTotalLoadedClassCount;
+    ConnectionCheck check = new ConnectionCheck("", limit, coldLimit, loaded, System::nanoTime);
+    check.classes = loaded.getAsLong();
+    check.loadedAt = System.nanoTime();
+    try {
+      return check.failureOf(attempt, List.of()).isEmpty();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   Optional<Failure> check(Attempt attempt, List<OtherServer> others) {

@@ -11,20 +11,21 @@ import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.SettingRules;
 import com.babelqueue.connect.broker.settings.PluginFindings;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
+import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.logging.EscapingLogger;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.common.config.ConfigValue;
 
 /**
  * Validates a connector's settings as a whole, the same way for sources and sinks: unknown keys
@@ -37,6 +38,9 @@ public final class SettingsValidation {
   private static final String AUTO_COMMIT = "consumer.override.enable.auto.commit";
   private static final String SKIP_CHECK =
       "To skip this check, set " + ConnectionKeys.VALIDATE_CONNECTION.key() + "=false";
+
+  /** Of a validation with its survey. Connect ends a REST request after 90 s. */
+  private static final Duration LONGEST = Duration.ofSeconds(75);
 
   private SettingsValidation() {}
 
@@ -111,6 +115,7 @@ public final class SettingsValidation {
       return byKey;
     }
     rules.checkTogether(parsed, problems);
+    long began = System.nanoTime();
     if (!problems.any() && ConnectionKeys.VALIDATE_CONNECTION.of(parsed)) {
       ConnectionCheck.runWithWarmUp(
               () -> rules.connect(parsed),
@@ -134,7 +139,10 @@ public final class SettingsValidation {
               });
       if (!problems.any()) {
         ClusterCheck.addTo(byKey, parsed);
-        byKey.configValues().addAll(survey(rules, parsed));
+        if (PluginFindings.areWanted(parsed)) {
+          Duration left = LONGEST.minusNanos(System.nanoTime() - began);
+          byKey.configValues().addAll(survey(rules, parsed, left).answers(settings));
+        }
       }
     }
     findings.addAll(PluginFindings.of(parsed));
@@ -142,23 +150,19 @@ public final class SettingsValidation {
   }
 
   /** Has a time limit of its own, and drops a failure, so that it cannot fail the validation. */
-  private static <T extends AbstractConfig> List<ConfigValue> survey(Rules<T> rules, T parsed) {
-    // Filled by the check's thread, which may outlive this call.
-    List<ConfigValue> answers = new CopyOnWriteArrayList<>();
-    if (PluginFindings.areWanted(parsed)) {
-      ConnectionCheck.runWithWarmUp(
-          () -> {
-            try {
-              answers.addAll(rules.survey(parsed));
-            } catch (BrokerException e) {
-              LOG.debug("The broker does not tell how its queues are used", e);
-            }
-          },
-          List.of(),
-          rules.address(parsed),
-          ConnectionKeys.validateTimeout(parsed));
+  private static <T extends AbstractConfig> SurveyResult survey(
+      Rules<T> rules, T parsed, Duration left) {
+    QueueSurvey survey = new QueueSurvey();
+    if (!ConnectionCheck.succeeds(
+        () ->
+            survey.attempt(
+                "some queues (the worker's debug log says why)",
+                () -> rules.survey(parsed, survey)),
+        ConnectionKeys.validateTimeout(parsed),
+        left)) {
+      survey.timedOut();
     }
-    return answers;
+    return survey.result();
   }
 
   /**
@@ -254,12 +258,8 @@ public final class SettingsValidation {
     /**
      * Asks the broker what only {@code check} wants to know, after {@link #connect} has succeeded
      * and on such a thread. It may also report {@link PluginFindings}.
-     *
-     * @return answers of {@link CheckKey}
      */
-    default List<ConfigValue> survey(T parsed) throws BrokerException {
-      return List.of();
-    }
+    default void survey(T parsed, QueueSurvey survey) throws BrokerException {}
 
     /** The servers to try after {@link #connect}, on its thread. */
     default List<ConnectionCheck.OtherServer> otherServers(T parsed) {

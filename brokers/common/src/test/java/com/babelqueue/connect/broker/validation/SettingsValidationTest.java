@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.validation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.ConnectionKeys;
@@ -10,12 +11,19 @@ import com.babelqueue.connect.broker.idempotency.IdempotencySettings;
 import com.babelqueue.connect.broker.kafka.RetryTiers;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
+import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.harness.LogCapture;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigValue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -88,7 +96,93 @@ class SettingsValidationTest {
     }
   }
 
-  private record RefusedLogin(ConfigDef def) implements SettingsValidation.Rules<AbstractConfig> {
+  @Test
+  void aSilentBrokerCostsOnlyTheFactsThatItHasNotTold() {
+    CountDownLatch never = new CountDownLatch(1);
+
+    List<ConfigValue> result =
+        validate(
+            survey -> {
+              survey.update("orders", queue -> queue.waiting = 3L);
+              survey.attempt(
+                  "the consumers",
+                  () -> {
+                    throw BrokerException.misconfigured("address", "denied", null);
+                  });
+              never.await();
+            },
+            CheckKey.WARNINGS,
+            CheckKey.QUEUES);
+
+    assertThat(result).allMatch(value -> value.errorMessages().isEmpty());
+    assertThat(SurveyResult.in(result, List.of()).json().toString())
+        .isEqualTo(
+            """
+            {"queues":[{"name":"orders","waiting":3}],"queue_count":1,"skipped_count":0,"unseen":["the consumers",\
+            "all that the broker did not tell within validate.connection.timeout.ms"]}""");
+  }
+
+  @Test
+  void aWorkersOwnValidationMakesNoSurvey() {
+    AtomicBoolean asked = new AtomicBoolean();
+
+    assertThat(validate(survey -> asked.set(true)))
+        .noneMatch(value -> CheckKey.isOne(value.name()));
+    assertThat(asked).isFalse();
+  }
+
+  @Test
+  void anOlderCommandLineGetsTheConsumersInItsOwnForm() {
+    List<ConfigValue> result =
+        validate(
+            survey -> {
+              survey.update("used", queue -> queue.consumers = 2);
+              survey.update("free", queue -> queue.consumers = 0);
+            },
+            CheckKey.WARNINGS);
+
+    assertThat(result)
+        .filteredOn(value -> value.name().matches("cli\\.check\\.(consumers|queues).*"))
+        .extracting(value -> value.name() + "=" + value.value())
+        .containsExactly("cli.check.consumers.used=2");
+  }
+
+  private interface Broker {
+    void describe(QueueSurvey survey) throws InterruptedException;
+  }
+
+  private static List<ConfigValue> validate(Broker broker, CheckKey... questions) {
+    ConfigDef def = define();
+    new ConfigSection(def, "Check")
+        .add(ConnectionKeys.VALIDATE_CONNECTION, ConnectionKeys.VALIDATE_TIMEOUT);
+    Map<String, String> props =
+        new HashMap<>(Map.of(ConnectionKeys.VALIDATE_TIMEOUT.key(), "2000"));
+    Stream.of(questions).forEach(question -> props.put(question.key(), "true"));
+    return SettingsValidation.validate(
+            props,
+            def,
+            new RefusedLogin(def) {
+              @Override
+              public void connect(AbstractConfig parsed) {}
+
+              @Override
+              public void survey(AbstractConfig parsed, QueueSurvey survey) {
+                try {
+                  broker.describe(survey);
+                } catch (InterruptedException e) {
+                  Thread.currentThread().interrupt();
+                }
+              }
+            })
+        .configValues();
+  }
+
+  private static class RefusedLogin implements SettingsValidation.Rules<AbstractConfig> {
+    private final ConfigDef def;
+
+    RefusedLogin(ConfigDef def) {
+      this.def = def;
+    }
 
     @Override
     public List<Finding> checkRaw(ConnectorSettings settings) {

@@ -42,6 +42,10 @@ public final class PulsarClients {
     this.failures = new PulsarFailures(settings, topicsKey, subscriptionTypeKey);
   }
 
+  PulsarSettings settings() {
+    return settings;
+  }
+
   /** The failure table for these settings. */
   public PulsarFailures failures() {
     return failures;

@@ -71,6 +71,18 @@ public record PulsarTopic(String name) {
     return name.substring(name.lastIndexOf('/') + 1);
   }
 
+  /** As {@code tenant/namespace}. */
+  String namespace() {
+    String full = fullName();
+    return full.substring(PERSISTENT.length(), full.lastIndexOf('/'));
+  }
+
+  /** The shortest name that a setting takes for it. */
+  public String shortName() {
+    String path = fullName().substring(PERSISTENT.length());
+    return path.startsWith(DEFAULT_NAMESPACE) ? queue() : path;
+  }
+
   /** The name as the cluster spells it, with the default tenant and namespace for a short one. */
   public String fullName() {
     if (name.startsWith(PERSISTENT)) {

@@ -4,8 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.HttpAddress;
+import com.babelqueue.connect.broker.survey.QueueFacts.Subscription;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.envelope.JsonScalars;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -13,11 +16,11 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
 import org.apache.pulsar.client.api.Authentication;
 import org.apache.pulsar.client.api.AuthenticationDataProvider;
 import org.jspecify.annotations.Nullable;
@@ -31,19 +34,19 @@ public final class TopicStats implements AutoCloseable {
       Setting.text("pulsar.admin.url", "", new HttpAddress())
           .low(
               "Admin URL",
-              "The cluster's web service, such as https://pulsar:8443, for the metric QueueDepth of pulsar.topics."
-                  + " It gets the connector's credentials. Empty: the depth is unknown.");
+              "The cluster's web service, such as https://pulsar:8443, from which check learns subscriptions and consumers,"
+                  + " and a source the metric QueueDepth of pulsar.topics. It gets the connector's credentials.");
 
   private static final int CONNECT_MS = 5_000;
   private static final int MOST_BYTES = 8 << 20;
 
-  private static final int MOST_CONSUMERS = 100;
   private static final String PLAIN = "/stats";
-  private static final String PARTITIONED = "/partitioned-stats?perPartition=false";
+  private static final String PARTITIONED = "/partitioned-stats?perPartition=";
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final PulsarSettings settings;
   private final String url;
-  private final String subscription;
+
   private final @Nullable Authentication login;
 
   /** The resource that last had each topic's statistics. */
@@ -51,17 +54,16 @@ public final class TopicStats implements AutoCloseable {
 
   private boolean started;
 
-  public TopicStats(PulsarSettings settings, String url, String subscription)
-      throws BrokerException {
+  public TopicStats(PulsarSettings settings, String url) throws BrokerException {
     this.settings = settings;
     this.url = url;
-    this.subscription = subscription;
+
     this.login = settings.authentication();
   }
 
   /** How many entries of the subscription are due and unacknowledged; a batch counts as one. */
-  public Optional<Long> backlog(PulsarTopic topic) throws BrokerException {
-    return read(topic)
+  public Optional<Long> backlog(PulsarTopic topic, String subscription) throws BrokerException {
+    return read(topic, false)
         .map(
             stats ->
                 JsonScalars.at(
@@ -69,26 +71,36 @@ public final class TopicStats implements AutoCloseable {
         .map(Long::valueOf);
   }
 
-  /** How many consumers the subscription has; 0 also if it does not exist. */
-  public int consumers(PulsarTopic topic) throws BrokerException {
-    byte[] stats = read(topic).orElse(new byte[0]);
-    Set<String> names = new HashSet<>();
-    for (int i = 0; i < MOST_CONSUMERS; i++) {
-      String name =
-          JsonScalars.at(
-              stats,
-              List.of(
-                  "subscriptions", subscription, "consumers", Integer.toString(i), "consumerName"));
-      if (name == null) {
-        break;
-      }
-      // A consumer is listed once for each partition.
-      names.add(name);
+  /** A topic's subscriptions; empty if the cluster has no statistics of it. */
+  Optional<List<Subscription>> subscriptions(PulsarTopic topic) throws BrokerException {
+    byte[] text = read(topic, true).orElse(null);
+    if (text == null) {
+      return Optional.empty();
     }
-    return names.size();
+    JsonNode stats;
+    try {
+      stats = JSON.readTree(text);
+    } catch (IOException e) {
+      throw BrokerException.misconfigured(ADMIN_URL.key(), "gives no JSON", e);
+    }
+    Map<String, Subscription> found = new TreeMap<>();
+    // The sum of the partitions lacks the type, and lists a consumer once for each partition.
+    for (JsonNode part : stats.has("partitions") ? stats.path("partitions") : List.of(stats)) {
+      for (Map.Entry<String, JsonNode> entry : part.path("subscriptions").properties()) {
+        JsonNode said = entry.getValue();
+        Subscription sum = found.computeIfAbsent(entry.getKey(), Subscription::new);
+        sum.waiting =
+            Objects.requireNonNullElse(sum.waiting, 0L) + said.path("msgBacklogNoDelayed").asLong();
+        sum.consumers =
+            Math.max(Objects.requireNonNullElse(sum.consumers, 0), said.path("consumers").size());
+        String type = said.path("type").asText("None");
+        sum.type = type.equals("None") ? sum.type : type;
+      }
+    }
+    return Optional.of(List.copyOf(found.values()));
   }
 
-  private Optional<byte[]> read(PulsarTopic topic) throws BrokerException {
+  private Optional<byte[]> read(PulsarTopic topic, boolean perPartition) throws BrokerException {
     String path =
         URLEncoder.encode(topic.fullName().replace("://", "/"), UTF_8).replace("%2F", "/");
     try {
@@ -97,7 +109,8 @@ public final class TopicStats implements AutoCloseable {
         started = true;
       }
       String known = resources.remove(path);
-      for (String resource : known == null ? List.of(PLAIN, PARTITIONED) : List.of(known)) {
+      for (String resource :
+          known == null ? List.of(PLAIN, PARTITIONED + perPartition) : List.of(known)) {
         HttpURLConnection call = call(URI.create(url).resolve("/admin/v2/" + path + resource));
         if (call.getResponseCode() == 307) {
           // The topic's owner is another broker, and Java would follow without the credentials.

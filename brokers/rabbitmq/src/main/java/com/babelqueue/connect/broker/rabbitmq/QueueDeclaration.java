@@ -2,6 +2,9 @@ package com.babelqueue.connect.broker.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.QueueFacts.State;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.EnumSetting;
 import com.babelqueue.connect.config.Setting;
 import com.rabbitmq.client.Channel;
@@ -10,6 +13,7 @@ import com.rabbitmq.client.ShutdownSignalException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
@@ -244,6 +248,36 @@ public final class QueueDeclaration {
         throw failures.exchange(exchange(binding), BINDINGS.key(), e);
       }
     }
+  }
+
+  /**
+   * Adds whether a queue exists, and its counts.
+   *
+   * @param connection as for {@link #probe}
+   */
+  public void describe(
+      Connection connection, QueueFacts queue, RabbitMqFailures failures, QueueSurvey survey) {
+    survey.attempt(
+        "what waits, and the consumers (needs a permission on the queue)",
+        () -> {
+          try (Channel channel = failures.channelOf(connection)) {
+            Optional<QueueCounts> counts = QueueCounts.of(channel, queue.name, System::nanoTime);
+            queue.state = State.EXISTS;
+            queue.consumers = counts.map(QueueCounts::consumers).orElse(null);
+            // A stream also counts what has been read, and only every few seconds.
+            queue.waiting =
+                counts
+                    .filter(any -> queue.kind == null)
+                    .map(one -> (long) one.messages())
+                    .orElse(null);
+          } catch (IOException | TimeoutException | ShutdownSignalException e) {
+            if (!RabbitMqFailures.isMissing(e)) {
+              throw failures.inUse("cannot count messages", e);
+            }
+            queue.state = declares() ? State.CREATED : State.MISSING;
+          }
+          survey.add(queue);
+        });
   }
 
   private static boolean exists(Connection connection, String queue, RabbitMqFailures failures)

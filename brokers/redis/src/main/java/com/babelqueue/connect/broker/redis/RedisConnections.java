@@ -193,15 +193,20 @@ public final class RedisConnections {
    * @throws BrokerException an outage, or the setting that is wrong
    */
   public Set<String> queues(String glob) throws BrokerException {
+    return queues(glob, settings.queueType(), Long.MAX_VALUE);
+  }
+
+  /** The same for either type, among about so many keys of each node. */
+  public Set<String> queues(String glob, RedisQueueType type, long among) throws BrokerException {
     Set<String> queues = new HashSet<>();
     try (Connection any = open("", Duration.ZERO)) {
       if (reachesAllKeys()) {
-        scan(any, glob, queues);
+        scan(any, glob, type, among, queues);
         return queues;
       }
       for (HostAndPort node : HashSlots.of(any).nodes()) {
         try (Connection connection = node == null ? open("", Duration.ZERO) : openNode(node)) {
-          scan(connection, glob, queues);
+          scan(connection, glob, type, among, queues);
         }
       }
       return queues;
@@ -210,8 +215,10 @@ public final class RedisConnections {
     }
   }
 
-  private void scan(Connection node, String glob, Set<String> queues) {
+  private void scan(
+      Connection node, String glob, RedisQueueType type, long among, Set<String> queues) {
     byte[] cursor = SCAN_START;
+    long left = among;
     do {
       List<?> page =
           (List<?>)
@@ -223,7 +230,7 @@ public final class RedisConnections {
                       .add(Keyword.COUNT)
                       .add(KEYS_OF_A_SCAN)
                       .add(Keyword.TYPE)
-                      .add(EnumSetting.text(settings.queueType())));
+                      .add(EnumSetting.text(type)));
       cursor = (byte[]) page.get(0);
       for (Object key : (List<?>) page.get(1)) {
         // A name that is not UTF-8 would be decoded to that of another key.
@@ -231,7 +238,10 @@ public final class RedisConnections {
           queues.add(text(key));
         }
       }
-    } while (!Arrays.equals(cursor, SCAN_START) && !Thread.currentThread().isInterrupted());
+      left -= KEYS_OF_A_SCAN;
+    } while (left > 0
+        && !Arrays.equals(cursor, SCAN_START)
+        && !Thread.currentThread().isInterrupted());
   }
 
   /** Tries the addresses in turn; the last failure is the one that is told. */

@@ -2,11 +2,17 @@ package com.babelqueue.connect.broker.servicebus;
 
 import com.azure.core.http.HttpResponse;
 import com.azure.messaging.servicebus.administration.ServiceBusAdministrationAsyncClient;
+import com.azure.messaging.servicebus.administration.models.SubscriptionProperties;
+import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.QueueFacts.State;
+import com.babelqueue.connect.broker.survey.QueueFacts.Subscription;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import reactor.core.publisher.Mono;
 
 /**
@@ -44,6 +50,63 @@ public final class EntityCounts {
           .ifPresent(count -> counts.put(entity.toString(), (long) count));
     }
     return counts;
+  }
+
+  /**
+   * Adds what waits in queues and subscriptions. Service Bus tells no consumers.
+   *
+   * @param mayBeTopics whether to look for topics too, and add their subscriptions
+   */
+  public static void describe(
+      ServiceBusSettings settings, List<String> names, boolean mayBeTopics, QueueSurvey survey) {
+    String what = mayBeTopics ? "what waits, and a topic's subscriptions" : "what waits";
+    if (!settings.hasManagement()) {
+      survey.unseen(what + " (needs servicebus.management.url)");
+      return;
+    }
+    survey.attempt(
+        what + " (needs the Manage permission)",
+        () -> {
+          EntityCounts counts = new EntityCounts(settings);
+          for (String name : names) {
+            Long waiting =
+                counts.of(List.of(EntityPath.parse("", name))).values().stream()
+                    .findFirst()
+                    .orElse(null);
+            if (waiting != null) {
+              survey.update(
+                  name,
+                  queue -> {
+                    queue.state = State.EXISTS;
+                    queue.waiting = waiting;
+                  });
+            } else if (mayBeTopics) {
+              counts.topic(name).ifPresent(survey::add);
+            }
+          }
+        });
+  }
+
+  private Optional<QueueFacts> topic(String name) {
+    return client
+        .getTopic(name)
+        .onErrorComplete(failure -> uncounted)
+        .flatMap(
+            topic -> client.listSubscriptions(name).map(EntityCounts::subscription).collectList())
+        .blockOptional(limit)
+        .map(
+            subscriptions -> {
+              QueueFacts topic = new QueueFacts(name, State.EXISTS);
+              topic.kind = QueueFacts.TOPIC;
+              topic.subscriptions = subscriptions;
+              return topic;
+            });
+  }
+
+  private static Subscription subscription(SubscriptionProperties properties) {
+    Subscription subscription = new Subscription(properties.getSubscriptionName());
+    subscription.sessions = properties.isSessionRequired();
+    return subscription;
   }
 
   private Mono<HttpResponse> inspect(HttpResponse response) {

@@ -2,10 +2,14 @@ package com.babelqueue.connect.broker.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.CallPool;
+import com.babelqueue.connect.broker.SideBySide;
 import com.babelqueue.connect.broker.sqs.internal.DirectClient;
 import com.babelqueue.connect.broker.sqs.internal.KeepAliveClient;
 import com.babelqueue.connect.broker.sqs.internal.ObservedEndpoint;
 import com.babelqueue.connect.broker.sqs.internal.ResponseGate;
+import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.QueueFacts.State;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
@@ -180,6 +184,29 @@ public final class SqsClients implements AutoCloseable {
     } catch (SdkException e) {
       throw failures.of("looking up queue " + queue.name(), e);
     }
+  }
+
+  /** Adds whether queues exist and about how many messages wait. SQS knows no consumers. */
+  public void describe(List<String> names, String setting, QueueSurvey survey)
+      throws BrokerException {
+    SideBySide.ask(
+        names,
+        "sqs-look-up",
+        name -> {
+          survey.attempt(
+              "what waits (needs sqs:GetQueueAttributes)",
+              () -> {
+                SqsQueue queue = SqsQueue.parse(setting, name);
+                Long depth = depth(queue).orElse(null);
+                QueueFacts facts =
+                    new QueueFacts(
+                        name,
+                        depth != null || find(queue).isPresent() ? State.EXISTS : State.MISSING);
+                facts.waiting = depth;
+                survey.add(facts);
+              });
+          return name;
+        });
   }
 
   /**

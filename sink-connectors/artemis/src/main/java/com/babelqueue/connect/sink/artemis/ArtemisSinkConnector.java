@@ -4,9 +4,11 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.artemis.ArtemisSettings;
+import com.babelqueue.connect.broker.artemis.ArtemisSurvey;
 import com.babelqueue.connect.broker.artemis.OutboundHeaders;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.settings.PluginFindings;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.sink.BridgeSinkConnector;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.SinkConfig.Delivery;
@@ -75,6 +77,17 @@ public final class ArtemisSinkConnector extends BridgeSinkConnector {
     } finally {
       trial.close();
     }
+  }
+
+  @Override
+  protected void describeQueues(SinkConfig parsed, List<String> names, QueueSurvey survey)
+      throws BrokerException {
+    ArtemisSinkConfig config = (ArtemisSinkConfig) parsed;
+    new ArtemisSurvey(config.routingType(), null, "")
+        .describe(
+            new ArtemisConnections(config.broker(), config.connectorName() + "-validation"),
+            names,
+            survey);
   }
 
   @Override

@@ -9,6 +9,7 @@ import com.babelqueue.connect.broker.pulsar.PulsarClients;
 import com.babelqueue.connect.broker.pulsar.PulsarProperties;
 import com.babelqueue.connect.broker.pulsar.PulsarSettings;
 import com.babelqueue.connect.broker.pulsar.PulsarTopic;
+import com.babelqueue.connect.broker.pulsar.TopicStats;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.sink.SinkConfig;
@@ -116,7 +117,8 @@ public final class PulsarSinkConfig extends SinkConfig {
     new ConfigSection(def, "Topic")
         .add(TOPIC)
         .allowedNames(TOPIC)
-        .add(TOPIC_CREATE, SCHEMA_VALIDATION, BATCHING, EncryptionKeys.PUBLIC);
+        .add(
+            TOPIC_CREATE, SCHEMA_VALIDATION, BATCHING, TopicStats.ADMIN_URL, EncryptionKeys.PUBLIC);
     PulsarSettings.define(def);
     return defineCommon(def, IN_FLIGHT);
   }

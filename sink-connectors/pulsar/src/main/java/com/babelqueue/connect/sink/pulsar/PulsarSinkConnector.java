@@ -6,6 +6,9 @@ import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.pulsar.PassThrough;
 import com.babelqueue.connect.broker.pulsar.PulsarClients;
 import com.babelqueue.connect.broker.pulsar.PulsarSettings;
+import com.babelqueue.connect.broker.pulsar.PulsarSurvey;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.sink.BridgeSinkConnector;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.SinkConfig.Delivery;
@@ -65,6 +68,25 @@ public final class PulsarSinkConnector extends BridgeSinkConnector {
     } finally {
       // Waiting for its threads would use up the time that validation has.
       PulsarClients.abandon(client);
+    }
+  }
+
+  @Override
+  protected void describeQueues(SinkConfig parsed, List<String> names, QueueSurvey survey)
+      throws BrokerException {
+    PulsarSinkConfig config = (PulsarSinkConfig) parsed;
+    String initial =
+        ConnectorSettings.of(config)
+            .text(PassThrough.PRODUCER.prefix() + "initialSubscriptionName");
+    try (PulsarSurvey topics = new PulsarSurvey(config, config.clients(), survey)) {
+      topics.describe(
+          names,
+          PulsarSinkConfig.TOPIC_CREATE.of(config),
+          topic -> {
+            if (!initial.isEmpty()) {
+              topic.subscribe(initial, "first");
+            }
+          });
     }
   }
 

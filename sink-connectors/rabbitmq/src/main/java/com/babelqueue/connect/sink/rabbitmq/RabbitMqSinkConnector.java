@@ -5,6 +5,9 @@ import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqConnections;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqSettings;
+import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.QueueFacts.State;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.sink.BridgeSinkConnector;
 import com.babelqueue.connect.sink.SinkConfig;
 import java.util.List;
@@ -42,6 +45,31 @@ public final class RabbitMqSinkConnector extends BridgeSinkConnector {
     RabbitMqSinkConfig config = (RabbitMqSinkConfig) parsed;
     new RabbitMqConnections(config.broker(), config.connectorName() + "-validation")
         .look((connection, failures) -> new Topology(config, failures, null, connection).probe());
+  }
+
+  @Override
+  protected void describeQueues(SinkConfig parsed, List<String> names, QueueSurvey survey)
+      throws BrokerException {
+    RabbitMqSinkConfig config = (RabbitMqSinkConfig) parsed;
+    if (config.toExchange()) {
+      // Validation has found a fixed one.
+      State state = config.destination().isFixed() ? State.EXISTS : null;
+      for (String name : names) {
+        QueueFacts exchange = new QueueFacts(name, state);
+        exchange.kind = "exchange";
+        survey.add(exchange);
+      }
+      survey.unseen("the exchange's bindings (AMQP does not tell them)");
+      return;
+    }
+    new RabbitMqConnections(config.broker(), config.connectorName() + "-validation")
+        .look(
+            (connection, failures) ->
+                names.forEach(
+                    name ->
+                        config
+                            .declaration()
+                            .describe(connection, new QueueFacts(name, null), failures, survey)));
   }
 
   @Override

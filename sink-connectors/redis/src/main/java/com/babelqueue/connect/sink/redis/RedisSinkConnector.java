@@ -6,10 +6,13 @@ import com.babelqueue.connect.broker.redis.LaravelQueue;
 import com.babelqueue.connect.broker.redis.ListEnd;
 import com.babelqueue.connect.broker.redis.RedisMode;
 import com.babelqueue.connect.broker.redis.RedisSettings;
+import com.babelqueue.connect.broker.redis.RedisSurvey;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.sink.BridgeSinkConnector;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.SinkConfig.Delivery;
 import com.babelqueue.connect.sink.settings.MessageDelay;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
@@ -89,6 +92,14 @@ public final class RedisSinkConnector extends BridgeSinkConnector {
       sender.open(failure -> {});
       sender.checkRules();
     }
+  }
+
+  @Override
+  protected void describeQueues(SinkConfig parsed, List<String> names, QueueSurvey survey)
+      throws BrokerException {
+    RedisSinkConfig config = (RedisSinkConfig) parsed;
+    new RedisSurvey(config.redis(), config.clientName(), survey)
+        .describe(names, (redis, queue) -> {});
   }
 
   @Override

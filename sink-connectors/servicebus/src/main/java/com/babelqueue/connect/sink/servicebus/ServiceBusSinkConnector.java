@@ -4,16 +4,20 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.servicebus.EntityCounts;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
 import com.babelqueue.connect.broker.servicebus.ServiceBusSettings;
 import com.babelqueue.connect.broker.settings.PluginFindings;
+import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.sink.BridgeSinkConnector;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.settings.TemplateVariables;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigDef;
@@ -93,6 +97,17 @@ public final class ServiceBusSinkConnector extends BridgeSinkConnector {
             .hasSessions(entity.get())
             .blockOptional()
             .orElse(false);
+  }
+
+  @Override
+  protected void describeQueues(SinkConfig parsed, List<String> names, QueueSurvey survey)
+      throws BrokerException {
+    if (parsed.destination().isFixed()) {
+      // Validation has seen that much.
+      survey.add(new QueueFacts(names.get(0), QueueFacts.State.EXISTS));
+    }
+    super.describeQueues(parsed, names, survey);
+    EntityCounts.describe(((ServiceBusSinkConfig) parsed).settings(), names, true, survey);
   }
 
   private static void requireDuplicateDetection(ServiceBusSinkConfig config)

@@ -5,10 +5,12 @@ import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsQueue;
 import com.babelqueue.connect.broker.sqs.SqsSettings;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.sink.BridgeSinkConnector;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.settings.MessageDelay;
 import java.time.Clock;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.config.ConfigDef;
@@ -129,6 +131,14 @@ public final class SqsSinkConnector extends BridgeSinkConnector {
     SqsSinkConfig config = (SqsSinkConfig) parsed;
     try (SqsClients clients = config.open()) {
       new Destinations(config, clients, Clock.systemUTC()).check();
+    }
+  }
+
+  @Override
+  protected void describeQueues(SinkConfig parsed, List<String> names, QueueSurvey survey)
+      throws BrokerException {
+    try (SqsClients clients = ((SqsSinkConfig) parsed).open()) {
+      clients.describe(names, parsed.destinationSetting(), survey);
     }
   }
 

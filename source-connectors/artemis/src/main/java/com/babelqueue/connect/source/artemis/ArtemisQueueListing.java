@@ -1,5 +1,7 @@
 package com.babelqueue.connect.source.artemis;
 
+import static com.babelqueue.connect.broker.artemis.DestinationName.QUALIFIER;
+
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.artemis.DestinationName;
 import com.babelqueue.connect.broker.metrics.SkipReason;
@@ -19,8 +21,6 @@ import java.util.function.UnaryOperator;
 
 /** Finds a broker's anycast queues through its management address. Stateless. */
 final class ArtemisQueueListing implements QueueListing {
-  /** Stands between an address and one of its queues. */
-  private static final String QUALIFIER = "::";
 
   private static final String QUEUE = "queue://";
   private static final String TOPIC = "topic://";

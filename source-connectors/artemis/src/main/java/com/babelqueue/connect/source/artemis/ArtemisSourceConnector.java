@@ -4,7 +4,11 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.artemis.ArtemisSettings;
+import com.babelqueue.connect.broker.artemis.ArtemisSurvey;
 import com.babelqueue.connect.broker.artemis.DestinationName;
+import com.babelqueue.connect.broker.artemis.QueueDescription;
+import com.babelqueue.connect.broker.artemis.RoutingType;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.source.BridgeSourceConnector;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
@@ -13,6 +17,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 
@@ -80,34 +85,11 @@ public final class ArtemisSourceConnector extends BridgeSourceConnector {
 
   @Override
   protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
+    ArtemisSourceConfig config = (ArtemisSourceConfig) parsed;
     Map<String, Long> depths = new HashMap<>();
-    describe((ArtemisSourceConfig) parsed)
-        .forEach(
-            (name, queue) -> {
-              long all = queue.path("messageCount").asLong(-1);
-              if (all >= 0) {
-                long notReady =
-                    queue.path("deliveringCount").asLong() + queue.path("scheduledCount").asLong();
-                depths.put(name, Math.max(0, all - notReady));
-              }
-            });
-    return depths;
-  }
-
-  @Override
-  protected Map<String, Integer> countConsumers(SourceConfig parsed) throws BrokerException {
-    Map<String, Integer> counts = new HashMap<>();
-    describe((ArtemisSourceConfig) parsed)
-        .forEach((name, queue) -> counts.put(name, queue.path("consumerCount").asInt()));
-    return counts;
-  }
-
-  /** What the management address says of each queue. */
-  private static Map<String, JsonNode> describe(ArtemisSourceConfig config) throws BrokerException {
-    Map<String, JsonNode> described = new HashMap<>();
     // The broker would also count what a selector leaves to others.
     if (config.attachment().toTopics() || config.attachment().selector() != null) {
-      return described;
+      return depths;
     }
     List<String> queues = config.queues();
     List<String> names =
@@ -115,8 +97,25 @@ public final class ArtemisSourceConnector extends BridgeSourceConnector {
     List<JsonNode> found =
         BrokerManagement.ask(config, management -> management.queuesNamed(names));
     for (int i = 0; i < queues.size(); i++) {
-      described.put(queues.get(i), found.get(i));
+      Long waiting = new QueueDescription(found.get(i)).waiting();
+      if (waiting != null) {
+        depths.put(queues.get(i), waiting);
+      }
     }
-    return described;
+    return depths;
+  }
+
+  @Override
+  protected void describeQueues(SourceConfig parsed, QueueSurvey survey) throws BrokerException {
+    ArtemisSourceConfig config = (ArtemisSourceConfig) parsed;
+    Attachment attachment = config.attachment();
+    new ArtemisSurvey(
+            attachment.toTopics() ? RoutingType.MULTICAST : RoutingType.ANYCAST,
+            attachment.subscription(),
+            Objects.requireNonNullElse(attachment.selector(), ""))
+        .describe(
+            new ArtemisConnections(config.broker(), config.connectorName() + "-validation"),
+            config.queues(),
+            survey);
   }
 }

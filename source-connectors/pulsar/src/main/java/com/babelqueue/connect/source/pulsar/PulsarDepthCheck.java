@@ -9,12 +9,15 @@ import java.util.List;
 import java.util.Map;
 
 /** Reads the subscription's backlog in each topic. For one thread. */
-record PulsarDepthCheck(TopicStats stats, List<String> topics) implements DepthCheck {
+record PulsarDepthCheck(TopicStats stats, List<String> topics, String subscription)
+    implements DepthCheck {
   @Override
   public Map<String, Long> run() throws BrokerException {
     Map<String, Long> depths = new HashMap<>();
     for (String topic : topics) {
-      stats.backlog(new PulsarTopic(topic)).ifPresent(depth -> depths.put(topic, depth));
+      stats
+          .backlog(new PulsarTopic(topic), subscription)
+          .ifPresent(depth -> depths.put(topic, depth));
     }
     return depths;
   }

@@ -68,8 +68,10 @@ public final class PulsarSourceConfig extends SourceConfig {
                   + MAX_IN_FLIGHT_MESSAGES
                   + ".");
 
+  static final String DEFAULT_SUBSCRIPTION = "babelqueue";
+
   private static final Setting<String> SUBSCRIPTION_NAME =
-      Setting.text("pulsar.subscription.name", "babelqueue", new ConfigDef.NonEmptyString())
+      Setting.text("pulsar.subscription.name", DEFAULT_SUBSCRIPTION, new ConfigDef.NonEmptyString())
           .high("Subscription", "The subscription's name. It is created if missing.");
 
   private static final Setting<String> SUBSCRIPTION_TYPE =
@@ -305,6 +307,6 @@ public final class PulsarSourceConfig extends SourceConfig {
     String url = TopicStats.ADMIN_URL.of(this);
     return url.isBlank() || pattern != null
         ? Optional.empty()
-        : Optional.of(new TopicStats(settings, url, SUBSCRIPTION_NAME.of(this).strip()));
+        : Optional.of(new TopicStats(settings, url));
   }
 }

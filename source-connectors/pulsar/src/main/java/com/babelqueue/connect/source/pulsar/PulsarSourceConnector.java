@@ -6,19 +6,18 @@ import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.pulsar.PassThrough;
 import com.babelqueue.connect.broker.pulsar.PulsarClients;
 import com.babelqueue.connect.broker.pulsar.PulsarSettings;
-import com.babelqueue.connect.broker.pulsar.PulsarTopic;
-import com.babelqueue.connect.broker.pulsar.TopicStats;
+import com.babelqueue.connect.broker.pulsar.PulsarSurvey;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.source.BridgeSourceConnector;
 import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.SourceConfig;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 import org.apache.pulsar.client.api.PulsarClient;
+import org.apache.pulsar.client.api.SubscriptionInitialPosition;
 
 /**
  * Brings the messages of Apache Pulsar topics into Kafka topics, at least once.
@@ -77,23 +76,35 @@ public final class PulsarSourceConnector extends BridgeSourceConnector {
 
   @Override
   protected DepthCheck depthCheck(SourceConfig parsed) throws BrokerException {
-    return ((PulsarSourceConfig) parsed)
+    PulsarSourceConfig config = (PulsarSourceConfig) parsed;
+    return config
         .openStats()
-        .<DepthCheck>map(stats -> new PulsarDepthCheck(stats, parsed.queues()))
+        .<DepthCheck>map(
+            stats -> new PulsarDepthCheck(stats, config.queues(), config.subscriptionName()))
         .orElse(Map::of);
   }
 
   @Override
-  protected Map<String, Integer> countConsumers(SourceConfig parsed) throws BrokerException {
-    Map<String, Integer> counts = new HashMap<>();
-    Optional<TopicStats> opened = ((PulsarSourceConfig) parsed).openStats();
-    if (opened.isPresent()) {
-      try (TopicStats stats = opened.get()) {
-        for (String topic : parsed.queues()) {
-          counts.put(topic, stats.consumers(new PulsarTopic(topic)));
-        }
+  protected void describeQueues(SourceConfig parsed, QueueSurvey survey) throws BrokerException {
+    PulsarSourceConfig config = (PulsarSourceConfig) parsed;
+    String start =
+        config.initialPosition() == SubscriptionInitialPosition.Earliest ? "first" : "next";
+    try (PulsarSurvey topics = new PulsarSurvey(config, config.clients(), survey)) {
+      List<String> names = config.queues();
+      if (config.pattern() != null) {
+        TopicPattern pattern = new TopicPattern(config.pattern(), config);
+        names = pattern.survey(topics.topicsOf(pattern.namespace()), survey);
       }
+      topics.describe(
+          names,
+          ListedTopics.MISSING.of(config) == ListedTopics.Missing.CREATE,
+          topic -> {
+            topic
+                .knownSubscriptions()
+                .filter(one -> one.name.equals(PulsarSourceConfig.DEFAULT_SUBSCRIPTION))
+                .forEach(one -> one.ofSource = true);
+            topic.subscribe(config.subscriptionName(), start);
+          });
     }
-    return counts;
   }
 }

@@ -6,8 +6,10 @@ import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.pulsar.PulsarTopic;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.settings.PluginFindings;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.WildcardRules;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -118,10 +120,8 @@ final class TopicPattern {
    * @param topics the full names of the namespace's topics, without partitions
    */
   Map<String, SkipReason> skippedAmong(Collection<String> topics) {
-    Predicate<String> matches =
-        Pattern.compile(withoutScheme(pattern.pattern())).asMatchPredicate();
     Map<String, SkipReason> skipped = new HashMap<>();
-    for (String path : topics.stream().map(TopicPattern::withoutScheme).filter(matches).toList()) {
+    for (String path : matching(topics)) {
       skips.forEach(
           (wildcard, reason) -> {
             if (new WildcardPattern(wildcard).matches(path)) {
@@ -130,5 +130,28 @@ final class TopicPattern {
           });
     }
     return skipped;
+  }
+
+  private List<String> matching(Collection<String> topics) {
+    Predicate<String> matches =
+        Pattern.compile(withoutScheme(pattern.pattern())).asMatchPredicate();
+    return topics.stream().map(TopicPattern::withoutScheme).filter(matches).sorted().toList();
+  }
+
+  /** Adds the matches among a namespace's topics, and returns the first of those that are read. */
+  List<String> survey(Collection<String> topics, QueueSurvey survey) {
+    Map<String, SkipReason> skipped = skippedAmong(topics);
+    List<String> read = new ArrayList<>();
+    for (String path : matching(topics)) {
+      PulsarTopic topic = new PulsarTopic(path);
+      SkipReason reason = skipped.get(topic.queue());
+      if (reason == null) {
+        read.add(topic.shortName());
+      } else {
+        survey.skip(topic.shortName(), reason);
+      }
+    }
+    survey.expand(pattern.pattern(), read);
+    return read.stream().limit(QueueSurvey.MOST_DESCRIBED).toList();
   }
 }

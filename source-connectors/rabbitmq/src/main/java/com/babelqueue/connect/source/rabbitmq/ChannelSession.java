@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.rabbitmq.QueueCounts;
 import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
 import com.babelqueue.connect.source.Delivery;

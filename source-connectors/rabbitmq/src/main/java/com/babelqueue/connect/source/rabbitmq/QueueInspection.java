@@ -4,6 +4,7 @@ import static com.babelqueue.connect.source.rabbitmq.QueueProperties.DEAD_LETTER
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.SideBySide;
+import com.babelqueue.connect.broker.rabbitmq.QueueCounts;
 import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
 import com.babelqueue.connect.broker.rules.Finding;

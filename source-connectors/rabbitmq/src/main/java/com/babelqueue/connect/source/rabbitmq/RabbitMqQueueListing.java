@@ -3,13 +3,16 @@ package com.babelqueue.connect.source.rabbitmq;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.rabbitmq.ManagementApi;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
@@ -63,18 +66,48 @@ final class RabbitMqQueueListing implements QueueListing {
   @Override
   public List<String> withoutDeadLetters(SourceConfig config, List<String> found)
       throws BrokerException {
+    Set<String> letters = origins(config).keySet();
+    return found.stream().filter(queue -> !letters.contains(queue)).toList();
+  }
+
+  /** A queue behind a wait queue is taken for a dead-letter queue too, which its origin shows. */
+  @Override
+  public void explain(SourceConfig config, List<String> patterns, QueueSurvey survey) {
+    List<String> skipped = survey.skipped(SkipReason.DEAD_LETTERS);
+    if (!skipped.isEmpty()) {
+      survey.attempt(
+          "whose dead letters the skipped queues get",
+          () -> {
+            Map<String, String> origins = origins(config);
+            for (String name : skipped.stream().filter(origins::containsKey).toList()) {
+              survey.update(
+                  name,
+                  queue ->
+                      queue.reason =
+                          "it gets the dead letters of "
+                              + origins.get(name)
+                              + "; to read it, list it by name or set queues.include.dead.letters=true");
+            }
+          });
+    }
+  }
+
+  /** For each queue that gets dead letters, one of the queues that they come from. */
+  private static Map<String, String> origins(SourceConfig config) throws BrokerException {
     ManagementApi management = open(config);
-    Set<String> letters = new HashSet<>();
+    Map<String, String> origins = new HashMap<>();
     Set<String> exchanges = new HashSet<>();
     for (JsonNode queue : management.queues("")) {
+      String name = queue.path("name").asText();
       String exchange = isOurDelayQueue(queue) ? null : deadLetter(queue, "exchange");
-      if (exchange != null && exchange.isEmpty()) {
-        letters.add(deadLetter(queue, "routing-key"));
-      } else if (exchange != null && exchanges.add(exchange)) {
-        letters.addAll(management.queuesOf(exchange));
+      String key = deadLetter(queue, "routing-key");
+      if ("".equals(exchange) && key != null) {
+        origins.putIfAbsent(key, name);
+      } else if (exchange != null && !exchange.isEmpty() && exchanges.add(exchange)) {
+        management.queuesOf(exchange).forEach(bound -> origins.putIfAbsent(bound, name));
       }
     }
-    return found.stream().filter(queue -> !letters.contains(queue)).toList();
+    return origins;
   }
 
   /** What a queue's argument says, or else its policy; null for neither. */

@@ -3,9 +3,12 @@ package com.babelqueue.connect.source.rabbitmq;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.rabbitmq.QueueCounts;
 import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqConnections;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqSettings;
+import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.source.BridgeSourceConnector;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
@@ -16,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 
@@ -95,27 +97,17 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
 
   @Override
   protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
-    return count((RabbitMqSourceConfig) parsed, "-depth", counts -> (long) counts.messages());
-  }
-
-  @Override
-  protected Map<String, Integer> countConsumers(SourceConfig parsed) throws BrokerException {
-    return count((RabbitMqSourceConfig) parsed, "-validation", QueueCounts::consumers);
-  }
-
-  private static <T> Map<String, T> count(
-      RabbitMqSourceConfig config, String purpose, Function<QueueCounts, T> which)
-      throws BrokerException {
-    Map<String, T> found = new HashMap<>();
-    // A stream also counts what has been read, and gives each consumer every message.
+    RabbitMqSourceConfig config = (RabbitMqSourceConfig) parsed;
+    Map<String, Long> found = new HashMap<>();
+    // A stream also counts what has been read.
     if (!config.readsLogs()) {
-      new RabbitMqConnections(config.broker(), config.connectorName() + purpose)
+      new RabbitMqConnections(config.broker(), config.connectorName() + "-depth")
           .look(
               (connection, failures) -> {
                 try (Channel channel = connection.createChannel()) {
                   for (String queue : config.queues()) {
                     QueueCounts.of(channel, queue, System::nanoTime)
-                        .ifPresent(counts -> found.put(queue, which.apply(counts)));
+                        .ifPresent(counts -> found.put(queue, (long) counts.messages()));
                   }
                 } catch (IOException | TimeoutException | ShutdownSignalException e) {
                   throw failures.inUse("cannot count messages", e);
@@ -123,5 +115,26 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
               });
     }
     return found;
+  }
+
+  @Override
+  protected void describeQueues(SourceConfig parsed, QueueSurvey survey) throws BrokerException {
+    RabbitMqSourceConfig config = (RabbitMqSourceConfig) parsed;
+    new RabbitMqConnections(config.broker(), config.connectorName() + "-validation")
+        .look(
+            (connection, failures) -> {
+              for (String name : config.queues()) {
+                QueueFacts queue = new QueueFacts(name, null);
+                if (config.readsLogs()) {
+                  queue.kind = "stream";
+                  queue.independentConsumers = true;
+                  queue.reason =
+                      "without a stored offset it starts at "
+                          + RabbitMqSourceConfig.STREAM_OFFSET.of(config);
+                }
+                config.declaration().describe(connection, queue, failures, survey);
+              }
+            });
+    survey.suggest(RabbitMqSourceConfig.MANAGEMENT_URL.key(), () -> listing().list(config, "*"));
   }
 }

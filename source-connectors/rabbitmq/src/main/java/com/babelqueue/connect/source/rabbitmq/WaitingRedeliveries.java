@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.rabbitmq;
 
+import com.babelqueue.connect.broker.rabbitmq.QueueCounts;
 import com.babelqueue.connect.source.Delivery;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;

@@ -12,7 +12,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Connection;
@@ -42,6 +45,11 @@ final class Fence {
   static final Duration SILENCE = Duration.ofSeconds(15);
 
   private static final long HEARTBEAT_MILLIS = SILENCE.toMillis() / 5;
+
+  /** An owner that runs has a heartbeat within this time, even if it waits for messages. */
+  static final long LONGEST_GAP_MILLIS = HEARTBEAT_MILLIS + 2 * OpenConnections.BLOCK.toMillis();
+
+  private static final Pattern VALUE = Pattern.compile("\\d+:(\\d{1,15})\\d{30}");
   private static final String FENCED = "FENCED ";
 
   /** A script cannot pass more arguments to one command. */
@@ -123,6 +131,15 @@ final class Fence {
   /** A script for {@link #script}; its own keys and arguments begin with the second. */
   static byte[] guarded(String body) {
     return (GUARD + body).getBytes(UTF_8);
+  }
+
+  /** At most how many ms ago the owner with this value was last heard of; empty for no owner. */
+  static Optional<Long> silence(@Nullable String value, Clock clock) {
+    Matcher parts = VALUE.matcher(String.valueOf(value));
+    return parts.matches()
+        ? Optional.of(
+            Math.max(0, clock.millis() - Long.parseLong(parts.group(1)) * HEARTBEAT_MILLIS))
+        : Optional.empty();
   }
 
   /** Whether a script was refused because another task owns the queue. */

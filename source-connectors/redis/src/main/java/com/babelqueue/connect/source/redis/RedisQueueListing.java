@@ -3,11 +3,15 @@ package com.babelqueue.connect.source.redis;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.redis.RedisConnections;
+import com.babelqueue.connect.broker.redis.RedisQueueType;
+import com.babelqueue.connect.broker.redis.RedisSurvey;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
@@ -87,6 +91,23 @@ final class RedisQueueListing implements QueueListing {
       }
     }
     return queues;
+  }
+
+  /** The listing sees only keys of the type that the settings name. */
+  @Override
+  public void explain(SourceConfig parsed, List<String> patterns, QueueSurvey survey) {
+    RedisSourceConfig config = (RedisSourceConfig) parsed;
+    RedisConnections connections =
+        new RedisConnections(config.redis(), config.clientName() + "-search");
+    RedisQueueType other = config.readsStreams() ? RedisQueueType.LIST : RedisQueueType.STREAM;
+    for (String pattern : patterns) {
+      survey.attempt(
+          "matches of the other type",
+          () ->
+              connections.queues(glob(pattern), other, RedisSurvey.MOST_SCANNED).stream()
+                  .sorted()
+                  .forEach(name -> survey.skip(name, SkipReason.OTHER_TYPE)));
+    }
   }
 
   /** The lists that a template names, with the queue as the first group. */

@@ -207,12 +207,12 @@ public final class RedisSourceConfig extends SourceConfig {
    */
   String ownerKey(QueueLists keys) {
     String owned = readsStreams() ? streamCommands(keys).group() : keys.processing();
-    return "%s:owner:%s-%s:%x"
-        .formatted(
-            HashSlots.tagged(keys.queue()),
-            connectorName(),
-            readerOf(keys.queue()).number(),
-            owned.hashCode());
+    return ownerKey(keys.queue(), connectorName() + "-" + readerOf(keys.queue()).number(), owned);
+  }
+
+  /** The same for any connector's reader, which is named as a stream's consumer. */
+  static String ownerKey(String queue, String reader, String owned) {
+    return "%s:owner:%s:%x".formatted(HashSlots.tagged(queue), reader, owned.hashCode());
   }
 
   /** What the server shows as the connections' name. */

@@ -6,8 +6,12 @@ import com.babelqueue.connect.broker.SideBySide;
 import com.babelqueue.connect.broker.redis.RedisConnections;
 import com.babelqueue.connect.broker.redis.RedisFailures;
 import com.babelqueue.connect.broker.redis.RedisSettings;
+import com.babelqueue.connect.broker.redis.RedisSurvey;
 import com.babelqueue.connect.broker.redis.ServerRules;
 import com.babelqueue.connect.broker.redis.internal.BoundedConnection;
+import com.babelqueue.connect.broker.survey.QueueFacts.Member;
+import com.babelqueue.connect.broker.survey.QueueFacts.Subscription;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.source.BridgeSourceConnector;
 import com.babelqueue.connect.source.NamedQueues;
 import com.babelqueue.connect.source.QueueListing;
@@ -17,10 +21,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 import redis.clients.jedis.CommandArguments;
@@ -28,7 +34,6 @@ import redis.clients.jedis.Connection;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
-import redis.clients.jedis.resps.StreamConsumerInfo;
 import redis.clients.jedis.resps.StreamGroupInfo;
 
 /**
@@ -41,8 +46,8 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
   /** A validation of a thousand queues then takes some fifty round trips. */
   private static final int QUEUES_OF_A_CONNECTION = 25;
 
-  /** A stream's consumer that has read within this time counts as running. */
-  private static final Duration ACTIVE = Duration.ofMinutes(1);
+  /** Of a group's members whose owner key is looked up. */
+  private static final int MOST_TASKS = 10;
 
   @Override
   public ConfigDef config() {
@@ -193,29 +198,49 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
     }
   }
 
-  /** Redis knows no consumers of a list, and keeps those of a stream after they have gone. */
   @Override
-  protected Map<String, Integer> countConsumers(SourceConfig parsed) throws BrokerException {
+  protected void describeQueues(SourceConfig parsed, QueueSurvey survey) throws BrokerException {
     RedisSourceConfig config = (RedisSourceConfig) parsed;
-    Map<String, Integer> counts = new HashMap<>();
-    String own = Pattern.quote(config.connectorName()) + "-\\d+(" + StreamOrigin.TAG + "\\w+)?";
-    BiConsumer<Jedis, String> count =
-        (redis, queue) ->
-            consumersOf(redis, queue, config.streamGroup()).stream()
-                .filter(one -> one.getIdle() < ACTIVE.toMillis() && !one.getName().matches(own))
-                .forEach(one -> counts.merge(queue, 1, Integer::sum));
-    if (config.readsStreams()) {
-      forEachQueue(config, config.clientName() + "-validation", "counting consumers", count);
-    }
-    return counts;
+    new RedisSurvey(config.redis(), config.clientName(), survey)
+        .describe(
+            config.queues(),
+            (redis, queue) -> {
+              if (queue.subscriptions != null) {
+                queue.knownSubscriptions().forEach(group -> findTasks(redis, queue.name, group));
+                queue.subscribe(
+                    config.streamGroup(), config.streamStart().equals("0") ? "first" : "next");
+              }
+            });
   }
 
-  private static List<StreamConsumerInfo> consumersOf(Jedis redis, String stream, String group) {
+  /**
+   * Tells the members that are tasks of a source, of any cluster, by their owner keys. These also
+   * show within seconds that a task has ended, and show a task that has not had an entry yet.
+   */
+  private static void findTasks(Jedis redis, String stream, Subscription group) {
+    Map<String, Member> members = new LinkedHashMap<>();
+    Objects.requireNonNull(group.members).forEach(one -> members.put(one.name(), one));
+    List<String> candidates =
+        Stream.concat(members.keySet().stream(), Stream.of(group.name + "-0"))
+            .filter(name -> name.matches("(?s).+-\\d+"))
+            .distinct()
+            .limit(MOST_TASKS)
+            .toList();
     try {
-      return redis.xinfoConsumers2(stream, group);
+      for (String name : candidates) {
+        String owner = redis.get(RedisSourceConfig.ownerKey(stream, name, group.name));
+        Fence.silence(owner, Clock.systemUTC())
+            .ifPresent(
+                silence -> {
+                  Member known = members.get(name);
+                  long seen = known == null ? silence : Math.min(silence, known.lastSeenMs());
+                  members.put(name, new Member(name, seen, seen < Fence.LONGEST_GAP_MILLIS));
+                  group.ofSource = true;
+                });
+      }
     } catch (JedisDataException e) {
-      // The stream or the group does not exist yet, or the user may not ask.
-      return List.of();
+      // Fencing and its permissions are optional.
     }
+    group.members = List.copyOf(members.values());
   }
 }

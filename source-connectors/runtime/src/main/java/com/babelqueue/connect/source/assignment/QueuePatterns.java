@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.assignment;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.SkipReason;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -124,6 +126,34 @@ public record QueuePatterns(
     return found.isEmpty() || includesDeadLetters(config)
         ? found
         : listing.withoutDeadLetters(config, found, skipped::put);
+  }
+
+  /**
+   * Adds the matches to a survey, with the reason for each that a task would skip.
+   *
+   * @return the first of those that it would read
+   */
+  public List<String> survey(QueueListing listing, SourceConfig config, QueueSurvey survey)
+      throws BrokerException {
+    Map<String, SkipReason> skipped = new TreeMap<>();
+    List<String> found = List.copyOf(in(listing, config, skipped));
+    for (String pattern : patterns) {
+      survey.expand(pattern, found.stream().filter(new WildcardPattern(pattern)::matches).toList());
+    }
+    skipped.forEach(survey::skip);
+    skipped.clear();
+    List<String> first = found.stream().limit(QueueSurvey.MOST_LISTED).toList();
+    if (first.size() < found.size()) {
+      survey.unseen("dead-letter queues beyond the first " + first.size() + " matches");
+    }
+    survey.attempt(
+        "which matches are dead-letter queues",
+        () -> withoutDeadLetters(listing, config, first, skipped));
+    skipped.forEach(survey::skip);
+    return first.stream()
+        .filter(name -> !skipped.containsKey(name))
+        .limit(QueueSurvey.MOST_DESCRIBED)
+        .toList();
   }
 
   /** A source that rejects would reject the same messages for ever; validation says so. */

@@ -6,6 +6,8 @@ import com.babelqueue.connect.broker.servicebus.EntityCounts;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
 import com.babelqueue.connect.broker.servicebus.ServiceBusSettings;
+import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.source.BridgeSourceConnector;
 import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.QueueListing;
@@ -102,6 +104,17 @@ public final class ServiceBusSourceConnector extends BridgeSourceConnector {
               + (enabled ? " has no sessions; set it to false" : " has sessions; set it to true"),
           null);
     }
+  }
+
+  @Override
+  protected void describeQueues(SourceConfig parsed, QueueSurvey survey) {
+    ServiceBusSourceConfig config = (ServiceBusSourceConfig) parsed;
+    // Validation has seen that much.
+    config.queues().forEach(name -> survey.add(new QueueFacts(name, QueueFacts.State.EXISTS)));
+    if (config.sessionsEnabled()) {
+      config.queues().forEach(name -> survey.update(name, queue -> queue.sessions = true));
+    }
+    EntityCounts.describe(config.settings(), config.queues(), false, survey);
   }
 
   @Override

@@ -12,6 +12,7 @@ import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsFailures;
 import com.babelqueue.connect.broker.sqs.SqsQueue;
 import com.babelqueue.connect.broker.sqs.SqsSettings;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.source.BridgeSourceConnector;
 import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.QueueListing;
@@ -121,6 +122,13 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
                     .formatted(queue.name()),
                 "Grant sqs:ChangeMessageVisibility"));
       }
+    }
+  }
+
+  @Override
+  protected void describeQueues(SourceConfig parsed, QueueSurvey survey) throws BrokerException {
+    try (SqsClients clients = ((SqsSourceConfig) parsed).open()) {
+      clients.describe(parsed.queues(), parsed.queuesSetting(), survey);
     }
   }
 

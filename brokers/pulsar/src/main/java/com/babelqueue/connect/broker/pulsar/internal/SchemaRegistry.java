@@ -24,6 +24,11 @@ public final class SchemaRegistry {
         : ((PulsarClientImpl) client).getLookup().getSchema(TopicName.get(topic), version);
   }
 
+  /** The newest schema of a topic. */
+  public static CompletableFuture<Optional<SchemaInfo>> latest(PulsarClient client, String topic) {
+    return ((PulsarClientImpl) client).getLookup().getSchema(TopicName.get(topic));
+  }
+
   /**
    * Finds a schema among a topic's versions, or adds it if the topic's policies allow that.
    *

@@ -53,6 +53,11 @@ final class Namespace {
     topics.putIfAbsent(key(name), new ArrayList<>());
   }
 
+  /** Null where there is no such topic. */
+  List<Entity> subscriptions(String topic) {
+    return topics.get(key(topic));
+  }
+
   void createSubscription(String topic, String name, EntityOptions options) {
     topics.get(key(topic)).add(create(topic + "/subscriptions/" + name, options));
   }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -17,8 +18,8 @@ import java.util.stream.Collectors;
 
 /**
  * The part of Service Bus's management over HTTP that connectors and tests need: the Atom feed of
- * queues in pages, and reading, creating and deleting one, for keys that may do everything. Any
- * thread.
+ * queues in pages, and reading, creating and deleting one, and reading topics with their
+ * subscriptions, for keys that may do everything. Any thread.
  */
 final class QueueFeed implements AutoCloseable {
   private static final String ATOM =
@@ -31,7 +32,7 @@ final class QueueFeed implements AutoCloseable {
       """
       <entry xmlns="http://www.w3.org/2005/Atom">
       <title type="text">%s</title><content type="application/xml">
-        <QueueDescription
+        <%7$sDescription
             xmlns="http://schemas.microsoft.com/netservices/2010/10/servicebus/connect">
           <RequiresDuplicateDetection>%s</RequiresDuplicateDetection>
           <RequiresSession>%s</RequiresSession>
@@ -46,7 +47,17 @@ final class QueueFeed implements AutoCloseable {
             <c:TransferMessageCount>0</c:TransferMessageCount>
             <c:TransferDeadLetterMessageCount>0</c:TransferDeadLetterMessageCount>
           </CountDetails>
-        </QueueDescription>
+        </%7$sDescription>
+      </content></entry>""";
+
+  private static final String TOPIC =
+      """
+      <entry xmlns="http://www.w3.org/2005/Atom">
+      <title type="text">%s</title><content type="application/xml">
+        <TopicDescription
+            xmlns="http://schemas.microsoft.com/netservices/2010/10/servicebus/connect">
+          <Status>Active</Status>
+        </TopicDescription>
       </content></entry>""";
 
   private final HttpServer server;
@@ -92,6 +103,18 @@ final class QueueFeed implements AutoCloseable {
     if (name.equals("$Resources/queues")) {
       return feed(parameter(call, "$skip", 0), parameter(call, "$top", 100));
     }
+    String[] parts = name.split("(?i)/subscriptions/?", -1);
+    List<Entity> subscriptions = namespace.subscriptions(parts[0]);
+    if (subscriptions != null && parts.length == 1) {
+      return TOPIC.formatted(name);
+    } else if (subscriptions != null) {
+      String entries =
+          subscriptions.stream()
+              .filter(one -> parts[1].isEmpty() || one.path().equalsIgnoreCase(name))
+              .map(one -> entry(one.path().replaceFirst(".*/", ""), one, "Subscription"))
+              .collect(Collectors.joining());
+      return parts[1].isEmpty() || entries.isEmpty() ? ATOM.formatted("", entries) : entries;
+    }
     if (call.getRequestMethod().equals("PUT")) {
       namespace.createQueue(
           name,
@@ -106,7 +129,7 @@ final class QueueFeed implements AutoCloseable {
       namespace.deleteQueue(name);
     }
     Entity queue = namespace.queues().get(name);
-    return queue == null ? ATOM.formatted("", "") : entry(name, queue);
+    return queue == null ? ATOM.formatted("", "") : entry(name, queue, "Queue");
   }
 
   private static String element(String xml, String name) {
@@ -114,14 +137,15 @@ final class QueueFeed implements AutoCloseable {
     return element.find() ? element.group(1) : "";
   }
 
-  private static String entry(String name, Entity queue) {
+  private static String entry(String name, Entity queue, String kind) {
     return ENTRY.formatted(
         name,
         queue.options().duplicateDetection(),
         queue.options().sessions(),
         queue.options().maxDeliveryCount(),
         queue.readyCount() + queue.lockedCount(),
-        queue.deadLetterCount());
+        queue.deadLetterCount(),
+        kind);
   }
 
   private String feed(int skip, int top) {
@@ -130,7 +154,7 @@ final class QueueFeed implements AutoCloseable {
         all.entrySet().stream()
             .skip(skip)
             .limit(top)
-            .map(queue -> entry(queue.getKey(), queue.getValue()))
+            .map(queue -> entry(queue.getKey(), queue.getValue(), "Queue"))
             .collect(Collectors.joining());
     String next = skip + top < all.size() ? NEXT.formatted(skip + top, top) : "";
     return ATOM.formatted(next, entries);

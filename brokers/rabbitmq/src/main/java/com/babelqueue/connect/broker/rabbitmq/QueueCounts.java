@@ -1,4 +1,4 @@
-package com.babelqueue.connect.source.rabbitmq;
+package com.babelqueue.connect.broker.rabbitmq;
 
 import com.rabbitmq.client.AMQP.Queue.DeclareOk;
 import com.rabbitmq.client.Channel;
@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /** The ready messages and the consumers of a queue. */
-record QueueCounts(int messages, int consumers) {
+public record QueueCounts(int messages, int consumers) {
   /** RabbitMQ waits this long for a quorum queue, and then reports 0 as both counts. */
   private static final Duration BROKER_TIMEOUT = Duration.ofMillis(250);
 
   /** Asks the broker. The result is empty if the response may be such a timeout. */
-  static Optional<QueueCounts> of(Channel channel, String queue, LongSupplier nanoClock)
+  public static Optional<QueueCounts> of(Channel channel, String queue, LongSupplier nanoClock)
       throws IOException {
     long begin = nanoClock.getAsLong();
     DeclareOk response = channel.queueDeclarePassive(queue);

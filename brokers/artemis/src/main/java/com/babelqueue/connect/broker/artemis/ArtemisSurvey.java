@@ -1,0 +1,126 @@
+package com.babelqueue.connect.broker.artemis;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.QueueFacts.State;
+import com.babelqueue.connect.broker.survey.QueueFacts.Subscription;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
+import jakarta.jms.JMSException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.qpid.jms.JmsConnection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes queues and topics for both directions. For one thread.
+ *
+ * @param type what a name without a prefix means
+ * @param subscription a source's; null where it has none
+ * @param selector a source's; empty where it has none
+ */
+public record ArtemisSurvey(RoutingType type, @Nullable String subscription, String selector) {
+  /** Ends the queue's name of a shared subscription without a client id. */
+  private static final String SHARED = ":global";
+
+  public void describe(ArtemisConnections connections, List<String> names, QueueSurvey survey)
+      throws BrokerException {
+    JmsConnection connection = connections.open(factory -> {}, ConnectionLoss.UNHEARD);
+    try {
+      if (ArtemisConnections.isClassic(connection)) {
+        survey.unseen("the queues (ActiveMQ Classic does not describe them)");
+        return;
+      }
+      try (QueueLookup lookup = QueueLookup.open(connection)) {
+        List<String> plain = names.stream().map(DestinationName::withoutParameters).toList();
+        lookup.preload(plain.stream().map(name -> DestinationName.parse(name).queue()).toList());
+        for (int i = 0; i < names.size(); i++) {
+          survey.add(describe(names.get(i), lookup.resolve(plain.get(i)), lookup));
+        }
+        survey.suggest(
+            ManagementClient.ADDRESS,
+            () -> {
+              try {
+                return lookup.names();
+              } catch (JMSException e) {
+                throw connections.failures().inUse("cannot list the queues", e);
+              }
+            });
+      }
+    } catch (JMSException e) {
+      if (!ManagementClient.isRefusal(e)) {
+        throw connections.failures().inUse("cannot describe the queues", e);
+      }
+      survey.unseen("the queues (needs the permissions for " + ManagementClient.ADDRESS + ")");
+    } finally {
+      ArtemisConnections.close(connection);
+    }
+  }
+
+  private QueueFacts describe(String written, DestinationName name, QueueLookup lookup)
+      throws JMSException {
+    if (!name.isQualified()
+        && Objects.requireNonNullElse(name.type(), type) == RoutingType.MULTICAST) {
+      return topic(written, name.address(), lookup);
+    }
+    QueueDescription queue = lookup.queue(name.queue()).orElse(null);
+    if (!name.isQualified() && (queue == null || !queue.address().equals(name.address()))) {
+      // For a name alone the broker prefers a queue of that address.
+      queue =
+          lookup.queuesOf(name.address()).stream()
+              .filter(one -> one.routingType() == RoutingType.ANYCAST)
+              .findFirst()
+              .orElse(queue);
+    }
+    if (queue == null) {
+      return new QueueFacts(
+          written, lookup.createsQueue(name.address()) ? State.CREATED : State.MISSING);
+    }
+    QueueFacts facts = new QueueFacts(written, State.EXISTS);
+    facts.waiting = queue.waiting();
+    facts.consumers = queue.consumers();
+    if (!selector.isEmpty()) {
+      facts.independentConsumers = true;
+      facts.reason = "the source takes only what matches its selector";
+    } else if (!queue.name().equals(name.queue())) {
+      facts.reason = "the address of the queue " + queue.name();
+    }
+    return facts;
+  }
+
+  private QueueFacts topic(String written, String address, QueueLookup lookup) throws JMSException {
+    State missing = lookup.createsAddress(address) ? State.CREATED : State.MISSING;
+    QueueFacts topic =
+        new QueueFacts(written, lookup.routingTypes(address).isEmpty() ? missing : State.EXISTS);
+    topic.kind = QueueFacts.TOPIC;
+    topic.subscriptions =
+        lookup.queuesOf(address).stream()
+            .filter(queue -> queue.routingType() == RoutingType.MULTICAST)
+            .map(queue -> subscription(queue, List.of(written, address)))
+            .toList();
+    if (subscription != null) {
+      topic.subscribe(subscription, "next");
+    }
+    return topic;
+  }
+
+  /** A source names its queue after subscription and topic. Some acceptors escape the dots. */
+  private Subscription subscription(QueueDescription queue, List<String> spellings) {
+    String plain = queue.name().replace("\\.", ".").replaceFirst(SHARED + "$", "");
+    Optional<String> ofSource =
+        spellings.stream()
+            .filter(topic -> !plain.equals(queue.name()) && plain.endsWith("." + topic))
+            .map(topic -> plain.substring(0, plain.length() - topic.length() - 1))
+            .findFirst();
+    Subscription facts = new Subscription(ofSource.orElse(queue.name()));
+    facts.queue = queue.name();
+    facts.ofSource = ofSource.isPresent() ? true : null;
+    facts.waiting = queue.waiting();
+    facts.consumers = queue.consumers();
+    if (facts.name.equals(subscription) && !queue.filter().equals(selector)) {
+      // The broker makes it again for another selector.
+      facts.start = "next";
+    }
+    return facts;
+  }
+}

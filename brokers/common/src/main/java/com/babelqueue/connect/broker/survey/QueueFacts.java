@@ -1,0 +1,156 @@
+package com.babelqueue.connect.broker.survey;
+
+import com.babelqueue.connect.broker.metrics.SkipReason;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a broker tells of one queue, stream, topic or exchange without a change. A null field is
+ * unknown. The fields are those of {@code check --json}, so they never change. One thread fills
+ * them, and then leaves them to a {@link QueueSurvey}.
+ */
+public final class QueueFacts {
+  public static final String TOPIC = "topic";
+
+  /** The kind of a wildcard that selects no queue. */
+  public static final String PATTERN = "pattern";
+
+  /** Whether a queue or subscription is there, and is used. */
+  public enum State {
+    @JsonProperty("exists")
+    EXISTS,
+    @JsonProperty("would_be_created")
+    CREATED,
+    @JsonProperty("missing")
+    MISSING,
+    @JsonProperty("skipped")
+    SKIPPED
+  }
+
+  /** As the settings or the listing spell it. */
+  public final String name;
+
+  /** Such as {@link #TOPIC} or {@code stream}; null for a queue. */
+  public @Nullable String kind;
+
+  public @Nullable State state;
+  public @Nullable SkipReason skipReason;
+
+  /** Explains the state to people. */
+  public @Nullable String reason;
+
+  /** For a queue that is not there, an existing one that may have been meant. */
+  public @Nullable String similar;
+
+  /** Of a Kafka topic, which the command line describes in the same form. */
+  public @Nullable Integer partitions;
+
+  public @Nullable Long waiting;
+
+  /** All that a stream holds, read or not. */
+  public @Nullable Long entries;
+
+  public @Nullable Integer consumers;
+
+  /** True where other consumers need not take the source's messages, as on a stream. */
+  public @Nullable Boolean independentConsumers;
+
+  public @Nullable Boolean sessions;
+
+  /** The type of its schema. */
+  public @Nullable String schema;
+
+  public @Nullable List<Subscription> subscriptions;
+
+  /** Of those that the list leaves out. */
+  public @Nullable Integer moreSubscriptions;
+
+  public QueueFacts(
+      @JsonProperty("name") String name, @JsonProperty("state") @Nullable State state) {
+    this.name = name;
+    this.state = state;
+  }
+
+  public Stream<Subscription> knownSubscriptions() {
+    return subscriptions == null ? Stream.empty() : subscriptions.stream();
+  }
+
+  /** The subscription through which the source reads. */
+  public Optional<Subscription> ours() {
+    return knownSubscriptions().filter(one -> one.ours).findFirst();
+  }
+
+  /** Marks a source's subscription, or adds it as a new one that starts there. */
+  public void subscribe(String subscription, String start) {
+    List<Subscription> all = new ArrayList<>(knownSubscriptions().toList());
+    Subscription own =
+        all.stream().filter(one -> one.name.equals(subscription)).findFirst().orElse(null);
+    if (own == null) {
+      own = new Subscription(subscription);
+      own.state = State.CREATED;
+      own.start = start;
+      all.add(own);
+    }
+    own.ours = true;
+    subscriptions = all;
+  }
+
+  /** The consumers that are known to share a source's messages, its own tasks included. */
+  public int competitors() {
+    Integer count = ours().map(one -> one.consumers).orElse(consumers);
+    return count == null || Boolean.TRUE.equals(independentConsumers) ? 0 : count;
+  }
+
+  /** Whether it or one of its subscriptions is known to take only messages with a session id. */
+  public boolean needsSessions() {
+    return Boolean.TRUE.equals(sessions)
+        || knownSubscriptions().anyMatch(Subscription::hasSessions);
+  }
+
+  /** A subscription of a topic, or a consumer group of a stream. */
+  public static final class Subscription {
+    /** As a source's settings would name it. */
+    public final String name;
+
+    public State state = State.EXISTS;
+
+    /** Whether the source that is described reads through it. */
+    public boolean ours;
+
+    /** True if the broker shows that one of this project's sources has used it. */
+    public @Nullable Boolean ofSource;
+
+    /** The queue that holds its messages, where that has another name. */
+    public @Nullable String queue;
+
+    /** Where it starts, if it is new or made again. */
+    public @Nullable String start;
+
+    /** Such as {@code Key_Shared}. */
+    public @Nullable String type;
+
+    public @Nullable Boolean sessions;
+    public @Nullable Long waiting;
+
+    /** Those that run now. */
+    public @Nullable Integer consumers;
+
+    /** The latest few, where the broker remembers consumers that may have gone. */
+    public @Nullable List<Member> members;
+
+    public Subscription(@JsonProperty("name") String name) {
+      this.name = name;
+    }
+
+    public boolean hasSessions() {
+      return Boolean.TRUE.equals(sessions);
+    }
+  }
+
+  /** A consumer of a group, and how many ms ago the broker last heard of it. */
+  public record Member(String name, long lastSeenMs, boolean running) {}
+}

@@ -1,0 +1,199 @@
+package com.babelqueue.connect.broker.survey;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.metrics.SkipReason;
+import com.babelqueue.connect.broker.rules.TopicRules;
+import com.babelqueue.connect.broker.survey.QueueFacts.State;
+import com.babelqueue.connect.broker.survey.QueueFacts.Subscription;
+import com.babelqueue.connect.logging.EscapingLogger;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Collects what a broker tells of a connector's queues. Each fact counts once it is added, so a
+ * request that fails or never ends costs only its own. The survey's threads add, the validation's
+ * thread ends it, and all state is guarded by this.
+ */
+public final class QueueSurvey {
+  /** Of the queues that a result names, and again of the skipped ones. */
+  public static final int MOST_LISTED = 1_000;
+
+  /** Of the queues that the broker is asked about, since each may cost round trips. */
+  public static final int MOST_DESCRIBED = 100;
+
+  private static final int MOST_SUBSCRIPTIONS = 50;
+
+  /** In characters. Only Redis, Artemis and Pulsar allow longer names. */
+  private static final int LONGEST_NAME = 500;
+
+  /** Those that a warning may be about come first, so that the limit drops none of them. */
+  private static final Comparator<Subscription> NOTABLE_FIRST =
+      Comparator.<Subscription, Boolean>comparing(one -> !one.ours)
+          .thenComparing(
+              one -> one.ofSource == null && !one.hasSessions() && !"Key_Shared".equals(one.type))
+          .thenComparing(one -> one.name);
+
+  private static final EscapingLogger LOG = EscapingLogger.of(QueueSurvey.class);
+
+  private final Map<String, QueueFacts> queues = new LinkedHashMap<>();
+  private final List<String> unseen = new ArrayList<>();
+  private boolean ended;
+
+  /** Replaces what was known under that name. Ends the caller's work if nobody waits any more. */
+  public synchronized void add(QueueFacts queue) {
+    if (ended) {
+      throw new CancellationException();
+    }
+    if (queue.subscriptions != null) {
+      int more = queue.subscriptions.size() - MOST_SUBSCRIPTIONS;
+      queue.moreSubscriptions = more > 0 ? more : null;
+      queue.subscriptions =
+          queue.knownSubscriptions().sorted(NOTABLE_FIRST).limit(MOST_SUBSCRIPTIONS).toList();
+    }
+    queues.put(queue.name, queue);
+  }
+
+  /** Adds to what is known of a queue. The change must not block. */
+  public synchronized void update(String name, Consumer<QueueFacts> change) {
+    QueueFacts queue = queues.getOrDefault(name, new QueueFacts(name, null));
+    add(queue);
+    change.accept(queue);
+  }
+
+  /** Puts the queues that a pattern selects in its place. */
+  public synchronized void expand(String pattern, Collection<String> matches) {
+    QueueFacts none = new QueueFacts(pattern, State.MISSING);
+    none.kind = QueueFacts.PATTERN;
+    add(none);
+    if (!matches.isEmpty()) {
+      queues.remove(pattern);
+    }
+    matches.forEach(name -> add(new QueueFacts(name, State.EXISTS)));
+  }
+
+  /** Notes a match that the source does not read. */
+  public void skip(String name, SkipReason why) {
+    QueueFacts queue = new QueueFacts(name, State.SKIPPED);
+    queue.skipReason = why;
+    queue.reason = why.explanation();
+    add(queue);
+  }
+
+  public synchronized List<String> skipped(SkipReason why) {
+    return queues.values().stream()
+        .filter(one -> one.skipReason == why)
+        .map(one -> one.name)
+        .toList();
+  }
+
+  /**
+   * Notes what the broker does not tell.
+   *
+   * @param what with its condition, as in "what waits (needs the Manage permission)"
+   */
+  public synchronized void unseen(String what) {
+    unseen.add(what);
+  }
+
+  /** Notes that the survey's time was up. */
+  public void timedOut() {
+    unseen("all that the broker did not tell within " + ConnectionKeys.VALIDATE_TIMEOUT);
+  }
+
+  /** Makes requests. What they were to find is {@link #unseen} if they fail. */
+  public void attempt(String what, Requests requests) {
+    try {
+      requests.run();
+    } catch (CancellationException e) {
+      throw e;
+    } catch (BrokerException | RuntimeException e) {
+      LOG.debug("The broker does not tell {}", what, e);
+      // An interrupt at the end of the time says nothing about permissions.
+      if (!Thread.currentThread().isInterrupted()) {
+        unseen(what);
+      }
+    }
+  }
+
+  /** Lists the broker's queues if one of the connector's is missing, to find a similar name. */
+  public void suggest(String needs, Listing listing) {
+    Set<String> own;
+    List<String> missing;
+    synchronized (this) {
+      own = Set.copyOf(queues.keySet());
+      missing =
+          queues.values().stream()
+              .filter(
+                  one ->
+                      (one.state == State.MISSING || one.state == State.CREATED)
+                          && !QueueFacts.PATTERN.equals(one.kind))
+              .map(one -> one.name)
+              .toList();
+    }
+    if (!missing.isEmpty()) {
+      attempt(
+          "similar names (needs " + needs + ")",
+          () -> {
+            List<String> others =
+                listing.names().stream().filter(name -> !own.contains(name)).sorted().toList();
+            for (String name : missing) {
+              others.stream()
+                  .filter(other -> resembles(name, other))
+                  .findFirst()
+                  .ifPresent(other -> update(name, queue -> queue.similar = other));
+            }
+          });
+    }
+  }
+
+  private static boolean resembles(String name, String other) {
+    // Frameworks put a prefix before the name that their users know, as in queue:default.
+    return other.equalsIgnoreCase(name)
+        || other.endsWith(":" + name)
+        || (Math.abs(name.length() - other.length()) <= 2
+            && TopicRules.misspelt(name, Set.of(other)).isPresent());
+  }
+
+  /** Ends the survey. */
+  public synchronized SurveyResult result() {
+    ended = true;
+    Map<Boolean, List<QueueFacts>> bySkip =
+        queues.values().stream()
+            .collect(Collectors.partitioningBy(one -> one.state == State.SKIPPED));
+    List<QueueFacts> used = bySkip.getOrDefault(false, List.of());
+    List<QueueFacts> skipped = bySkip.getOrDefault(true, List.of());
+    return new SurveyResult(
+        Stream.of(used, skipped)
+            .flatMap(
+                part ->
+                    part.stream()
+                        .filter(one -> one.name.length() <= LONGEST_NAME)
+                        .limit(MOST_LISTED))
+            .toList(),
+        used.stream().filter(one -> !QueueFacts.PATTERN.equals(one.kind)).count(),
+        skipped.size(),
+        unseen.stream().distinct().toList());
+  }
+
+  /** Asks a broker for the names of its queues. */
+  @FunctionalInterface
+  public interface Listing {
+    Collection<String> names() throws BrokerException;
+  }
+
+  /** Asks a broker, and adds its answers. */
+  @FunctionalInterface
+  public interface Requests {
+    void run() throws BrokerException;
+  }
+}

@@ -1,0 +1,89 @@
+package com.babelqueue.connect.broker.survey;
+
+import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.survey.QueueFacts.State;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigValue;
+
+/**
+ * What a {@link QueueSurvey} has found, as it travels from a plugin to the command line.
+ *
+ * @param queues a bounded part of them
+ * @param queueCount all that the connector uses
+ * @param unseen what the broker did not tell, and what that needs
+ */
+public record SurveyResult(
+    List<QueueFacts> queues, long queueCount, long skippedCount, List<String> unseen) {
+  private static final ObjectMapper JSON =
+      new ObjectMapper()
+          .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+          .setDefaultPropertyInclusion(JsonInclude.Include.NON_NULL)
+          // A later plugin may say more.
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .enable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL);
+
+  /** Without the skipped ones. */
+  public Stream<QueueFacts> used() {
+    return queues.stream().filter(queue -> queue.state != State.SKIPPED);
+  }
+
+  public ObjectNode json() {
+    return JSON.valueToTree(this);
+  }
+
+  /** For a command line that has asked with these settings. That of 1.5.0 knows only two facts. */
+  public List<ConfigValue> answers(ConnectorSettings asked) {
+    if (CheckKey.QUEUES.isAskedIn(asked.asMap())) {
+      return List.of(CheckKey.QUEUES.answer(List.of(json().toString())));
+    }
+    if (!asked.isSource()) {
+      return used().anyMatch(QueueFacts::needsSessions)
+          ? List.of(CheckKey.SESSIONS.answer(List.of("true")))
+          : List.of();
+    }
+    return used()
+        .filter(queue -> queue.competitors() > 0)
+        .map(queue -> CheckKey.CONSUMERS.answerOn(queue.name, String.valueOf(queue.competitors())))
+        .toList();
+  }
+
+  /**
+   * Reads a validation's result.
+   *
+   * @param named the queues of the settings, for a plugin that describes none
+   */
+  public static SurveyResult in(List<ConfigValue> validation, List<String> named) {
+    Optional<String> answer = CheckKey.QUEUES.firstLineIn(validation);
+    String unseen = "the queues (needs a plugin of 1.6.0 or later, and validate.connection=true)";
+    if (answer.isPresent()) {
+      try {
+        return JSON.readValue(answer.get(), SurveyResult.class);
+      } catch (JsonProcessingException e) {
+        unseen = "the queues (needs a command line as new as the plugin)";
+      }
+    }
+    Map<String, QueueFacts> queues = new LinkedHashMap<>();
+    named.forEach(name -> queues.put(name, new QueueFacts(name, null)));
+    CheckKey.CONSUMERS
+        .answersIn(validation)
+        .forEach(
+            (name, count) ->
+                queues.computeIfAbsent(name, any -> new QueueFacts(name, null)).consumers =
+                    Integer.valueOf(count));
+    if (CheckKey.SESSIONS.answerIn(validation).isPresent()) {
+      queues.values().forEach(queue -> queue.sessions = true);
+    }
+    return new SurveyResult(List.copyOf(queues.values()), queues.size(), 0, List.of(unseen));
+  }
+}
