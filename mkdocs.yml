@@ -102,6 +102,7 @@ nav:
       - Re-injection settings: reference/reinject.md
       - Types and names in ParseJson: reference/json-types.md
       - Converted connectors: reference/conversions.md
+      - Descriptions of queues: reference/descriptions.md
       - Metrics: reference/metrics.md
       - Dead-letter reasons: reference/dead-letter-reasons.md
       - Rare cases: reference/rare-cases.md

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -40,6 +42,8 @@ class SeveralFilesTest {
   // Shared with the server's thread.
   private final Map<String, String> configs = new ConcurrentHashMap<>();
 
+  private volatile String queues;
+
   @BeforeEach
   void start() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -65,6 +69,10 @@ class SeveralFilesTest {
           Stream.of("gone", "size", "uri", "headers.set", "value.literal", "kafka.topic", "values")
               .map("{\"name\":\"%s\",\"type\":\"STRING\"},"::formatted)
               .collect(Collectors.joining("", "[", "{\"name\":\"pin\",\"type\":\"PASSWORD\"}]"));
+    } else if (path.endsWith("/validate") && queues != null && !request.contains("wrong")) {
+      text =
+          "{\"configs\":[{\"value\":{\"name\":\"cli.check.queues\",\"value\":%s}}]}"
+              .formatted(TextNode.valueOf(queues));
     } else if (path.endsWith("/validate")) {
       text =
           request.contains("wrong")
@@ -136,6 +144,85 @@ class SeveralFilesTest {
     assertThat(report.findValuesAsText("valid")).containsExactly("false", "true", "false");
     assertThat(report.at("/files/1/problems/0/message").asText()).contains(words);
     assertThat(configs).isEmpty();
+  }
+
+  @Test
+  void aFolderGetsALineForEachConnectorOneTipAndTheVerdictLast() throws IOException {
+    queues =
+        """
+        {"queues":[{"name":"jobs","state":"exists","waiting":1200}],"queue_count":1,"skipped_count":2,"unseen":["the consumers"]}""";
+    for (String name : List.of("a", "b", "c")) {
+      write(
+          name + ".properties", SOURCE.replace("jobs", name) + (name.equals("b") ? "wrong=1" : ""));
+    }
+
+    Run run = run("check", folder).exits(1);
+
+    assertThat(run.out().replace(folder + File.separator, ""))
+        .isEqualTo(
+            """
+            a.properties: no problems; a reads jobs (1,200 waiting, 2 skipped), writes orders
+            b.properties: 1 problem
+            c.properties: no problems; c reads jobs (1,200 waiting, 2 skipped), writes orders
+            b.properties: wrong
+              No
+
+            3 files checked, 1 with problems
+            """);
+    assertThat(run.err()).containsOnlyOnce("tip:").containsOnlyOnce("Not seen: the consumers.");
+  }
+
+  @Test
+  void checkAndApplyHaveTheDescriptionInTheirJson() throws IOException {
+    queues =
+        """
+        {"queues":[{"name":"jobs","waiting":3}],"queue_count":1,"skipped_count":0,"unseen":[]}""";
+    Path file = write("a.properties", SOURCE);
+    String expected =
+        """
+        {"queues":[{"name":"jobs","waiting":3}],"queue_count":1,"skipped_count":0,"unseen":[],"connector":"a",\
+        "type":"source","topic_count":1,"topics":[{"name":"orders","reason":"records without a key"}]}""";
+
+    assertThat(run("check", file, "--json").json().at("/descriptions/0")).hasToString(expected);
+    assertThat(run("apply", file, "--json", "--dry-run").json().path("description"))
+        .hasToString(expected);
+    assertThat(run("apply", file, "--json", "--wait=1s").json().path("description"))
+        .hasToString(expected);
+    assertThat(run("apply", file, "--json", "--dry-run").json().has("description"))
+        .as("unchanged")
+        .isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+      PulsarSource pulsar.topics=a,t/n/b | pulsar.topics=a | | pulsar-admin topics unsubscribe --subscription=babelqueue persistent://t/n/b
+      PulsarSource pulsar.topics=a,b | pulsar.topics=a | pulsar.topics=b |
+      PulsarSource pulsar.topics=a | pulsar.topics=public/default/a | |
+      PulsarSource pulsar.topics=a | pulsar.topics=${env:T} | |
+      RedisSource redis.queue.type=stream redis.database=2 redis.queues=$(x)';y | redis.queues=a | | redis-cli -n 2 XGROUP DESTROY '$(x)'\\'';y' n
+      RedisSource redis.queues=a | redis.queues=b | |
+      ServiceBusSource servicebus.queues=t/subscriptions/s | servicebus.queues=q | | az servicebus topic subscription delete --resource-group=GROUP --namespace-name=NAMESPACE --topic-name=t --name=s
+      ArtemisSource artemis.subscription=s artemis.queues=topic://t | artemis.subscription=next | | artemis queue delete --name=s.t:global
+      """)
+  void applyGivesTheCommandForWhatNoSourceReadsAnyMore(
+      String deployed, String change, String another, String command) throws IOException {
+    String settings = "connector.class=" + deployed.replace(' ', '\n') + "\n";
+    write("n.properties", settings);
+    run("apply", folder, "--no-check", "--wait=1s");
+    write("n.properties", settings + change);
+    if (another != null) {
+      write("other.properties", settings + another);
+    }
+
+    JsonNode plan = run("apply", folder, "--no-check", "--dry-run", "--json").exits(0).json();
+
+    assertThat(
+            plan.findValues("command").stream().filter(JsonNode::isTextual).map(JsonNode::asText))
+        .containsExactlyElementsOf(Stream.ofNullable(command).toList());
   }
 
   @Test

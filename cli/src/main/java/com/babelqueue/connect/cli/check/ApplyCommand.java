@@ -1,6 +1,6 @@
 package com.babelqueue.connect.cli.check;
 
-import com.babelqueue.connect.broker.validation.ForeignSettings;
+import com.babelqueue.connect.cli.check.ChangeRules.Consequence;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.CommandFailure;
@@ -10,18 +10,17 @@ import com.babelqueue.connect.cli.status.HealthWait;
 import com.babelqueue.connect.cli.status.Inspection;
 import com.babelqueue.connect.cli.status.ServerOptions;
 import com.babelqueue.connect.cli.worker.Worker;
-import com.babelqueue.connect.config.WildcardPattern;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,8 +39,8 @@ import picocli.CommandLine.Parameters;
       "  babelqueue-connect apply connectors/ --dry-run"
     })
 public final class ApplyCommand implements Callable<Integer> {
-  /** Only the broker knows which queues these settings select. */
-  private static final Set<String> ROUTES = Set.of("pulsar.topics.pattern", "rabbitmq.routing.key");
+  /** Of the consequences of one update that are printed as text. */
+  private static final int MOST_WARNINGS = 20;
 
   private final Context context;
   private final Terminal terminal;
@@ -112,10 +111,13 @@ public final class ApplyCommand implements Callable<Integer> {
   /** Waits only after the last change, since one connector may need another to get healthy. */
   private int apply(Inspection inspection, FileSet files) throws InterruptedException {
     Map<String, String> changes = new LinkedHashMap<>();
+    Map<String, ObjectNode> plans = new HashMap<>();
     for (ConnectorFile.Entry entry : files.entries()) {
       String name = entry.connector().name();
       try {
-        changes.put(name, put(inspection.worker(), entry, files.isSingle() ? "" : name + ": "));
+        ObjectNode plan = JsonNodeFactory.instance.objectNode();
+        plans.put(name, plan);
+        changes.put(name, put(inspection.worker(), entry, files, plan));
       } catch (CommandFailure e) {
         if (!files.isSingle() && !dryRun) {
           changes.forEach((done, change) -> terminal.note(done + ": " + change));
@@ -127,7 +129,13 @@ public final class ApplyCommand implements Callable<Integer> {
     int exit = 0;
     if (!dryRun) {
       for (Map.Entry<String, String> done : changes.entrySet()) {
-        exit |= health.report(terminal, inspection, done.getKey(), done.getValue(), servers.json());
+        exit |=
+            health.report(
+                terminal,
+                inspection,
+                done.getKey(),
+                done.getValue(),
+                servers.json() ? plans.get(done.getKey()) : null);
       }
     }
     return exit;
@@ -136,9 +144,9 @@ public final class ApplyCommand implements Callable<Integer> {
   /**
    * Returns what was done, or would be.
    *
-   * @param prefix begins each line about a changed setting
+   * @param plan receives the JSON of what the connector would touch
    */
-  private String put(Worker worker, ConnectorFile.Entry entry, String prefix)
+  private String put(Worker worker, ConnectorFile.Entry entry, FileSet files, ObjectNode plan)
       throws InterruptedException {
     String name = entry.connector().name();
     Map<String, String> config = entry.connector().config();
@@ -153,21 +161,49 @@ public final class ApplyCommand implements Callable<Integer> {
                 before.view(), entry.connector().view(), worker, terminal.secrets());
     if (dryRun && before == null && present.status() != 404) {
       throw worker.failed(present);
-    } else if (dryRun) {
-      printPlan(
-          name, before == null ? "created" : changed.isEmpty() ? "unchanged" : "updated", changed);
     }
+    ChangeRules update =
+        before == null ? null : new ChangeRules(before, entry.connector(), changed);
+    Optional<Description> description =
+        files.description(name).filter(any -> update == null || update.changesQueues());
+    description.ifPresent(one -> plan.set("description", one.json()));
+    List<Consequence> consequences = new ArrayList<>();
+    if (before != null && update != null) {
+      update.lostQueues().forEach(consequences::add);
+      if (update.mayAffectBroker()) {
+        update
+            .inBroker(
+                unchecked
+                    ? FileFindings.survey(List.of(), before)
+                    : FileFindings.survey(worker, before),
+                files.topology())
+            .forEach(consequences::add);
+      }
+    }
+    ArrayNode listed = plan.putArray("consequences");
+    consequences.forEach(
+        one ->
+            listed
+                .addObject()
+                .put("message", terminal.secrets().mask(one.text()))
+                .put("command", one.command().isEmpty() ? null : Acls.quoted(one.command())));
+    if (dryRun) {
+      printPlan(
+          name,
+          before == null ? "created" : changed.isEmpty() ? "unchanged" : "updated",
+          changed,
+          plan);
+    } else {
+      changed.forEach(
+          change -> terminal.note((files.isSingle() ? "" : name + ": ") + change.line()));
+    }
+    description.filter(any -> !servers.json()).ifPresent(one -> print(one, files.isSingle()));
     if (before != null && changed.isEmpty()) {
       // An update would restart the tasks for nothing.
       return "unchanged";
     }
     if (before != null) {
-      for (SettingChange change : changed) {
-        if (!dryRun) {
-          terminal.note(prefix + change.line());
-        }
-        warnOfLostQueues(change.key(), before, entry.connector());
-      }
+      warn(consequences);
       warnIfPaused(worker, name);
     }
     if (dryRun) {
@@ -183,7 +219,27 @@ public final class ApplyCommand implements Callable<Integer> {
     return worker.change("PUT", path, config).status() == 201 ? "created" : "updated";
   }
 
-  private void printPlan(String name, String change, List<SettingChange> changed) {
+  private void print(Description description, boolean alone) {
+    if (alone) {
+      description.print(terminal);
+    } else {
+      terminal.say((dryRun ? "  " : description.connector().name() + ": ") + description.line());
+    }
+  }
+
+  private void warn(List<Consequence> consequences) {
+    for (Consequence one : consequences.stream().limit(MOST_WARNINGS).toList()) {
+      terminal.note("warning: " + one.text());
+      if (!one.command().isEmpty()) {
+        terminal.note(List.of("  " + Acls.quoted(one.command())));
+      }
+    }
+    if (consequences.size() > MOST_WARNINGS) {
+      terminal.note("warning: --json has " + (consequences.size() - MOST_WARNINGS) + " more.");
+    }
+  }
+
+  private void printPlan(String name, String change, List<SettingChange> changed, ObjectNode plan) {
     if (servers.json()) {
       ObjectNode result =
           JsonNodeFactory.instance
@@ -199,7 +255,7 @@ public final class ApplyCommand implements Callable<Integer> {
                   .put("setting", one.key())
                   .put("from", one.from())
                   .put("to", one.to()));
-      terminal.json(result, false);
+      terminal.json(result.setAll(plan), false);
     } else {
       terminal.say(name + ": would be " + (change.equals("unchanged") ? "left unchanged" : change));
       changed.forEach(one -> terminal.say(Terminal.Style.PLAIN, "  ", one.line()));
@@ -215,38 +271,5 @@ public final class ApplyCommand implements Callable<Integer> {
           "warning: %s is paused, and its tasks would resume with the old settings. Stop it first (PUT %s/stop), then resume it."
               .formatted(name, path));
     }
-  }
-
-  private void warnOfLostQueues(String key, ConnectorState before, ConnectorState after) {
-    if (key.equals(before.view().broker().queueKey(before.isSource()))
-        || key.matches("(?!redrive|work)\\w+\\.(queues?|entity|exchange)")) {
-      before.list(key).stream()
-          .filter(
-              queue ->
-                  successors(key, before, after)
-                      .noneMatch(kept -> new WildcardPattern(kept).matches(queue)))
-          .forEach(
-              queue ->
-                  terminal.note(
-                      "warning: %s will no longer be %s. If you meant to add a connector, restore this one and give the new one another name."
-                          .formatted(queue, before.isSource() ? "read" : "written")));
-    } else if (ROUTES.contains(key) && before.isOurs() && !before.setting(key).isEmpty()) {
-      terminal.note(
-          "warning: The queues of the old %s may no longer be %s. If you meant to add a connector, restore this one and give the new one another name."
-              .formatted(key, before.isSource() ? "read" : "written"));
-    }
-  }
-
-  /** The queues that take the place of those in an old setting, which may be another project's. */
-  private static Stream<String> successors(
-      String key, ConnectorState before, ConnectorState after) {
-    if (before.isOurs()) {
-      return after.list(key).stream();
-    }
-    // Without an equivalent, nothing is known to be lost.
-    return ForeignSettings.ours(key, before.isSource())
-        .map(after::list)
-        .orElse(before.list(key))
-        .stream();
   }
 }

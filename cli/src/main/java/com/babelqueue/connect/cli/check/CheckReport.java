@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -33,6 +34,7 @@ final class CheckReport {
   /** By the connector's name. The command and the worker find some of them twice. */
   private final Map<String, Set<Finding>> findings = new LinkedHashMap<>();
 
+  private final Map<String, Description> descriptions = new LinkedHashMap<>();
   private final Map<String, ProducerTip> tips = new LinkedHashMap<>();
 
   /** What was not checked, and why. */
@@ -59,6 +61,14 @@ final class CheckReport {
   private static boolean covers(Finding problem, Finding other) {
     return problem.setting().equals(other.setting())
         && (other.isProblem() || problem.cause().contains(other.cause()));
+  }
+
+  void add(Description description) {
+    descriptions.put(description.connector().name(), description);
+  }
+
+  Optional<Description> description(String connector) {
+    return Optional.ofNullable(descriptions.get(connector));
   }
 
   void addTip(String connector, ProducerTip tip) {
@@ -93,25 +103,42 @@ final class CheckReport {
                 .forEach(one -> action.accept(connector, one)));
   }
 
-  /**
-   * Prints the verdict last, so that nothing buries it.
-   *
-   * @param said the remarks that were printed for earlier files; receives the others
-   */
-  void print(boolean json, Set<String> said) {
-    if (json) {
-      terminal.json(json(), false);
-    } else {
-      KINDS.forEach(kind -> forEach(kind, this::print));
-    }
-    Stream.concat(unchecked.stream(), remarks.stream()).filter(said::add).forEach(terminal::note);
-    if (!json) {
-      if (isValid()) {
-        // Unwrapped, so that a setting can be copied.
-        tips.forEach((connector, tip) -> terminal.note(List.of(tip.line(connector))));
-      }
+  /** Beside other files, one line for each connector. */
+  void printDescriptions() {
+    if (!alone && descriptions.isEmpty()) {
       printVerdict();
+      return;
     }
+    findings.forEach(
+        (connector, found) -> {
+          Optional<Description> description = description(connector);
+          if (alone && findings.size() == 1) {
+            description.ifPresent(one -> one.print(terminal));
+          } else if (!alone || !descriptions.isEmpty()) {
+            printVerdict(
+                List.copyOf(found),
+                "; " + connector + description.map(one -> " " + one.line()).orElse(""));
+          }
+        });
+  }
+
+  /** What was not checked or seen, and what else people should know. */
+  Stream<String> remarks() {
+    Stream<String> unseen =
+        descriptions.values().stream()
+            .filter(any -> !alone || findings.size() > 1)
+            .flatMap(one -> one.unseen().stream());
+    return Stream.of(unchecked.stream(), unseen, remarks.stream()).flatMap(lines -> lines);
+  }
+
+  Stream<String> tips() {
+    return tips.entrySet().stream()
+        .filter(any -> isValid())
+        .map(tip -> tip.getValue().line(tip.getKey()));
+  }
+
+  void printFindings() {
+    KINDS.forEach(kind -> forEach(kind, this::print));
   }
 
   /** For a command whose output is about something else. */
@@ -141,20 +168,29 @@ final class CheckReport {
     return alone ? "" : file + ": ";
   }
 
-  private void printVerdict() {
+  void printVerdict() {
+    printVerdict(all().toList(), "");
+  }
+
+  private void printVerdict(List<Finding> found, String rest) {
     List<String> counts = new ArrayList<>();
     for (String kind : List.of("problem", "warning")) {
-      long count = count(kind);
+      long count = found.stream().filter(one -> one.kind().equals(kind)).count();
       if (count > 0) {
         counts.add(Terminal.count(count, kind));
       }
     }
-    Style style = counts.isEmpty() ? Style.GREEN : isValid() ? Style.YELLOW : Style.RED;
+    Style style =
+        counts.isEmpty()
+            ? Style.GREEN
+            : found.stream().anyMatch(Finding::isProblem) ? Style.RED : Style.YELLOW;
     terminal.say(
-        style, "", file + ": " + (counts.isEmpty() ? "no problems" : String.join(", ", counts)));
+        style,
+        "",
+        file + ": " + (counts.isEmpty() ? "no problems" : String.join(", ", counts)) + rest);
   }
 
-  private ObjectNode json() {
+  ObjectNode json() {
     Secrets secrets = terminal.secrets();
     ObjectNode result =
         JsonNodeFactory.instance.objectNode().put("file", file.toString()).put("valid", isValid());
@@ -168,6 +204,9 @@ final class CheckReport {
     unchecked.forEach(reason -> skipped.add(secrets.mask(reason)));
     ArrayNode advice = result.putArray("producer_advice");
     tips.forEach((connector, tip) -> advice.add(tip.json(secrets).put("connector", connector)));
+    descriptions.values().stream()
+        .map(Description::json)
+        .forEach(result.putArray("descriptions")::add);
     return result;
   }
 }

@@ -5,10 +5,12 @@ import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.SourceSettingRules;
+import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.cli.connector.ClusterTopicRules;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.connector.ProducerTip;
+import com.babelqueue.connect.cli.connector.TopicSurvey;
 import com.babelqueue.connect.cli.connector.ValidationFindings;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Terminal;
@@ -43,8 +45,8 @@ final class FileFindings {
   private final boolean alone;
   private final CheckReport report;
 
-  /** The worker's result for each connector, by name. */
-  private final Map<String, List<ConfigValue>> validations = new HashMap<>();
+  /** The queues of each of our connectors that the worker accepts, by its name. */
+  private final Map<String, SurveyResult> surveys = new HashMap<>();
 
   private final List<ConnectorFile.Entry> entries = new ArrayList<>();
 
@@ -160,10 +162,15 @@ final class FileFindings {
       throws InterruptedException {
     List<ConnectorState> readable =
         checkSettings(topology, connector -> validate(servers, connector));
-    // Without the worker's list, the counted consumers may be its own tasks.
-    if (deployed != null) {
-      readable.forEach(
-          one -> report.add(one.name(), topology.otherConsumers(one, validationOf(one))));
+    for (ConnectorState connector : readable) {
+      SurveyResult queues = surveys.get(connector.name());
+      if (queues != null) {
+        QueueRules rules = new QueueRules(connector, queues, topology);
+        report.add(connector.name(), rules.all());
+        // Without the worker's list, the counted consumers may be its own tasks.
+        report.add(connector.name(), deployed == null ? List.of() : rules.otherConsumers());
+        report.add(new Description(connector, queues, TopicSurvey.named(connector, queues)));
+      }
     }
     Optional<String> obstacle = checkKafka(servers, readable, planned, deployed);
     obstacle.ifPresent(why -> report.addUnchecked("Its topics were not checked. " + why));
@@ -212,7 +219,13 @@ final class FileFindings {
     ClusterTopicRules rules = new ClusterTopicRules(kafka, kafka.topics(), topics, neighbours);
     for (ConnectorState connector : connectors) {
       report.add(connector.name(), rules.all(connector, deployed));
-      report.add(connector.name(), rules.ofSessions(connector, validationOf(connector)));
+      SurveyResult queues = surveys.get(connector.name());
+      if (queues != null) {
+        report.add(connector.name(), rules.ofSessions(connector, queues));
+        report.add(
+            new Description(
+                connector, queues, TopicSurvey.inKafka(connector, queues, kafka, rules)));
+      }
     }
     named.stream()
         .filter(topics::isHidden)
@@ -227,7 +240,7 @@ final class FileFindings {
       throws InterruptedException {
     Map<String, String> config = new HashMap<>(connector.config());
     if (connector.isOurs()) {
-      Stream.of(CheckKey.TOPICS, CheckKey.JMX, CheckKey.UNKNOWN, CheckKey.WARNINGS)
+      Stream.of(CheckKey.TOPICS, CheckKey.JMX, CheckKey.UNKNOWN, CheckKey.WARNINGS, CheckKey.QUEUES)
           .forEach(question -> config.put(question.key(), "true"));
       config.put(CheckKey.CLUSTER.key(), servers.cluster());
     }
@@ -248,7 +261,7 @@ final class FileFindings {
     if (!response.isOk() || !response.body().has("configs")) {
       return ownTrouble(worker.failed(response));
     }
-    validations.put(connector.name(), response.values());
+
     report.add(connector.name(), VersionRules.ignoredBy(response.body(), connector.view()));
     Map<String, String> docs = new HashMap<>();
     response
@@ -266,6 +279,10 @@ final class FileFindings {
             .filter(Finding::isProblem)
             .map(FileFindings::part)
             .collect(Collectors.toSet());
+    boolean described = CheckKey.QUEUES.answerIn(response.values()).isPresent();
+    if (connector.isOurs() && !connector.isReinjector() && (described || refused.isEmpty())) {
+      surveys.put(connector.name(), survey(response.values(), connector));
+    }
     return Stream.concat(
             found.stream(), atStart.stream().filter(one -> !refused.contains(part(one))))
         .toList();
@@ -276,8 +293,27 @@ final class FileFindings {
     return finding.setting().replaceFirst("^((transforms|predicates)\\.[^.]+)\\..*", "$1");
   }
 
-  private List<ConfigValue> validationOf(ConnectorState connector) {
-    return validations.getOrDefault(connector.name(), List.of());
+  /** Asks the worker for the queues of a source that is not checked itself. */
+  static SurveyResult survey(Worker worker, ConnectorState source) throws InterruptedException {
+    Map<String, String> config = new HashMap<>(source.config());
+    Stream.of(CheckKey.WARNINGS, CheckKey.QUEUES)
+        .forEach(question -> config.put(question.key(), "true"));
+    try {
+      return survey(worker.validate(source.setting(Keys.CLASS), config).values(), source);
+    } catch (CommandFailure e) {
+      // It costs only the facts.
+      return survey(List.of(), source);
+    }
+  }
+
+  /** Without a description in the validation's result, the queues are those of the settings. */
+  static SurveyResult survey(List<ConfigValue> validation, ConnectorState connector) {
+    String key = connector.view().broker().queueKey(connector.isSource());
+    return SurveyResult.in(
+        validation,
+        Stream.of(key, "pulsar.topics.pattern", "rabbitmq.exchange")
+            .flatMap(one -> connector.list(one).stream())
+            .toList());
   }
 
   private static Finding missingPlugin(Worker worker, String type) throws InterruptedException {

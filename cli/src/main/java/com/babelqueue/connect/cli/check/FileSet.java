@@ -3,6 +3,7 @@ package com.babelqueue.connect.cli.check;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.connector.ProducerTip;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.console.Terminal.Style;
@@ -21,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -32,6 +34,9 @@ final class FileSet {
   /** Whether one file was named, for which output and errors are those of earlier releases. */
   private final boolean single;
 
+  /** Has the worker's connectors too, once they are checked. */
+  private Topology topology;
+
   /** Reads the files. */
   FileSet(Terminal terminal, Path first, List<Path> more) {
     this.terminal = terminal;
@@ -41,6 +46,7 @@ final class FileSet {
         .flatMap(path -> Files.isDirectory(path) ? inFolder(path).stream() : Stream.of(path))
         .filter(file -> seen.add(file.toAbsolutePath().normalize()))
         .forEach(file -> files.add(new FileFindings(terminal, file, single)));
+    topology = new Topology(List.of(), planned());
     Map<String, Path> owners = new HashMap<>();
     for (FileFindings file : files) {
       for (ConnectorState connector : file.connectors()) {
@@ -126,33 +132,57 @@ final class FileSet {
                           + e.getMessage()));
     }
     List<ConnectorState> planned = planned();
-    Topology topology = new Topology(Objects.requireNonNullElse(deployed, List.of()), planned);
+    topology = new Topology(Objects.requireNonNullElse(deployed, List.of()), planned);
+    for (ConnectorState source : topology.competingWildcards()) {
+      topology.addSkipped(source, FileFindings.survey(servers.worker(), source));
+    }
     for (FileFindings file : files) {
       file.run(servers, topology, planned, deployed);
     }
   }
 
   void checkOffline(PluginPath plugins) throws InterruptedException {
-    Topology topology = new Topology(List.of(), planned());
     for (FileFindings file : files) {
       file.runOffline(plugins, topology);
     }
+  }
+
+  Topology topology() {
+    return topology;
+  }
+
+  Optional<Description> description(String connector) {
+    return files.stream()
+        .flatMap(file -> file.report().description(connector).stream())
+        .findFirst();
   }
 
   boolean isValid() {
     return files.stream().allMatch(file -> file.report().isValid());
   }
 
+  /** Prints the findings and the verdict last, so that nothing buries them. */
   void print(boolean json) {
-    ObjectNode result = JsonNodeFactory.instance.objectNode().put("valid", isValid());
-    terminal.collectJson(single ? null : result.putArray("files"));
-    Set<String> said = new HashSet<>();
-    files.forEach(file -> file.report().print(json, said));
-    terminal.collectJson(null);
-    long invalid = files.stream().filter(file -> !file.report().isValid()).count();
-    if (!single && json) {
-      terminal.json(result, false);
-    } else if (!single) {
+    List<CheckReport> reports = files.stream().map(FileFindings::report).toList();
+    if (json) {
+      ObjectNode result = JsonNodeFactory.instance.objectNode().put("valid", isValid());
+      reports.stream().map(CheckReport::json).forEach(result.putArray("files")::add);
+      terminal.json(single ? result.at("/files/0") : result, false);
+    } else {
+      reports.forEach(CheckReport::printDescriptions);
+    }
+    reports.stream().flatMap(CheckReport::remarks).distinct().forEach(terminal::note);
+    if (json) {
+      return;
+    }
+    List<String> tips = reports.stream().flatMap(CheckReport::tips).toList();
+    // Unwrapped, so that a setting can be copied.
+    terminal.note(tips.size() > 1 ? List.of(ProducerTip.line(tips.size())) : tips);
+    reports.forEach(CheckReport::printFindings);
+    long invalid = reports.stream().filter(report -> !report.isValid()).count();
+    if (single) {
+      reports.get(0).printVerdict();
+    } else {
       long warnings = files.stream().mapToLong(file -> file.report().count("warning")).sum();
       terminal.say(
           invalid > 0 ? Style.RED : warnings > 0 ? Style.YELLOW : Style.GREEN,

@@ -1,9 +1,10 @@
 package com.babelqueue.connect.cli.check;
 
-import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,8 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.config.ConfigValue;
 
 /**
  * Finds loops among our connectors, and sources that compete for a queue. It sees only what the
@@ -30,8 +31,13 @@ final class Topology {
   private final List<SourceQueue> queues = new ArrayList<>();
   private final Set<Hop> hops = new LinkedHashSet<>();
 
-  /** The deployed sources, of any project, that may be connected to their broker. */
-  private final List<ConnectorState> consuming;
+  /** Of any project. */
+  private final List<ConnectorState> deployed;
+
+  private final List<ConnectorState> planned;
+
+  /** By source, the names of the matches that its broker was seen to skip. */
+  private final Map<String, Set<String>> skipped = new HashMap<>();
 
   /** The way from one Kafka topic through a queue to another. */
   private record Hop(String from, String sink, String queue, String source, String to) {
@@ -44,8 +50,8 @@ final class Topology {
    * @param planned each replaces the deployed connector of its name
    */
   Topology(Collection<ConnectorState> deployed, Collection<ConnectorState> planned) {
-    consuming =
-        deployed.stream().filter(one -> one.isSource() && !one.state().equals("STOPPED")).toList();
+    this.deployed = List.copyOf(deployed);
+    this.planned = List.copyOf(planned);
     Map<String, ConnectorState> connectors = new TreeMap<>();
     Stream.concat(deployed.stream(), planned.stream())
         .forEach(one -> connectors.put(one.name(), one));
@@ -106,41 +112,99 @@ final class Topology {
                         "Give one of these connectors another queue or topic.")));
     queues.stream()
         .filter(own -> own.source().name().equals(name))
-        .flatMap(this::competitors)
+        .flatMap(own -> competitors(own).map(other -> competition(own, other)))
         .forEach(warnings::add);
     return warnings;
   }
 
+  /** The deployed sources that may be connected to a source's queue now. */
+  List<ConnectorState> consuming(ConnectorState source, String queue) {
+    return deployed.stream()
+        .filter(
+            old -> old.isSource() && !old.state().equals("STOPPED") && mayRead(old, source, queue))
+        .toList();
+  }
+
+  /** Whether a deployed connector, or another planned one, has this queue in its settings. */
+  boolean isNamedElsewhere(ConnectorState connector, String queue) {
+    QueueAddress wanted = QueueAddress.of(connector, queue);
+    return Stream.concat(
+            deployed.stream(), planned.stream().filter(one -> !one.name().equals(connector.name())))
+        .flatMap(
+            one ->
+                one.list(one.view().broker().queueKey(one.isSource())).stream()
+                    .map(name -> QueueAddress.of(one, name)))
+        .anyMatch(other -> other.isOnBrokerOf(wanted) && other.name().equals(wanted.name()));
+  }
+
+  /** Whether one of our sources gets what is sent there. */
+  boolean isReceived(QueueAddress destination) {
+    return queues.stream().anyMatch(queue -> queue.receives(destination));
+  }
+
   /**
-   * Warns of the consumers that the worker has counted on a source's queues, unless they may be
-   * this cluster's own tasks.
+   * Whether a source may be meant to take the place of one that has read with this subscription.
    *
-   * @param validation the worker's result for this connector
+   * @param ofSource whether the broker shows that there was such a source
    */
-  List<Finding> otherConsumers(ConnectorState source, List<ConfigValue> validation) {
-    List<String> counts = new ArrayList<>();
-    CheckKey.CONSUMERS
-        .answersIn(validation)
-        .forEach(
-            (queue, count) -> {
-              if (consuming.stream().noneMatch(old -> mayRead(old, source, queue))) {
-                counts.add(
-                    queue + " has " + count + (count.equals("1") ? " consumer" : " consumers"));
-              }
-            });
-    if (counts.isEmpty()) {
-      return List.of();
-    }
-    BrokerFacts broker = source.view().broker();
-    return List.of(
-        Finding.warning(
-            broker.queuesKey(),
-            String.join(", ", new TreeSet<>(counts))
-                + " already. Each message goes to one consumer only, so the others no longer get those that the source takes",
-            broker.subscriptionOf(source.view()).isEmpty()
-                ? "Stop the other consumers, or give the source a queue of its own that gets a copy of each message."
-                : "Stop the other consumers, or set another %s."
-                    .formatted(broker.subscriptionKey())));
+  boolean mayReplace(ConnectorState source, String queue, String subscription, boolean ofSource) {
+    QueueAddress address = QueueAddress.of(source, queue);
+    List<ConnectorState> readers =
+        Stream.concat(deployed.stream(), planned.stream())
+            .filter(
+                one ->
+                    one.isOurs()
+                        && one.isSource()
+                        && one.view().broker().subscriptionOf(one.view()).equals(subscription))
+            .filter(one -> SourceQueue.allOf(one).anyMatch(own -> own.receives(address)))
+            .toList();
+    return readers.isEmpty()
+        ? ofSource
+        : readers.stream()
+            .allMatch(
+                one ->
+                    one.name().equals(source.name())
+                        || one.setting(Keys.KAFKA_TOPIC).equals(source.setting(Keys.KAFKA_TOPIC)));
+  }
+
+  /** Whether any source goes on to read a queue as this deployed one does. */
+  boolean isStillRead(ConnectorState old, String queue) {
+    SourceQueue was = new SourceQueue(old, "", QueueAddress.of(old, queue));
+    BrokerFacts broker = old.view().broker();
+    // The update may write the broker's address in another way.
+    return queues.stream()
+        .anyMatch(
+            next ->
+                (next.source().name().equals(old.name())
+                        || next.address().isOnBrokerOf(was.address()))
+                    && next.matches(was.address())
+                    && broker
+                        .subscriptionOf(next.source().view())
+                        .equals(broker.subscriptionOf(old.view())));
+  }
+
+  /** The sources whose wildcard seems to compete for a queue, which only their broker can deny. */
+  List<ConnectorState> competingWildcards() {
+    return queues.stream()
+        .filter(
+            own ->
+                own.address().name().contains("*")
+                    && competitors(own)
+                        .anyMatch(
+                            other ->
+                                planned.contains(own.source()) || planned.contains(other.source())))
+        .map(SourceQueue::source)
+        .distinct()
+        .toList();
+  }
+
+  void addSkipped(ConnectorState source, SurveyResult found) {
+    skipped.put(
+        source.name(),
+        found.queues().stream()
+            .filter(one -> one.state == QueueFacts.State.SKIPPED)
+            .map(one -> QueueAddress.of(source, one.name).name())
+            .collect(Collectors.toSet()));
   }
 
   private static boolean mayRead(ConnectorState deployed, ConnectorState planned, String queue) {
@@ -154,17 +218,25 @@ final class Topology {
         || SourceQueue.allOf(deployed).anyMatch(old -> old.matches(wanted.address()));
   }
 
-  private Stream<Finding> competitors(SourceQueue own) {
-    String name = own.source().name();
+  private Stream<SourceQueue> competitors(SourceQueue own) {
     return queues.stream()
-        .filter(other -> !other.source().name().equals(name) && own.competesWith(other))
-        .map(
-            other ->
-                Finding.warning(
-                    own.setting(),
-                    "The source %s also reads %s, so each gets only some of the messages"
-                        .formatted(other.source().name(), other.address().name()),
-                    "Delete one of them, or give each a queue or subscription of its own."));
+        .filter(
+            other -> !other.source().name().equals(own.source().name()) && own.competesWith(other))
+        .filter(other -> !skips(own, other) && !skips(other, own));
+  }
+
+  private boolean skips(SourceQueue wildcard, SourceQueue named) {
+    return skipped
+        .getOrDefault(wildcard.source().name(), Set.of())
+        .contains(named.address().name());
+  }
+
+  private static Finding competition(SourceQueue own, SourceQueue other) {
+    return Finding.warning(
+        own.setting(),
+        "The source %s also reads %s, so each gets only some of the messages"
+            .formatted(other.source().name(), other.address().name()),
+        SourceQueue.remedyForSharing(own.source(), "Delete one of them"));
   }
 
   Optional<String> loopThrough(String connector) {

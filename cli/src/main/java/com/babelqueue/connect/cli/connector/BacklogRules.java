@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Says what one of our sinks will do with the records that its topics hold now, by what Kafka tells
@@ -220,7 +221,8 @@ final class BacklogRules {
   }
 
   /** Whether the latest records would get a group or session; see {@link GroupRules#ofSink}. */
-  List<Finding> ofMessageGroups(boolean sessions, boolean fed) throws InterruptedException {
+  List<Finding> ofMessageGroups(@Nullable String sessions, boolean fed)
+      throws InterruptedException {
     GroupRules.Sample sample;
     try {
       sample = GroupRules.Sample.of(offsets.sample(kafka, topics));

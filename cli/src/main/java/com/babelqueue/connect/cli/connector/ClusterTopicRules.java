@@ -1,7 +1,6 @@
 package com.babelqueue.connect.cli.connector;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.kafka.TopicFacts;
 import com.babelqueue.connect.broker.kafka.TopicState;
@@ -10,6 +9,8 @@ import com.babelqueue.connect.broker.rules.GroupRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.SourceTopics;
 import com.babelqueue.connect.broker.rules.TopicRules;
+import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
 import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
 import java.util.ArrayList;
@@ -18,7 +19,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.config.ConfigValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,20 +120,30 @@ public final class ClusterTopicRules {
   }
 
   /**
-   * What would become of a sink's records, if the worker has found that its queue has sessions.
-   *
-   * @param validation the worker's result for this connector
+   * What would become of a sink's records, if its queue or a subscription of its topic has
+   * sessions.
    */
-  public List<Finding> ofSessions(ConnectorState sink, List<ConfigValue> validation)
+  public List<Finding> ofSessions(ConnectorState sink, SurveyResult queues)
       throws InterruptedException {
-    return CheckKey.SESSIONS.answerIn(validation).isEmpty()
-            || !GroupRules.needsSample(sink.view(), true)
-        ? List.of()
-        : observe(
-            sink,
-            () ->
-                new BacklogRules(kafka, sink, sink.topicsRead(existing))
-                    .ofMessageGroups(true, isFed(sink, fedWithGroups)));
+    QueueFacts queue = queues.used().filter(QueueFacts::needsSessions).findFirst().orElse(null);
+    if (queue == null
+        || sink.isSource()
+        || queues.queueCount() > 1
+        || !GroupRules.needsSample(sink.view(), true)) {
+      return List.of();
+    }
+    String entity =
+        queue
+            .knownSubscriptions()
+            .filter(QueueFacts.Subscription::hasSessions)
+            .findFirst()
+            .map(one -> queue.name + "/subscriptions/" + one.name)
+            .orElse(queue.name);
+    return observe(
+        sink,
+        () ->
+            new BacklogRules(kafka, sink, sink.topicsRead(existing))
+                .ofMessageGroups(entity, isFed(sink, fedWithGroups)));
   }
 
   /** What Kafka does not tell is left out, and keeps no problem from being reported. */
@@ -154,7 +164,7 @@ public final class ClusterTopicRules {
     BacklogRules forecast = new BacklogRules(kafka, sink, sink.topicsRead(existing));
     List<Finding> found = new ArrayList<>(forecast.ofCompaction());
     if (GroupRules.needsSample(sink.view(), false)) {
-      found.addAll(forecast.ofMessageGroups(false, isFed(sink, fedWithGroups)));
+      found.addAll(forecast.ofMessageGroups(null, isFed(sink, fedWithGroups)));
     }
     if (deployed != null) {
       Optional<ConnectorState> running =
@@ -193,6 +203,20 @@ public final class ClusterTopicRules {
     if (!topics.isMissing(topic) || staysMissing(source, topic)) {
       return 0;
     }
+    return createdPartitions(source, topic);
+  }
+
+  Set<String> existing() {
+    return existing;
+  }
+
+  /** Whether a topic that is missing is known to be created when it is used. */
+  boolean isCreated(ConnectorState connector, String topic) {
+    return connector.createsTopics() || brokersCreate.orElse(false) || coming.contains(topic);
+  }
+
+  int createdPartitions(ConnectorState source, String topic)
+      throws BrokerException, InterruptedException {
     Optional<Integer> own = new SourceTopics(source.view()).createdPartitions(topic);
     return own.isPresent()
         ? own.get()

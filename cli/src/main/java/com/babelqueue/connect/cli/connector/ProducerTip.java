@@ -123,6 +123,12 @@ public record ProducerTip(Map<String, String> settings, String remark) {
         .formatted(connector, which);
   }
 
+  /** In place of the lines of several connectors. */
+  public static String line(int connectors) {
+    return "tip: With a distant Kafka, %s connectors are faster with other settings. For details add --json, or check one file."
+        .formatted(connectors);
+  }
+
   /** Ready to paste into a JSON file. */
   public List<String> lines() {
     return settings.entrySet().stream()

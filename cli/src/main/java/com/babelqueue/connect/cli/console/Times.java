@@ -25,7 +25,11 @@ public final class Times {
     if (millis == null) {
       return "-";
     }
-    Duration age = Duration.ofMillis(Math.max(0, clock.millis() - millis));
+    return span(Duration.ofMillis(Math.max(0, clock.millis() - millis)));
+  }
+
+  /** In one unit, such as {@code 90s} or {@code 3d}. */
+  public static String span(Duration age) {
     if (age.toSeconds() < 120) {
       return age.toSeconds() + "s";
     }

@@ -166,6 +166,10 @@ public final class OffsetSnapshot {
     }
   }
 
+  public int partitionCount(String topic) {
+    return (int) partitions(Set.of(topic)).count();
+  }
+
   public boolean isMissing(String topic) {
     return missing.contains(topic);
   }

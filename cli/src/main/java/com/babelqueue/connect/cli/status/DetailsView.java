@@ -12,7 +12,6 @@ import com.babelqueue.connect.cli.console.Terminal;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
-import java.util.Locale;
 
 /** Shows a connector's losses and skipped matches, as text and as JSON. */
 record DetailsView(ConnectorState connector, TaskDetails details) {
@@ -41,7 +40,7 @@ record DetailsView(ConnectorState connector, TaskDetails details) {
       ArrayNode names =
           skipped
               .addObject()
-              .put("reason", matches.reason().name().toLowerCase(Locale.ROOT))
+              .put("reason", matches.reason().code())
               .put("explanation", matches.reason().explanation())
               .put("count", matches.count())
               .putArray("queues");

@@ -36,9 +36,14 @@ public final class HealthWait {
    * Returns the exit code.
    *
    * @param change what was done, such as "created"
+   * @param json further fields of the result; null for text
    */
   public int report(
-      Terminal terminal, Inspection inspection, String name, String change, boolean json)
+      Terminal terminal,
+      Inspection inspection,
+      String name,
+      String change,
+      @Nullable ObjectNode json)
       throws InterruptedException {
     terminal.progress(name + ": " + change + ", waiting for its tasks ...");
     BridgeStatus status = await(inspection, name, System.nanoTime() + limit.toNanos());
@@ -51,7 +56,7 @@ public final class HealthWait {
       flow = new Flow(flow.kind(), cause.orElse(terminal.secrets().mask(flow.detail())));
     }
     boolean healthy = status != null && isHealthy(status);
-    if (json) {
+    if (json != null) {
       ObjectNode result =
           JsonNodeFactory.instance
               .objectNode()
@@ -60,7 +65,7 @@ public final class HealthWait {
               .put("healthy", healthy)
               .put("flow", flow.kind().label())
               .put("flow_detail", flow.detail().isEmpty() ? null : flow.detail());
-      terminal.json(result, false);
+      terminal.json(result.setAll(json), false);
     } else {
       String state = healthy && flow.kind() == Flow.Kind.UNKNOWN ? "running" : flow.kind().label();
       terminal.say(healthy ? Style.GREEN : Style.RED, "", name + ": " + change + ", " + state);

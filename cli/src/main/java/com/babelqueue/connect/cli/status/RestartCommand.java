@@ -4,6 +4,7 @@ import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.worker.Worker;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,7 +46,12 @@ public final class RestartCommand implements Callable<Integer> {
                 .formatted(name, connector.state(), Worker.connector(name)));
       }
       worker.change("POST", Worker.connector(name) + "/restart?includeTasks=true", null);
-      return health.report(context.terminal(), inspection, name, "restarted", servers.json());
+      return health.report(
+          context.terminal(),
+          inspection,
+          name,
+          "restarted",
+          servers.json() ? JsonNodeFactory.instance.objectNode() : null);
     }
   }
 }

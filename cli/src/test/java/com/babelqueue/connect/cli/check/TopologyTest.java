@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -154,7 +155,10 @@ class TopologyTest {
     ConnectorState planned = connector("new", "RabbitMqSource", ".uri=amqp://h .queues=q");
     Topology topology = new Topology(List.of(connector(name, type, settings)), List.of(planned));
 
-    assertThat(topology.otherConsumers(planned, List.of(CheckKey.CONSUMERS.answerOn("q", "2"))))
+    SurveyResult queues =
+        SurveyResult.in(List.of(CheckKey.CONSUMERS.answerOn("q", "2")), List.of("q"));
+
+    assertThat(new QueueRules(planned, queues, topology).otherConsumers())
         .hasSize(warns ? 1 : 0)
         .allMatch(warning -> warning.cause().startsWith("q has 2 consumers"));
   }

@@ -143,6 +143,67 @@ class OrdinaryIT {
     assertThat(site.logged("different partitions of topic " + topic)).isEmpty();
   }
 
+  /**
+   * The files are those of {@code init}, and on Redis a stream and a list keep their order by
+   * queue.
+   */
+  @ParameterizedTest
+  @ValueSource(strings = {"pulsar", "artemis", "list", "stream"})
+  void theOtherBrokersKeepTheirOrderFromQueueToQueueWithoutAWarning(String kind) throws Exception {
+    try (TestBroker broker =
+        switch (kind) {
+          case "pulsar" -> PulsarTestBroker.start();
+          case "artemis" -> ArtemisTestBroker.start();
+          case "list" -> RedisTestBroker.start();
+          default -> RedisStreamBroker.start();
+        }) {
+      String topic = "through-" + kind;
+      List<String> queues = List.of(topic + "-in0", topic + "-in1", topic + "-in2");
+      boolean redis = broker.name().equals("redis");
+      Map<String, List<String>> sent = new TreeMap<>();
+      for (String queue : queues) {
+        broker.createQueue(queue);
+        for (String group : redis ? List.of(queue) : List.of(queue + "a", queue + "b")) {
+          sent.put(group, bodies(group, redis ? 200 : 100));
+          if (redis) {
+            broker.send(queue, sent.get(group));
+          } else {
+            OrderedQueues.send(broker, queue, group, sent.get(group));
+          }
+        }
+      }
+      broker.createQueue(topic + "-out");
+      String both =
+          broker instanceof PulsarTestBroker pulsar
+              ? "pulsar.admin.url=" + pulsar.admin().url().resolve("/")
+              : redis ? "redis.queue.type=" + kind : "validate.connection=true";
+      Map<String, String> source =
+          site.init("source", broker, String.join(",", queues), topic, "tasks.max=3", both);
+      Map<String, String> sink =
+          site.init("sink", broker, topic + "-out", topic, "tasks.max=3", both);
+      if (redis) {
+        source.put("kafka.key", "queue");
+        source.put("key.converter", "org.apache.kafka.connect.converters.ByteArrayConverter");
+      }
+
+      assertThat(site.apply(source)).isEmpty();
+      List<ConsumerRecord<byte[], byte[]>> records = site.records(topic, 600);
+      assertThat(site.apply(sink)).isEmpty();
+
+      assertThat(
+              records.stream()
+                  .collect(
+                      groupingBy(
+                          record -> RecordText.text(record.key()),
+                          mapping(record -> RecordText.text(record.value()), toList()))))
+          .isEqualTo(sent);
+      assertThat(byKey(take(broker, topic + "-out", 600))).isEqualTo(sent);
+      assertThat(site.check(source)).isEmpty();
+      assertThat(site.check(sink)).isEmpty();
+      deleteConnectors();
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"sqs", "rabbitmq", "servicebus"})
   void keysOfEveryTypeKeepTheirOrderOutOfAnOldTopic(String name) throws Exception {
@@ -460,7 +521,7 @@ class OrdinaryIT {
     return with(config, "name", name);
   }
 
-  private static Map<String, String> with(Map<String, String> config, String... pairs) {
+  static Map<String, String> with(Map<String, String> config, String... pairs) {
     Map<String, String> changed = new TreeMap<>(config);
     for (int i = 0; i < pairs.length; i += 2) {
       changed.put(pairs[i], pairs[i + 1]);

@@ -64,7 +64,7 @@ final class ProductionSite implements AutoCloseable {
 
   private final TempDirectory folder = TempDirectory.create("ordinary");
 
-  private record Output(String out, String err) {}
+  record Output(String out, String err) {}
 
   /** The settings that {@code init} writes for a broker, with more of {@code --set}. */
   Map<String, String> init(
@@ -103,6 +103,20 @@ final class ProductionSite implements AutoCloseable {
     }
     System.out.println(config.get("name") + ": " + findings);
     return findings;
+  }
+
+  /** The text of a {@code check} that exits with 0, without the alignment. */
+  String describe(Map<String, String> config) throws Exception {
+    String text = ask("check", save(config)).out();
+    System.out.println(text);
+    return text.replaceAll(" {2,}", " ");
+  }
+
+  /** What {@code apply --dry-run} prints. */
+  Output plan(Map<String, String> config) throws Exception {
+    Output output = ask("apply", "--dry-run", save(config));
+    System.out.println(output);
+    return output;
   }
 
   /** Returns what an {@code apply} that exits with 0 has printed on standard error. */

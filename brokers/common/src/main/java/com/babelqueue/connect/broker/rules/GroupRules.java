@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
 
 /** What FIFO groups and sessions need to keep their order, in both directions. Stateless. */
 public final class GroupRules {
@@ -105,15 +106,20 @@ public final class GroupRules {
             || (template(sink).contains(KEY) && !sink.transforms().maySetKey()));
   }
 
-  /** What becomes of records such as these, for a sink that {@link #needsSample}. */
-  public static Optional<Finding> ofSink(ConnectorSettings sink, boolean sessions, Sample sample) {
+  /**
+   * What becomes of records such as these, for a sink that {@link #needsSample}.
+   *
+   * @param sessions the queue or subscription that was seen to have sessions; null for none
+   */
+  public static Optional<Finding> ofSink(
+      ConnectorSettings sink, @Nullable String sessions, Sample sample) {
     String setting = sink.broker().groupKey();
     boolean undecoded = sink.text(Keys.KEY_CONVERTER).contains("ByteArray");
     int binary = undecoded ? sample.binary() : 0;
     String decode =
         "Some keys are not text, so %s has no value for them: set key.converter to the converter that decodes them, such as LongConverter, or use ${partition}."
             .formatted(KEY);
-    if (!sessions) {
+    if (sessions == null) {
       if (template(sink).isEmpty()) {
         return ofSingleGroup(sink)
             .filter(any -> sample.ungrouped() > sample.keyless())
@@ -140,14 +146,13 @@ public final class GroupRules {
       remedies.add(
           "Some records have no key: for those, set %s=${partition}.".formatted(ANY_GROUP));
     }
-    return ofSessions(sink, sample, binary, String.join(" ", remedies));
+    return ofSessions(sink, sessions, sample, binary, String.join(" ", remedies));
   }
 
   private static Optional<Finding> ofSessions(
-      ConnectorSettings sink, Sample sample, int binary, String remedy) {
+      ConnectorSettings sink, String entity, Sample sample, int binary, String remedy) {
     String setting = sink.broker().groupKey();
-    String refuses =
-        destination(sink) + " has sessions, so it refuses a message without a session id";
+    String refuses = entity + " has sessions, so it refuses a message without a session id";
     if (template(sink).isEmpty() && sample.size() == 0) {
       return Optional.of(
           Finding.note(

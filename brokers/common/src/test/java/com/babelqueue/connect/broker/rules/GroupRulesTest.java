@@ -54,7 +54,8 @@ class GroupRulesTest {
     boolean sessions = settings.startsWith("ServiceBus");
 
     String found =
-        GroupRules.ofSink(sink, sessions, new GroupRules.Sample(10, ungrouped, keyless, binary))
+        GroupRules.ofSink(
+                sink, sessions ? "q" : null, new GroupRules.Sample(10, ungrouped, keyless, binary))
             .filter(any -> GroupRules.needsSample(sink, sessions))
             .map(finding -> finding.kind() + " " + finding.line())
             .orElse("");

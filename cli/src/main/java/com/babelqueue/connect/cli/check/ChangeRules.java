@@ -1,0 +1,235 @@
+package com.babelqueue.connect.cli.check;
+
+import com.babelqueue.connect.broker.rules.BrokerFacts;
+import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.QueueFacts.State;
+import com.babelqueue.connect.broker.survey.SurveyResult;
+import com.babelqueue.connect.broker.validation.ForeignSettings;
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.console.Terminal;
+import com.babelqueue.connect.config.WildcardPattern;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds what an update of a connector drops, or leaves behind in the broker. For one thread. */
+final class ChangeRules {
+  /** Only the broker knows which queues these settings select. */
+  private static final Set<String> ROUTES = Set.of("pulsar.topics.pattern", "rabbitmq.routing.key");
+
+  /** The settings that decide which queues, subscriptions and topics are used. */
+  private static final Pattern CHOOSING =
+      Pattern.compile(
+          "\\w+\\.(queues?|queue\\.(type|bindings)|topics?|topics\\.pattern|entity|exchange|routing\\.(key|type)"
+              + "|subscription(\\.name)?|selector|stream\\.group|virtual\\.host|database)|queues\\.(ex|in)clude.*|topics(\\.regex)?");
+
+  private static final String BINDINGS = "rabbitmq.queue.bindings";
+
+  private final ConnectorState before;
+  private final ConnectorState after;
+  private final BrokerFacts broker;
+  private final List<SettingChange> changes;
+
+  /**
+   * @param command removes what is left; empty for none
+   */
+  record Consequence(String text, List<String> command) {}
+
+  ChangeRules(ConnectorState before, ConnectorState after, List<SettingChange> changes) {
+    this.before = before;
+    this.after = after;
+    this.broker = before.view().broker();
+    this.changes = changes;
+  }
+
+  boolean changesQueues() {
+    return changes.stream()
+        .map(SettingChange::key)
+        .anyMatch(key -> CHOOSING.matcher(key).matches() || broker.addressKeys().contains(key));
+  }
+
+  /** The queues that the connector no longer uses, in case its name was given by mistake. */
+  Stream<Consequence> lostQueues() {
+    String remedy =
+        " no longer be "
+            + (before.isSource() ? "read" : "written")
+            + ". If you meant to add a connector, restore this one and give the new one another name.";
+    List<String> lost = new ArrayList<>();
+    for (SettingChange change : changes) {
+      String key = change.key();
+      if (key.equals(broker.queueKey(before.isSource()))
+          || key.matches("(?!redrive|work)\\w+\\.(queues?|entity|exchange)")) {
+        before.list(key).stream()
+            .filter(
+                queue ->
+                    successors(key).noneMatch(kept -> new WildcardPattern(kept).matches(queue)))
+            .forEach(queue -> lost.add(queue + " will"));
+      } else if (ROUTES.contains(key) && before.isOurs() && !before.setting(key).isEmpty()) {
+        lost.add("The queues of the old " + key + " may");
+      }
+    }
+    return lost.stream().map(subject -> new Consequence(subject + remedy, List.of()));
+  }
+
+  /** The queues that take the place of those in an old setting, which may be another project's. */
+  private Stream<String> successors(String key) {
+    if (before.isOurs()) {
+      return after.list(key).stream();
+    }
+    // Without an equivalent, nothing is known to be lost.
+    return ForeignSettings.ours(key, before.isSource())
+        .map(after::list)
+        .orElse(before.list(key))
+        .stream();
+  }
+
+  /** Whether {@link #inBroker} can have a result. A config provider's value cannot be compared. */
+  boolean mayAffectBroker() {
+    return before.isOurs()
+        && after.isOurs()
+        && before.isSource()
+        && changesQueues()
+        && !after.view().isUnknown(broker.queuesKey())
+        && Stream.of(before, after)
+            .noneMatch(one -> one.view().isUnknown(broker.subscriptionKey()));
+  }
+
+  /**
+   * @param queues those of the source as it is deployed
+   */
+  Stream<Consequence> inBroker(SurveyResult queues, Topology topology) {
+    return queues
+        .used()
+        .filter(
+            queue ->
+                queue.state != State.MISSING
+                    && queue.state != State.CREATED
+                    && !queue.name.matches("(?s).*(\\*|\\$\\{).*"))
+        // Without a description, the name may be the pattern itself.
+        .filter(queue -> queue.state != null || !before.view().has("pulsar.topics.pattern"))
+        .filter(queue -> queue.ours().filter(own -> own.state == State.CREATED).isEmpty())
+        .flatMap(
+            queue ->
+                topology.isStillRead(before, queue.name)
+                    ? ofKept(queue)
+                    : ofAbandoned(queue).stream());
+  }
+
+  private Stream<Consequence> ofKept(QueueFacts queue) {
+    String subscription = broker.subscriptionOf(before.view());
+    if (!subscription.isEmpty()
+        && !before.setting("artemis.selector").equals(after.setting("artemis.selector"))) {
+      String count =
+          queue
+              .ours()
+              .map(own -> own.waiting)
+              .map(waiting -> Terminal.count(waiting, "waiting message"))
+              .orElse("waiting messages");
+      return Stream.of(
+          new Consequence(
+              "For the new selector Artemis makes the subscription %s of %s again, and drops its %s. To keep them, stop the producers and drain it first."
+                  .formatted(subscription, queue.name, count),
+              List.of()));
+    }
+    return before.list(BINDINGS).stream()
+        .filter(binding -> !after.list(BINDINGS).contains(binding))
+        .map(
+            binding -> {
+              String[] parts = (binding + (binding.contains("=") ? "" : "=")).split("\\s*=\\s*", 2);
+              return leftBehind(
+                  "The binding " + binding + " of " + queue.name,
+                  "still routes messages to it",
+                  "rabbitmqadmin",
+                  "--vhost=" + QueueAddress.of(before, queue.name).scope(),
+                  "bindings",
+                  "delete",
+                  "--source=" + parts[0],
+                  "--destination-type=queue",
+                  "--destination=" + queue.name,
+                  "--routing-key=" + parts[1]);
+            });
+  }
+
+  private Optional<Consequence> ofAbandoned(QueueFacts queue) {
+    String name = queue.name;
+    QueueAddress address = QueueAddress.of(before, name);
+    String subscription = broker.subscriptionOf(before.view());
+    String what = "The subscription " + subscription + " of " + name;
+    String grows = "keeps every later message";
+    String[] entity = name.split("(?i)/subscriptions/", -1);
+    if (broker.equals(BrokerFacts.SERVICE_BUS) && entity.length == 2 && !entity[1].contains("/")) {
+      return Optional.of(
+          leftBehind(
+              "The subscription " + name,
+              grows,
+              "az",
+              "servicebus",
+              "topic",
+              "subscription",
+              "delete",
+              "--resource-group=GROUP",
+              "--namespace-name=NAMESPACE",
+              "--topic-name=" + entity[0],
+              "--name=" + entity[1]));
+    } else if (before.view().has(BINDINGS)) {
+      return Optional.of(
+          leftBehind(
+              "The bound queue " + name,
+              grows,
+              "rabbitmqctl",
+              "delete_queue",
+              "--vhost=" + address.scope(),
+              "--",
+              name));
+    } else if (subscription.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.ofNullable(
+        switch (broker.prefix()) {
+          case "pulsar" ->
+              leftBehind(
+                  what,
+                  grows,
+                  "pulsar-admin",
+                  "topics",
+                  "unsubscribe",
+                  "--subscription=" + subscription,
+                  "persistent://"
+                      + (address.name().contains("/") ? "" : "public/default/")
+                      + address.name());
+          case "artemis" ->
+              leftBehind(
+                  what,
+                  grows,
+                  "artemis",
+                  "queue",
+                  "delete",
+                  "--name="
+                      + queue
+                          .ours()
+                          .map(own -> own.queue)
+                          .orElse(subscription + "." + address.name() + ":global"));
+          case "redis" ->
+              leftBehind(
+                  "The group " + subscription + " of " + name,
+                  "keeps redis.stream.delete.acknowledged from deleting entries",
+                  "redis-cli",
+                  "-n",
+                  address.scope().replaceFirst(".*/", ""),
+                  "XGROUP",
+                  "DESTROY",
+                  name,
+                  subscription);
+          default -> null;
+        });
+  }
+
+  private static Consequence leftBehind(String what, String harm, String... command) {
+    return new Consequence(
+        what + " stays, and " + harm + ". If nothing else needs it, remove it after the update:",
+        List.of(command));
+  }
+}

@@ -1,0 +1,263 @@
+package com.babelqueue.connect.cli.check;
+
+import com.babelqueue.connect.broker.metrics.SkipReason;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.QueueFacts.State;
+import com.babelqueue.connect.broker.survey.QueueFacts.Subscription;
+import com.babelqueue.connect.broker.survey.SurveyResult;
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.console.Table;
+import com.babelqueue.connect.cli.console.Terminal;
+import com.babelqueue.connect.cli.console.Terminal.Style;
+import com.babelqueue.connect.cli.console.Times;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What a connector would read and write, for people and as JSON. Immutable. */
+record Description(ConnectorState connector, SurveyResult queues, SurveyResult topics) {
+  /** More queues than these are summed up. */
+  private static final int MOST_ROWS = 10;
+
+  /** Of a queue's subscriptions, and of the queues that a sum names. */
+  private static final int MOST_NAMED = 5;
+
+  void print(Terminal terminal) {
+    ConnectorSettings settings = connector.view();
+    boolean source = connector.isSource();
+    boolean keeps =
+        settings.broker().readsStreams(settings)
+            || !settings.broker().subscriptionOf(settings).isEmpty();
+    boolean removes = source && (!keeps || settings.is("redis.stream.delete.acknowledged", "true"));
+    terminal.say(Style.BOLD, "", removes ? "Reads and removes" : "Reads");
+    Table.fields(terminal, "  ", rows(source ? queues : topics));
+    terminal.say(Style.BOLD, "", "Writes");
+    Table.fields(terminal, "  ", rows(source ? topics : queues));
+    unseen().ifPresent(terminal::say);
+  }
+
+  Optional<String> unseen() {
+    return Optional.of("Not seen: " + String.join("; ", queues.unseen()) + ".")
+        .filter(any -> !queues.unseen().isEmpty());
+  }
+
+  /** All of it in one line, without the connector's name. */
+  String line() {
+    boolean source = connector.isSource();
+    return "reads %s, writes %s"
+        .formatted(brief(source ? queues : topics), brief(source ? topics : queues));
+  }
+
+  ObjectNode json() {
+    ObjectNode result =
+        queues.json().put("connector", connector.name()).put("type", connector.type());
+    return result
+        .put("topic_count", topics.queueCount())
+        .set("topics", topics.json().path("queues"));
+  }
+
+  private static String brief(SurveyResult all) {
+    List<QueueFacts> used = all.used().toList();
+    List<String> facts = new ArrayList<>(waiting(used, all.queueCount()).stream().toList());
+    long missing =
+        used.stream()
+            .filter(one -> one.state == State.MISSING || one.state == State.CREATED)
+            .count();
+    if (missing > 0) {
+      facts.add(missing == used.size() ? "not there yet" : missing + " not there yet");
+    }
+    if (all.skippedCount() > 0) {
+      facts.add(Terminal.number(all.skippedCount()) + " skipped");
+    }
+    return names(used, Math.max(used.size(), all.queueCount()), 2)
+        + (facts.isEmpty() ? "" : " (" + String.join(", ", facts) + ")");
+  }
+
+  private static List<Map.Entry<String, String>> rows(SurveyResult all) {
+    List<Map.Entry<String, String>> rows = new ArrayList<>();
+    if (all.queueCount() + all.skippedCount() <= MOST_ROWS) {
+      all.queues().forEach(queue -> addRows(queue, rows));
+      return rows;
+    }
+    // A mistake shows in what is missing, and in what would be emptied.
+    List<QueueFacts> used =
+        all.used()
+            .sorted(
+                Comparator.<QueueFacts, Boolean>comparing(
+                        one -> one.state == null || one.state == State.EXISTS)
+                    .thenComparing(one -> -Objects.requireNonNullElse(waiting(one), 0L)))
+            .toList();
+    List<QueueFacts> shown = used.stream().limit(MOST_NAMED).toList();
+    shown.forEach(queue -> addRows(queue, rows));
+    if (all.queueCount() > shown.size()) {
+      rows.add(
+          Map.entry(
+              "all " + Terminal.number(all.queueCount()),
+              waiting(used, all.queueCount()).map(sum -> sum + "; ").orElse("")
+                  + "--json lists "
+                  + (all.queueCount() > used.size() ? "more" : "them")));
+    }
+    Map<String, List<QueueFacts>> skipped =
+        all.queues().stream()
+            .filter(one -> one.state == State.SKIPPED)
+            .collect(
+                Collectors.groupingBy(
+                    one ->
+                        Objects.requireNonNullElse(one.skipReason, SkipReason.OTHER).explanation(),
+                    TreeMap::new,
+                    Collectors.toList()));
+    long unlisted = all.skippedCount() - (all.queues().size() - used.size());
+    skipped.forEach(
+        (why, some) ->
+            rows.add(
+                Map.entry(
+                    Terminal.number(some.size()) + " skipped",
+                    names(some, some.size(), MOST_NAMED) + ": " + why)));
+    if (unlisted > 0) {
+      rows.add(Map.entry(Terminal.number(unlisted) + " more skipped", ""));
+    }
+    return rows;
+  }
+
+  private static String names(List<QueueFacts> queues, long count, int most) {
+    List<String> names = queues.stream().limit(most).map(one -> one.name).toList();
+    return names.isEmpty()
+        ? "nothing"
+        : String.join(", ", names)
+            + (count > names.size()
+                ? " and " + Terminal.number(count - names.size()) + " more"
+                : "");
+  }
+
+  /** The sum of the known counts, which is no more than a minimum if one is unknown. */
+  private static Optional<String> waiting(List<QueueFacts> queues, long count) {
+    List<Long> known = queues.stream().flatMap(one -> Stream.ofNullable(waiting(one))).toList();
+    return known.stream()
+        .reduce(Long::sum)
+        .map(
+            sum ->
+                Terminal.number(sum)
+                    + " waiting"
+                    + (known.size() < count ? " in " + known.size() + " of them" : ""));
+  }
+
+  private static @Nullable Long waiting(QueueFacts queue) {
+    Subscription own = queue.ours().orElse(null);
+    return own == null
+        ? queue.waiting
+        : own.state == State.CREATED && "first".equals(own.start) ? queue.entries : own.waiting;
+  }
+
+  private static void addRows(QueueFacts queue, List<Map.Entry<String, String>> rows) {
+    String noun = noun(queue);
+    String facts =
+        join(
+            QueueFacts.PATTERN.equals(queue.kind) ? null : queue.kind,
+            state(queue),
+            queue.partitions == null ? null : Terminal.count(queue.partitions, "partition"),
+            queue.waiting == null ? null : Terminal.number(queue.waiting) + " waiting",
+            queue.entries == null ? null : entries(queue.entries),
+            consumers(queue.consumers),
+            Boolean.TRUE.equals(queue.sessions) ? "sessions" : null,
+            queue.schema == null ? null : queue.schema + " schema",
+            queue.subscriptions != null && queue.subscriptions.isEmpty() ? "no " + noun : null,
+            queue.state == State.SKIPPED ? null : queue.reason,
+            queue.similar == null ? null : "similar to " + queue.similar);
+    rows.add(
+        Map.entry(queue.name, facts.isEmpty() && queue.state == State.EXISTS ? "exists" : facts));
+    queue
+        .knownSubscriptions()
+        .limit(MOST_NAMED)
+        .forEach(
+            one ->
+                rows.add(
+                    Map.entry(
+                        "", (one.ours ? "its " : "") + noun + " " + one.name + facts(one, queue))));
+    long more =
+        queue.knownSubscriptions().count()
+            - MOST_NAMED
+            + Objects.requireNonNullElse(queue.moreSubscriptions, 0);
+    if (more > 0) {
+      rows.add(Map.entry("", "and " + Terminal.count(more, "more " + noun)));
+    }
+  }
+
+  /** What its subscriptions are called. */
+  static String noun(QueueFacts queue) {
+    return "stream".equals(queue.kind) ? "group" : "subscription";
+  }
+
+  private static @Nullable String state(QueueFacts queue) {
+    return queue.state == null
+        ? null
+        : switch (queue.state) {
+          case EXISTS -> null;
+          case CREATED -> "would be created";
+          case MISSING ->
+              QueueFacts.PATTERN.equals(queue.kind) ? "no match to read yet" : "does not exist";
+          case SKIPPED -> "skipped: " + queue.reason;
+        };
+  }
+
+  private static String facts(Subscription one, QueueFacts queue) {
+    String facts =
+        join(
+            one.start == null
+                ? null
+                : one.state == State.CREATED
+                    ? "new, " + start(one, queue)
+                    : "made again for the new selector, which drops what waits",
+            one.type,
+            one.hasSessions() ? "sessions" : null,
+            one.waiting == null ? null : Terminal.number(one.waiting) + " waiting",
+            one.members == null || one.members.isEmpty()
+                ? consumers(one.consumers)
+                : members(one.members.stream()));
+    return facts.isEmpty() ? "" : ": " + facts;
+  }
+
+  /** Where a new subscription starts. */
+  static String start(Subscription one, QueueFacts queue) {
+    if (!"first".equals(one.start)) {
+      return "starts with the next message";
+    }
+    return "starts at the first "
+        + (queue.entries == null || queue.entries == 0
+            ? "message"
+            : "of " + entries(queue.entries));
+  }
+
+  static String members(Stream<QueueFacts.Member> members) {
+    return members
+        .limit(MOST_NAMED)
+        .map(
+            one ->
+                one.name()
+                    + " last seen "
+                    + Times.span(Duration.ofMillis(one.lastSeenMs()))
+                    + " ago")
+        .collect(Collectors.joining(", "));
+  }
+
+  private static String entries(long count) {
+    return Terminal.number(count) + (count == 1 ? " entry" : " entries");
+  }
+
+  private static @Nullable String consumers(@Nullable Integer count) {
+    return count == null ? null : count == 0 ? "no consumer" : Terminal.count(count, "consumer");
+  }
+
+  private static String join(@Nullable String... facts) {
+    return Stream.of(facts).filter(Objects::nonNull).collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,196 @@
+package com.babelqueue.connect.cli.check;
+
+import com.babelqueue.connect.broker.rules.BrokerFacts;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.QueueFacts.State;
+import com.babelqueue.connect.broker.survey.SurveyResult;
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.console.Terminal;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** The warnings that follow from the description of a connector's queues. For one thread. */
+final class QueueRules {
+  /** Of one kind; the description has the others. */
+  private static final int MOST = 5;
+
+  /** Pulsar checks nothing against these. */
+  private static final Set<String> UNTYPED = Set.of("NONE", "BYTES", "STRING");
+
+  private final ConnectorState connector;
+  private final ConnectorSettings settings;
+  private final BrokerFacts broker;
+  private final SurveyResult queues;
+  private final Topology topology;
+
+  QueueRules(ConnectorState connector, SurveyResult queues, Topology topology) {
+    this.connector = connector;
+    this.settings = connector.view();
+    this.broker = settings.broker();
+    this.queues = queues;
+    this.topology = topology;
+  }
+
+  List<Finding> all() {
+    List<Function<QueueFacts, Optional<Finding>>> rules =
+        connector.isSource()
+            ? List.of(this::misspelt, this::newGroup)
+            : List.of(this::misspelt, this::unsubscribed, this::schema, this::mixedBatches);
+    return rules.stream()
+        .flatMap(rule -> queues.used().flatMap(queue -> rule.apply(queue).stream()).limit(MOST))
+        .toList();
+  }
+
+  /** Warns of the consumers of a source's queues, unless they may be this cluster's own tasks. */
+  List<Finding> otherConsumers() {
+    List<String> counts =
+        queues
+            .used()
+            .filter(queue -> connector.isSource() && queue.competitors() > 0)
+            .flatMap(queue -> otherConsumers(queue).stream())
+            .sorted()
+            .toList();
+    if (counts.isEmpty()) {
+      return List.of();
+    }
+    return List.of(
+        Finding.warning(
+            broker.queuesKey(),
+            String.join(", ", counts.stream().limit(MOST).toList())
+                + (counts.size() > MOST
+                    ? ", like " + Terminal.count(counts.size() - MOST, "more queue")
+                    : "")
+                + ". Each message goes to one consumer only, so the others no longer get those that the source takes",
+            SourceQueue.remedyForSharing(connector, "Stop the other consumers")));
+  }
+
+  private Optional<String> otherConsumers(QueueFacts queue) {
+    List<ConnectorState> own = topology.consuming(connector, queue.name);
+    List<QueueFacts.Member> members = queue.ours().map(group -> group.members).orElse(null);
+    if (members == null) {
+      return Optional.of(
+              queue.name + " has " + Terminal.count(queue.competitors(), "consumer") + " already")
+          .filter(any -> own.isEmpty());
+    }
+    List<QueueFacts.Member> others =
+        members.stream()
+            .filter(
+                one ->
+                    one.running()
+                        && own.stream()
+                            .noneMatch(
+                                old ->
+                                    !old.isOurs()
+                                        || one.name().matches(Pattern.quote(old.name()) + "-\\d+")))
+            .toList();
+    return Optional.of(
+            "%s has %s already (%s)"
+                .formatted(
+                    queue.name,
+                    Terminal.count(others.size(), "consumer"),
+                    Description.members(others.stream())))
+        .filter(any -> !others.isEmpty());
+  }
+
+  /** An empty Redis list is missing too, so a name that a connector has already is no mistake. */
+  private Optional<Finding> misspelt(QueueFacts queue) {
+    return Optional.ofNullable(queue.similar)
+        .filter(any -> !topology.isNamedElsewhere(connector, queue.name))
+        .map(
+            similar ->
+                Finding.warning(
+                    broker.queueKey(connector.isSource()),
+                    queue.name + " does not exist, but " + similar + " does",
+                    "Did you mean " + similar + "?"));
+  }
+
+  /**
+   * As after a rename. A source that goes on with the old one for another topic is no such case.
+   */
+  private Optional<Finding> newGroup(QueueFacts queue) {
+    return queue
+        .ours()
+        .filter(own -> own.state == State.CREATED)
+        .flatMap(
+            own ->
+                queue
+                    .knownSubscriptions()
+                    .filter(
+                        old ->
+                            !old.ours
+                                && topology.mayReplace(
+                                    connector, queue.name, old.name, old.ofSource != null))
+                    .findFirst()
+                    .map(
+                        old ->
+                            Finding.warning(
+                                broker.subscriptionKey(),
+                                "The %s %s of %s is new and %s, although a source has read there as %s"
+                                    .formatted(
+                                        Description.noun(queue),
+                                        own.name,
+                                        queue.name,
+                                        Description.start(own, queue),
+                                        old.name),
+                                "To continue where that one stopped, set %s=%s."
+                                    .formatted(broker.subscriptionKey(), old.name))));
+  }
+
+  private Optional<Finding> unsubscribed(QueueFacts queue) {
+    // The Artemis sink warns itself, since it also knows diverts.
+    boolean discards =
+        QueueFacts.TOPIC.equals(queue.kind)
+            && List.of().equals(queue.subscriptions)
+            && !broker.equals(BrokerFacts.ARTEMIS);
+    return discards
+            && queue.state != State.MISSING
+            && !topology.isReceived(QueueAddress.of(connector, queue.name))
+        ? Optional.of(
+            Finding.warning(
+                broker.destinationKey(),
+                "Topic "
+                    + queue.name
+                    + " has no subscription, so a consumer that subscribes later can miss the messages",
+                "Subscribe before the sink starts."))
+        : Optional.empty();
+  }
+
+  private Optional<Finding> schema(QueueFacts queue) {
+    String key = "pulsar.schema.validation";
+    return queue.schema == null || UNTYPED.contains(queue.schema) || settings.has(key)
+        ? Optional.empty()
+        : Optional.of(
+            Finding.warning(
+                key,
+                "Topic %s has a schema of type %s, and the sink sends any bytes, from which consumers can read wrong values"
+                    .formatted(queue.name, queue.schema),
+                "To dead-letter bodies that do not match, set %s=true. To send all without this warning, set it to false."
+                    .formatted(key)));
+  }
+
+  private Optional<Finding> mixedBatches(QueueFacts queue) {
+    String key = "pulsar.batching";
+    return queue
+        .knownSubscriptions()
+        .filter(
+            one ->
+                "Key_Shared".equals(one.type)
+                    && !settings.is(key, "key", "none")
+                    && !settings.isUnknown(key))
+        .findFirst()
+        .map(
+            one ->
+                Finding.warning(
+                    key,
+                    "The subscription %s of %s is Key_Shared, and the sink's batches mix keys, so one key's messages go to several consumers"
+                        .formatted(one.name, queue.name),
+                    broker.skipsByOffset(settings)
+                        ? "Set " + key + "=none."
+                        : "Set " + key + "=key, which keeps the order of each key only."));
+  }
+}

@@ -1,0 +1,125 @@
+package com.babelqueue.connect.cli.connector;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.rules.SourceTopics;
+import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.QueueFacts.State;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
+import com.babelqueue.connect.broker.survey.SurveyResult;
+import com.babelqueue.connect.cli.kafka.KafkaSession;
+import com.babelqueue.connect.cli.kafka.OffsetSnapshot;
+import com.babelqueue.connect.config.TopicTemplate;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Describes the Kafka topics that a connector reads or writes, in the form of its queues.
+ * Stateless.
+ */
+public final class TopicSurvey {
+  private TopicSurvey() {}
+
+  /** As far as the settings tell, with a source's wildcards resolved. */
+  public static SurveyResult named(ConnectorState connector, SurveyResult queues) {
+    return named(connector, queues, Set.of()).result();
+  }
+
+  private static QueueSurvey named(
+      ConnectorState connector, SurveyResult queues, Set<String> existing) {
+    ConnectorSettings settings = connector.view();
+    Set<String> names = new TreeSet<>(connector.list(Keys.TOPICS));
+    String keys = null;
+    if (connector.isSource()) {
+      Map<String, String> resolved = new HashMap<>(connector.config());
+      resolved.put(
+          settings.broker().queuesKey(),
+          queues.used().map(one -> one.name).collect(Collectors.joining(",")));
+      Map<String, String> topics =
+          new SourceTopics(settings).named(new ConnectorSettings(resolved).queues());
+      names =
+          topics.keySet().stream()
+              .filter(topic -> Keys.KAFKA_TOPIC.equals(topics.get(topic)))
+              .collect(Collectors.toCollection(TreeSet::new));
+      keys =
+          settings.transforms().maySetKey()
+              ? null
+              : settings.hasKey()
+                  ? "records keyed by " + settings.text(Keys.KAFKA_KEY)
+                  : "records without a key";
+    } else {
+      names.addAll(connector.topicsRead(existing));
+    }
+    QueueSurvey survey = new QueueSurvey();
+    for (String name : names) {
+      QueueFacts topic = new QueueFacts(name, null);
+      topic.reason = keys;
+      survey.add(topic);
+    }
+    if (names.isEmpty()) {
+      survey.update(
+          connector.setting(connector.isSource() ? Keys.KAFKA_TOPIC : Keys.TOPICS_REGEX),
+          topic ->
+              topic.reason =
+                  connector.isSource() ? "depends on each queue or message" : "no match was seen");
+    }
+    return survey;
+  }
+
+  /** The same with what Kafka tells this user. */
+  public static SurveyResult inKafka(
+      ConnectorState connector, SurveyResult queues, KafkaSession kafka, ClusterTopicRules rules)
+      throws InterruptedException {
+    SurveyResult topics = named(connector, queues, rules.existing()).result();
+    List<QueueFacts> asked =
+        topics
+            .used()
+            .filter(one -> TopicTemplate.isLegal(one.name) && !connector.mayUseAnotherCluster())
+            .limit(QueueSurvey.MOST_DESCRIBED)
+            .toList();
+    try {
+      Set<String> groups = connector.isSource() ? Set.of() : Set.of(connector.group());
+      OffsetSnapshot offsets =
+          OffsetSnapshot.take(
+              kafka, asked.stream().map(one -> one.name).collect(Collectors.toSet()), groups);
+      for (QueueFacts topic : asked) {
+        if (offsets.isMissing(topic.name)) {
+          topic.state = rules.isCreated(connector, topic.name) ? State.CREATED : State.MISSING;
+          int partitions =
+              connector.isSource() && topic.state == State.CREATED
+                  ? rules.createdPartitions(connector, topic.name)
+                  : 0;
+          topic.partitions = partitions > 0 ? partitions : null;
+        } else if (!offsets.isHidden(topic.name)) {
+          topic.state = State.EXISTS;
+          topic.partitions = offsets.partitionCount(topic.name);
+          groups.forEach(group -> addBacklog(connector, topic, offsets));
+        }
+      }
+    } catch (BrokerException e) {
+      // It costs only the facts.
+    }
+    return topics;
+  }
+
+  private static void addBacklog(ConnectorState sink, QueueFacts topic, OffsetSnapshot offsets) {
+    Set<String> name = Set.of(topic.name);
+    if (offsets.lag(sink.group(), name) == null) {
+      return;
+    }
+    if (sink.view().is(Keys.OFFSET_RESET, "latest")
+        && !offsets.hasOffsets(sink.group(), topic.name)) {
+      topic.reason = "starts with the next record";
+    } else {
+      topic.waiting =
+          offsets.unread(sink.group(), name).entrySet().stream()
+              .mapToLong(at -> offsets.end(at.getKey()) - at.getValue())
+              .sum();
+    }
+  }
+}
