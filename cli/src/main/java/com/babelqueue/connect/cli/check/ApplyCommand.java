@@ -167,19 +167,10 @@ public final class ApplyCommand implements Callable<Integer> {
     Optional<Description> description =
         files.description(name).filter(any -> update == null || update.changesQueues());
     description.ifPresent(one -> plan.set("description", one.json()));
-    List<Consequence> consequences = new ArrayList<>();
-    if (before != null && update != null) {
-      update.lostQueues().forEach(consequences::add);
-      if (update.mayAffectBroker()) {
-        update
-            .inBroker(
-                unchecked
-                    ? FileFindings.survey(List.of(), before)
-                    : FileFindings.survey(worker, before),
-                files.topology())
-            .forEach(consequences::add);
-      }
-    }
+    List<Consequence> consequences =
+        update == null
+            ? List.of()
+            : update.consequences(unchecked ? null : worker, files.topology());
     ArrayNode listed = plan.putArray("consequences");
     consequences.forEach(
         one ->

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.broker.validation.ForeignSettings;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.Terminal;
+import com.babelqueue.connect.cli.worker.Worker;
 import com.babelqueue.connect.config.WildcardPattern;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds what an update of a connector drops, or leaves behind in the broker. For one thread. */
 final class ChangeRules {
@@ -51,8 +53,23 @@ final class ChangeRules {
         .anyMatch(key -> CHOOSING.matcher(key).matches() || broker.addressKeys().contains(key));
   }
 
+  /**
+   * @param worker describes the deployed source's queues; null to go by its settings
+   */
+  List<Consequence> consequences(@Nullable Worker worker, Topology topology)
+      throws InterruptedException {
+    if (!mayAffectBroker()) {
+      return lostQueues().toList();
+    }
+    SurveyResult queues =
+        worker == null
+            ? FileFindings.survey(List.of(), before)
+            : FileFindings.survey(worker, before);
+    return Stream.concat(lostQueues(), inBroker(queues, topology)).toList();
+  }
+
   /** The queues that the connector no longer uses, in case its name was given by mistake. */
-  Stream<Consequence> lostQueues() {
+  private Stream<Consequence> lostQueues() {
     String remedy =
         " no longer be "
             + (before.isSource() ? "read" : "written")
@@ -87,7 +104,7 @@ final class ChangeRules {
   }
 
   /** Whether {@link #inBroker} can have a result. A config provider's value cannot be compared. */
-  boolean mayAffectBroker() {
+  private boolean mayAffectBroker() {
     return before.isOurs()
         && after.isOurs()
         && before.isSource()
@@ -97,10 +114,7 @@ final class ChangeRules {
             .noneMatch(one -> one.view().isUnknown(broker.subscriptionKey()));
   }
 
-  /**
-   * @param queues those of the source as it is deployed
-   */
-  Stream<Consequence> inBroker(SurveyResult queues, Topology topology) {
+  private Stream<Consequence> inBroker(SurveyResult queues, Topology topology) {
     return queues
         .used()
         .filter(

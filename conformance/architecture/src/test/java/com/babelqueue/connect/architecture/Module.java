@@ -23,6 +23,7 @@ record Module(String path, Path directory) {
       Set.of(
           "kafka",
           "idempotency",
+          "survey",
           "tls",
           "rules",
           "validation",

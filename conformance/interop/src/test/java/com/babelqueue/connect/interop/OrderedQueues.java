@@ -68,11 +68,14 @@ final class OrderedQueues implements AutoCloseable {
       return;
     }
     OrdinaryClient client = broker.ordinary().orElseThrow();
+    Map<String, Object> properties =
+        broker.name().equals("artemis")
+            ? Map.of("group", group, "persistent", true, "body.kind", "text")
+            : Map.of("group", group);
     client.send(
         queue,
         bodies.stream()
-            .map(
-                body -> new OrdinaryMessage(body.getBytes(UTF_8), Map.of("group", group), Map.of()))
+            .map(body -> new OrdinaryMessage(body.getBytes(UTF_8), properties, Map.of()))
             .toList());
   }
 

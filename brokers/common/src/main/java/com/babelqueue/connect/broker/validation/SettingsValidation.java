@@ -115,38 +115,43 @@ public final class SettingsValidation {
       return byKey;
     }
     rules.checkTogether(parsed, problems);
-    long began = System.nanoTime();
     if (!problems.any() && ConnectionKeys.VALIDATE_CONNECTION.of(parsed)) {
-      ConnectionCheck.runWithWarmUp(
-              () -> rules.connect(parsed),
-              rules.otherServers(parsed),
-              rules.address(parsed),
-              ConnectionKeys.validateTimeout(parsed))
-          .ifPresent(
-              failure -> {
-                // Newer workers withhold the error of a setting that a config provider has filled.
-                LOG.info(
-                    "The connection check of {} failed: {}",
-                    settings.text("name", "a connector"),
-                    failure.message());
-                // Skipping the check is no remedy for a running connector, about which status asks.
-                problems.add(
-                    failure.setting(),
-                    CheckKey.TASKS.isAskedIn(props)
-                        ? failure.message()
-                        : RestErrors.joined(failure.message(), SKIP_CHECK));
-                failure.addCode(props, byKey);
-              });
-      if (!problems.any()) {
-        ClusterCheck.addTo(byKey, parsed);
-        if (PluginFindings.areWanted(parsed)) {
-          Duration left = LONGEST.minusNanos(System.nanoTime() - began);
-          byKey.configValues().addAll(survey(rules, parsed, left).answers(settings));
-        }
-      }
+      checkServers(settings, rules, parsed, byKey, problems);
     }
     findings.addAll(PluginFindings.of(parsed));
     return byKey;
+  }
+
+  private static <T extends AbstractConfig> void checkServers(
+      ConnectorSettings settings, Rules<T> rules, T parsed, Config result, ConfigErrors problems) {
+    long began = System.nanoTime();
+    ConnectionCheck.runWithWarmUp(
+            () -> rules.connect(parsed),
+            rules.otherServers(parsed),
+            rules.address(parsed),
+            ConnectionKeys.validateTimeout(parsed))
+        .ifPresent(
+            failure -> {
+              // Newer workers withhold the error of a setting that a config provider has filled.
+              LOG.info(
+                  "The connection check of {} failed: {}",
+                  settings.text("name", "a connector"),
+                  failure.message());
+              // Skipping the check is no remedy for a running connector, about which status asks.
+              problems.add(
+                  failure.setting(),
+                  CheckKey.TASKS.isAskedIn(settings.asMap())
+                      ? failure.message()
+                      : RestErrors.joined(failure.message(), SKIP_CHECK));
+              failure.addCode(settings.asMap(), result);
+            });
+    if (!problems.any()) {
+      ClusterCheck.addTo(result, parsed);
+      if (PluginFindings.areWanted(parsed)) {
+        Duration left = LONGEST.minusNanos(System.nanoTime() - began);
+        result.configValues().addAll(survey(rules, parsed, left).answers(settings));
+      }
+    }
   }
 
   /** Has a time limit of its own, and drops a failure, so that it cannot fail the validation. */
