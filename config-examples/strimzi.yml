@@ -25,10 +25,13 @@ spec:
     config.providers.secrets.class: org.apache.kafka.common.config.provider.DirectoryConfigProvider
     config.providers.secrets.param.allowed.paths: /mnt/connect-secrets
   resources:
-    requests: {cpu: "1", memory: 2Gi}
-    limits: {memory: 2Gi}
+    requests: {cpu: "1", memory: 3Gi}
+    limits: {memory: 3Gi}
   jvmOptions:
-    -Xmx: 1g
+    -Xms: 2g
+    -Xmx: 2g
+    # A fixed young generation spares the collector copying messages in flight.
+    -XX: {NewSize: 1g, MaxNewSize: 1g}
   # kubectl create configmap babelqueue-metrics --from-file=monitoring/jmx-exporter.yml
   metricsConfig:
     type: jmxPrometheusExporter

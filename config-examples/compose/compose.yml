@@ -25,6 +25,7 @@ services:
     environment:
       DEMO_RABBITMQ_URI: amqp://demo:${RABBITMQ_PASSWORD:-demo}@rabbitmq:5672/%2F
       DEMO_SQS_KEY: any
+      KAFKA_HEAP_OPTS: -Xms2g -Xmx2g -Xmn1g
     depends_on: [kafka, rabbitmq, sqs]
     restart: on-failure
     ports: ["127.0.0.1:8083:8083"]
