@@ -69,6 +69,10 @@ class SeveralFilesTest {
           Stream.of("gone", "size", "uri", "headers.set", "value.literal", "kafka.topic", "values")
               .map("{\"name\":\"%s\",\"type\":\"STRING\"},"::formatted)
               .collect(Collectors.joining("", "[", "{\"name\":\"pin\",\"type\":\"PASSWORD\"}]"));
+    } else if (path.endsWith("/validate") && request.contains("ordres")) {
+      text =
+          """
+          {"configs":[{"value":{"name":"sqs.queues","errors":["No such queue"],"recommended_values":["jobs","job","orders"]}}]}""";
     } else if (path.endsWith("/validate") && queues != null && !request.contains("wrong")) {
       text =
           "{\"configs\":[{\"value\":{\"name\":\"cli.check.queues\",\"value\":%s}}]}"
@@ -173,6 +177,14 @@ class SeveralFilesTest {
   }
 
   @Test
+  void aQueueThatTheWorkerRefusesGetsTheSimilarNameAsItsRemedy() throws IOException {
+    Path file = write("a.properties", "connector.class=SqsSource\nsqs.queues=jobs,ordres");
+
+    assertThat(run("check", file).exits(1).out())
+        .contains("  No such queue\n  Did you mean orders?\n");
+  }
+
+  @Test
   void checkAndApplyHaveTheDescriptionInTheirJson() throws IOException {
     queues =
         """
@@ -205,6 +217,10 @@ class SeveralFilesTest {
       PulsarSource pulsar.topics=a | pulsar.topics=${env:T} | |
       RedisSource redis.queue.type=stream redis.database=2 redis.queues=$(x)';y | redis.queues=a | | redis-cli -n 2 XGROUP DESTROY '$(x)'\\'';y' n
       RedisSource redis.queues=a | redis.queues=b | |
+      RedisSource redis.queue.type=stream redis.queues=a | redis.database=2 | | redis-cli -n 0 XGROUP DESTROY a n
+      RedisSource redis.queue.type=stream redis.queues=a redis.uri=redis://h/3 | redis.uri=${env:URI} | |
+      RabbitMqSource rabbitmq.uri=amqp://h/my%20vh rabbitmq.queue.bindings=x rabbitmq.queues=a | rabbitmq.queues=b | | rabbitmqctl delete_queue '--vhost=my vh' -- a
+      RabbitMqSource rabbitmq.uri=${env:URI} rabbitmq.queue.bindings=x rabbitmq.queues=a | rabbitmq.queues=b | | rabbitmqctl delete_queue --vhost=VHOST -- a
       ServiceBusSource servicebus.queues=t/subscriptions/s | servicebus.queues=q | | az servicebus topic subscription delete --resource-group=GROUP --namespace-name=NAMESPACE --topic-name=t --name=s
       ArtemisSource artemis.subscription=s artemis.queues=topic://t | artemis.subscription=next | | artemis queue delete --name=s.t:global
       """)

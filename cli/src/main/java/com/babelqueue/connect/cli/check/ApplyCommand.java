@@ -214,7 +214,10 @@ public final class ApplyCommand implements Callable<Integer> {
     if (alone) {
       description.print(terminal);
     } else {
-      terminal.say((dryRun ? "  " : description.connector().name() + ": ") + description.line());
+      terminal.say(
+          (dryRun ? "  " : description.connector().name() + ": ")
+              + description.line()
+              + description.unseen().map(line -> ". " + line).orElse(""));
     }
   }
 

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.check;
 
 import com.babelqueue.connect.broker.rules.BrokerFacts;
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.survey.QueueFacts;
 import com.babelqueue.connect.broker.survey.QueueFacts.State;
 import com.babelqueue.connect.broker.survey.SurveyResult;
@@ -129,7 +130,19 @@ final class ChangeRules {
             queue ->
                 topology.isStillRead(before, queue.name)
                     ? ofKept(queue)
-                    : ofAbandoned(queue).stream());
+                    : isUsedByOthers(queue)
+                        ? bindings(queue, List.of())
+                        : ofAbandoned(queue).stream());
+  }
+
+  /** Then it must stay, and only what the source has bound to it is left behind. */
+  private boolean isUsedByOthers(QueueFacts queue) {
+    return before.view().has(BINDINGS)
+        && queue.competitors() > before.view().number(Keys.CONSUMERS_PER_QUEUE, 1).orElse(1);
+  }
+
+  private String namespace(String unknown) {
+    return QueueAddress.namespaceOf(before).orElse(unknown);
   }
 
   private Stream<Consequence> ofKept(QueueFacts queue) {
@@ -148,8 +161,12 @@ final class ChangeRules {
                   .formatted(subscription, queue.name, count),
               List.of()));
     }
+    return bindings(queue, after.list(BINDINGS));
+  }
+
+  private Stream<Consequence> bindings(QueueFacts queue, List<String> kept) {
     return before.list(BINDINGS).stream()
-        .filter(binding -> !after.list(BINDINGS).contains(binding))
+        .filter(binding -> !kept.contains(binding))
         .map(
             binding -> {
               String[] parts = (binding + (binding.contains("=") ? "" : "=")).split("\\s*=\\s*", 2);
@@ -157,7 +174,7 @@ final class ChangeRules {
                   "The binding " + binding + " of " + queue.name,
                   "still routes messages to it",
                   "rabbitmqadmin",
-                  "--vhost=" + QueueAddress.of(before, queue.name).scope(),
+                  "--vhost=" + namespace("VHOST"),
                   "bindings",
                   "delete",
                   "--source=" + parts[0],
@@ -172,7 +189,7 @@ final class ChangeRules {
     QueueAddress address = QueueAddress.of(before, name);
     String subscription = broker.subscriptionOf(before.view());
     String what = "The subscription " + subscription + " of " + name;
-    String grows = "keeps every later message";
+    String grows = "keeps every later message, which its removal discards";
     String[] entity = name.split("(?i)/subscriptions/", -1);
     if (broker.equals(BrokerFacts.SERVICE_BUS) && entity.length == 2 && !entity[1].contains("/")) {
       return Optional.of(
@@ -195,7 +212,7 @@ final class ChangeRules {
               grows,
               "rabbitmqctl",
               "delete_queue",
-              "--vhost=" + address.scope(),
+              "--vhost=" + namespace("VHOST"),
               "--",
               name));
     } else if (subscription.isEmpty()) {
@@ -232,7 +249,7 @@ final class ChangeRules {
                   "keeps redis.stream.delete.acknowledged from deleting entries",
                   "redis-cli",
                   "-n",
-                  address.scope().replaceFirst(".*/", ""),
+                  namespace("DATABASE"),
                   "XGROUP",
                   "DESTROY",
                   name,

@@ -32,6 +32,8 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
   /** Of a queue's subscriptions, and of the queues that a sum names. */
   private static final int MOST_NAMED = 5;
 
+  private static final String EMPTY_LIST = "empty or missing";
+
   void print(Terminal terminal) {
     ConnectorSettings settings = connector.view();
     boolean source = connector.isSource();
@@ -74,7 +76,9 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
             .filter(one -> one.state == State.MISSING || one.state == State.CREATED)
             .count();
     if (missing > 0) {
-      facts.add(missing == used.size() ? "not there yet" : missing + " not there yet");
+      boolean lists = used.stream().anyMatch(one -> "list".equals(one.kind));
+      facts.add(
+          (missing == used.size() ? "" : missing + " ") + (lists ? EMPTY_LIST : "not there yet"));
     }
     if (all.skippedCount() > 0) {
       facts.add(Terminal.number(all.skippedCount()) + " skipped");
@@ -102,7 +106,7 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
     if (all.queueCount() > shown.size()) {
       rows.add(
           Map.entry(
-              "all " + Terminal.number(all.queueCount()),
+              "(" + Terminal.number(all.queueCount()) + " in all)",
               waiting(used, all.queueCount()).map(sum -> sum + "; ").orElse("")
                   + "--json lists "
                   + (all.queueCount() > used.size() ? "more" : "them")));
@@ -204,7 +208,9 @@ record Description(ConnectorState connector, SurveyResult queues, SurveyResult t
           case EXISTS -> null;
           case CREATED -> "would be created";
           case MISSING ->
-              QueueFacts.PATTERN.equals(queue.kind) ? "no match to read yet" : "does not exist";
+              QueueFacts.PATTERN.equals(queue.kind)
+                  ? "no match to read yet"
+                  : "list".equals(queue.kind) ? EMPTY_LIST : "does not exist";
           case SKIPPED -> "skipped: " + queue.reason;
         };
   }

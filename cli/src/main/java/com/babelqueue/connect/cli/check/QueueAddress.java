@@ -2,8 +2,11 @@ package com.babelqueue.connect.cli.check;
 
 import com.babelqueue.connect.broker.rules.BrokerFacts;
 import com.babelqueue.connect.cli.connector.ConnectorState;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,9 +38,7 @@ record QueueAddress(String broker, Set<String> servers, String scope, String nam
     String path = find(PATH, location(connector.setting(broker + ".uri")));
     String scope =
         switch (broker) {
-          case "rabbitmq" ->
-              first(
-                  connector.setting("rabbitmq.virtual.host"), path.replaceAll("(?i)%2F", "/"), "/");
+          case "rabbitmq" -> first(connector.setting("rabbitmq.virtual.host"), decoded(path), "/");
           case "redis" ->
               connector.setting("redis.sentinel.master")
                   + "/"
@@ -67,6 +68,31 @@ record QueueAddress(String broker, Set<String> servers, String scope, String nam
                 connector.setting("sqs.region"))),
         first(find(AWS_ACCOUNT, queue), find(AWS_ACCOUNT, connector.setting("sqs.role.arn"))),
         queue.replaceFirst("^https?://.*/|^arn:.*:", ""));
+  }
+
+  private static String decoded(String path) {
+    try {
+      return URLDecoder.decode(path.replace("+", "%2B"), StandardCharsets.UTF_8);
+    } catch (IllegalArgumentException e) {
+      // The worker's validation names this mistake.
+      return path;
+    }
+  }
+
+  /**
+   * A connector's virtual host or database; empty if it has none, or a config provider gives it.
+   */
+  static Optional<String> namespaceOf(ConnectorState connector) {
+    BrokerFacts broker = connector.view().broker();
+    String scope = of(connector, "").scope();
+    boolean unknown =
+        Stream.of("rabbitmq.uri", "rabbitmq.virtual.host", "redis.uri", "redis.database")
+            .anyMatch(connector.view()::isUnknown);
+    return unknown
+        ? Optional.empty()
+        : broker.equals(BrokerFacts.REDIS)
+            ? Optional.of(scope.replaceFirst(".*/", ""))
+            : Optional.of(scope).filter(any -> broker.equals(BrokerFacts.RABBITMQ));
   }
 
   boolean isOnBrokerOf(QueueAddress other) {

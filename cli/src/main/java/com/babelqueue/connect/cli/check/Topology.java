@@ -176,11 +176,18 @@ final class Topology {
         .anyMatch(
             next ->
                 (next.source().name().equals(old.name())
-                        || next.address().isOnBrokerOf(was.address()))
+                        ? mayShareNamespace(old, next.source())
+                        : next.address().isOnBrokerOf(was.address()))
                     && next.matches(was.address())
                     && broker
                         .subscriptionOf(next.source().view())
                         .equals(broker.subscriptionOf(old.view())));
+  }
+
+  private static boolean mayShareNamespace(ConnectorState one, ConnectorState other) {
+    return QueueAddress.namespaceOf(one)
+        .flatMap(own -> QueueAddress.namespaceOf(other).map(own::equals))
+        .orElse(true);
   }
 
   /** The sources whose wildcard seems to compete for a queue, which only their broker can deny. */

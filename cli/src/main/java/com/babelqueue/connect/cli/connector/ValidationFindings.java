@@ -4,14 +4,18 @@ import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.validation.ClusterCheck;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigValue;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +43,11 @@ public final class ValidationFindings {
         // Connect validates null in place of a value that it could not parse.
         if (!message.startsWith("Invalid value null") || errors.size() == 1) {
           found.add(
-              Finding.problem(key, message, remedy(connector.view().provider(key), message, doc)));
+              Finding.problem(
+                  key,
+                  message,
+                  similarQueue(value, connector)
+                      .orElse(remedy(connector.view().provider(key), message, doc))));
         }
       }
     }
@@ -88,6 +96,23 @@ public final class ValidationFindings {
                     .formatted(KafkaSettings.BOOTSTRAP_SERVERS, expected, harm),
                 "Set it to " + expected + unless + ".")
             .warningIf(!(skips && certain)));
+  }
+
+  /** A source that refuses a queue recommends those that its broker has. */
+  private static Optional<String> similarQueue(ConfigValue refused, ConnectorState connector) {
+    Set<String> others =
+        refused.recommendedValues().stream()
+            .map(String::valueOf)
+            .collect(Collectors.toCollection(HashSet::new));
+    List<String> named =
+        refused.name().equals(connector.view().broker().queuesKey())
+            ? connector.list(refused.name())
+            : List.of();
+    List<String> missing = named.stream().filter(queue -> !others.contains(queue)).toList();
+    named.forEach(others::remove);
+    return missing.stream()
+        .flatMap(queue -> TopicRules.misspelt(queue, others).stream())
+        .findFirst();
   }
 
   /** For Connect's own messages, which say only what is wrong. */

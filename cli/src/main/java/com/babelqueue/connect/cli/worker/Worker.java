@@ -64,7 +64,11 @@ public final class Worker {
                   new ConfigValue(
                       value.path("name").asText(),
                       value.path("value").asText(null),
-                      List.of(),
+                      value
+                          .path("recommended_values")
+                          .valueStream()
+                          .<Object>map(JsonNode::asText)
+                          .toList(),
                       value.path("errors").valueStream().map(JsonNode::asText).toList()))
           .toList();
     }

@@ -88,6 +88,7 @@ class DescriptionsIT {
       }
       rabbit.createQueue(
           "waiting", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "shop-us"));
+      rabbit.createQueue("shop-log", Map.of("x-queue-type", "stream"));
       rabbit.send("shop-eu", messages(120));
       rabbit.send("shop-eu_error", messages(10));
       Map<String, String> source =
@@ -104,6 +105,7 @@ class DescriptionsIT {
           Reads and removes
            shop-eu 120 waiting, no consumer
            shop-eu_error 10 waiting, no consumer
+           shop-log skipped: it is a stream, which needs rabbitmq.stream.offset
            shop-us skipped: it gets the dead letters of waiting;""");
       assertThat(site.describe(site.init("sink", rabbit, "shop-eu", "orders")))
           .contains("Writes\n shop-eu 120 waiting, no consumer\n");
@@ -129,6 +131,11 @@ class DescriptionsIT {
           .contains(
               "--source=amq.topic --destination-type=queue --destination=shop-us '--routing-key=us.#'\n");
       assertThat(rabbit.ready("shop-eu")).isEqualTo(120);
+      rabbit.channel().basicConsume("shop-us", true, (any, message) -> {}, any -> {});
+      assertThat(site.plan(with(declaring, "name", "named", "rabbitmq.queues", "shop-eu")).err())
+          .as("with an application on the queue")
+          .contains("bindings delete")
+          .doesNotContain("delete_queue");
       deleteConnectors();
     }
   }
@@ -177,10 +184,10 @@ class DescriptionsIT {
 
       assertThat(site.describe(site.init("source", redis, "default,job:*", "orders")))
           .contains(
-              " default list, does not exist",
+              " default list, empty or missing",
               "Did you mean queue:default?",
               " job:* no match to read yet\n",
-              " job:1 skipped: not of the type that redis.queue.type");
+              " job:1 skipped: it is a stream; to read it, set redis.queue.type=stream");
       assertThat(site.describe(site.init("sink", redis, "queue:default", "orders")))
           .contains("Writes\n queue:default list, 5 waiting\n");
 
@@ -192,7 +199,7 @@ class DescriptionsIT {
       assertThat(site.describe(site.init("source", redis, "many:*", "orders")))
           .contains(
               " many:\\u001b[2J\\u000aforged list, 3 waiting\n",
-              " all 10,001 102 waiting in 100 of them")
+              " (10,001 in all) 102 waiting in 100 of them")
           .hasSizeLessThan(1_000);
     }
   }

@@ -25,7 +25,8 @@ public enum SkipReason {
   SESSIONS("its use of sessions differs from this source's; read it with another source"),
   NOT_RECEIVABLE("disabled for receiving, or forwards its messages"),
   UNSUPPORTED_NAME("its name has a comma, a * or surrounding spaces; rename it"),
-  OTHER_TYPE("not of the type that redis.queue.type names, which is list unless you set stream"),
+  OTHER_TYPE(
+      "a source reads either streams or other queues; see redis.queue.type or rabbitmq.stream.offset"),
 
   /** One that a later release has added. */
   OTHER("see the worker's log");

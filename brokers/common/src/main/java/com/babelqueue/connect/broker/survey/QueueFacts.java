@@ -56,7 +56,7 @@ public final class QueueFacts {
 
   public @Nullable Integer consumers;
 
-  /** True where other consumers need not take the source's messages, as on a stream. */
+  /** True where other consumers need not take the source's messages, as with a selector. */
   public @Nullable Boolean independentConsumers;
 
   public @Nullable Boolean sessions;

@@ -18,6 +18,7 @@ import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects what a broker tells of a connector's queues. Each fact counts once it is added, so a
@@ -83,13 +84,19 @@ public final class QueueSurvey {
 
   /** Notes a match that the source does not read. */
   public void skip(String name, SkipReason why) {
+    skip(name, why, why.explanation());
+  }
+
+  /** The same with a more exact explanation. */
+  public void skip(String name, SkipReason why, String explanation) {
     QueueFacts queue = new QueueFacts(name, State.SKIPPED);
     queue.skipReason = why;
-    queue.reason = why.explanation();
+    queue.reason = explanation;
     add(queue);
   }
 
-  public synchronized List<String> skipped(SkipReason why) {
+  /** The queues that are skipped for this reason; for null, those that are not skipped. */
+  public synchronized List<String> names(@Nullable SkipReason why) {
     return queues.values().stream()
         .filter(one -> one.skipReason == why)
         .map(one -> one.name)

@@ -263,13 +263,11 @@ public final class QueueDeclaration {
           try (Channel channel = failures.channelOf(connection)) {
             Optional<QueueCounts> counts = QueueCounts.of(channel, queue.name, System::nanoTime);
             queue.state = State.EXISTS;
-            queue.consumers = counts.map(QueueCounts::consumers).orElse(null);
-            // A stream also counts what has been read, and only every few seconds.
-            queue.waiting =
-                counts
-                    .filter(any -> queue.kind == null)
-                    .map(one -> (long) one.messages())
-                    .orElse(null);
+            // A stream counts what has been read too, and not its consumers.
+            if (queue.kind == null && counts.isPresent()) {
+              queue.consumers = counts.get().consumers();
+              queue.waiting = (long) counts.get().messages();
+            }
           } catch (IOException | TimeoutException | ShutdownSignalException e) {
             if (!RabbitMqFailures.isMissing(e)) {
               throw failures.inUse("cannot count messages", e);

@@ -76,11 +76,11 @@ public final class RedisSurvey {
     survey.suggest("+scan", () -> connections.queues("*", type, MOST_SCANNED));
   }
 
+  /** Redis keeps no empty list, so it may only be drained. */
   private static void list(Jedis redis, QueueFacts list) {
     long length = redis.llen(list.name);
     list.state = length > 0 ? State.EXISTS : State.MISSING;
     list.waiting = length > 0 ? length : null;
-    list.reason = length > 0 ? null : "as with every empty list";
   }
 
   private static void groups(Jedis redis, QueueFacts stream) {

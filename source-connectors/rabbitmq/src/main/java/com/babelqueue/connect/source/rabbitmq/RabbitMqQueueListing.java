@@ -66,38 +66,53 @@ final class RabbitMqQueueListing implements QueueListing {
   @Override
   public List<String> withoutDeadLetters(SourceConfig config, List<String> found)
       throws BrokerException {
-    Set<String> letters = origins(config).keySet();
+    ManagementApi management = open(config);
+    Set<String> letters = origins(management, management.queues("")).keySet();
     return found.stream().filter(queue -> !letters.contains(queue)).toList();
   }
 
   /** A queue behind a wait queue is taken for a dead-letter queue too, which its origin shows. */
   @Override
   public void explain(SourceConfig config, List<String> patterns, QueueSurvey survey) {
-    List<String> skipped = survey.skipped(SkipReason.DEAD_LETTERS);
-    if (!skipped.isEmpty()) {
-      survey.attempt(
-          "whose dead letters the skipped queues get",
-          () -> {
-            Map<String, String> origins = origins(config);
-            for (String name : skipped.stream().filter(origins::containsKey).toList()) {
-              survey.update(
-                  name,
-                  queue ->
-                      queue.reason =
-                          "it gets the dead letters of "
-                              + origins.get(name)
-                              + "; to read it, list it by name or set queues.include.dead.letters=true");
+    survey.attempt(
+        "the matches' types, and whose dead letters they get",
+        () -> {
+          ManagementApi management = open(config);
+          List<JsonNode> all = management.queues("");
+          boolean streams = ((RabbitMqSourceConfig) config).readsLogs();
+          Set<String> read = Set.copyOf(survey.names(null));
+          for (JsonNode queue : all) {
+            // A task would try it, and find that it cannot read it.
+            if (read.contains(queue.path("name").asText())
+                && queue.has("type")
+                && queue.path("type").asText().equals("stream") != streams) {
+              survey.skip(
+                  queue.path("name").asText(),
+                  SkipReason.OTHER_TYPE,
+                  streams
+                      ? "it is no stream, and rabbitmq.stream.offset is set"
+                      : "it is a stream, which needs rabbitmq.stream.offset");
             }
-          });
-    }
+          }
+          List<String> skipped = survey.names(SkipReason.DEAD_LETTERS);
+          Map<String, String> origins = skipped.isEmpty() ? Map.of() : origins(management, all);
+          for (String name : skipped.stream().filter(origins::containsKey).toList()) {
+            survey.skip(
+                name,
+                SkipReason.DEAD_LETTERS,
+                "it gets the dead letters of "
+                    + origins.get(name)
+                    + "; to read it, list it by name or set queues.include.dead.letters=true");
+          }
+        });
   }
 
   /** For each queue that gets dead letters, one of the queues that they come from. */
-  private static Map<String, String> origins(SourceConfig config) throws BrokerException {
-    ManagementApi management = open(config);
+  private static Map<String, String> origins(ManagementApi management, List<JsonNode> all)
+      throws BrokerException {
     Map<String, String> origins = new HashMap<>();
     Set<String> exchanges = new HashSet<>();
-    for (JsonNode queue : management.queues("")) {
+    for (JsonNode queue : all) {
       String name = queue.path("name").asText();
       String exchange = isOurDelayQueue(queue) ? null : deadLetter(queue, "exchange");
       String key = deadLetter(queue, "routing-key");

@@ -127,7 +127,7 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
                 QueueFacts queue = new QueueFacts(name, null);
                 if (config.readsLogs()) {
                   queue.kind = "stream";
-                  queue.independentConsumers = true;
+
                   queue.reason =
                       "without a stored offset it starts at "
                           + RabbitMqSourceConfig.STREAM_OFFSET.of(config);

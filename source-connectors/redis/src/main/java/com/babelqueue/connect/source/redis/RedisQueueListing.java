@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.redis.RedisConnections;
 import com.babelqueue.connect.broker.redis.RedisQueueType;
 import com.babelqueue.connect.broker.redis.RedisSurvey;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
+import com.babelqueue.connect.config.EnumSetting;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
@@ -100,13 +101,15 @@ final class RedisQueueListing implements QueueListing {
     RedisConnections connections =
         new RedisConnections(config.redis(), config.clientName() + "-search");
     RedisQueueType other = config.readsStreams() ? RedisQueueType.LIST : RedisQueueType.STREAM;
+    String reason =
+        "it is a %1$s; to read it, set redis.queue.type=%1$s".formatted(EnumSetting.text(other));
     for (String pattern : patterns) {
       survey.attempt(
           "matches of the other type",
           () ->
               connections.queues(glob(pattern), other, RedisSurvey.MOST_SCANNED).stream()
                   .sorted()
-                  .forEach(name -> survey.skip(name, SkipReason.OTHER_TYPE)));
+                  .forEach(name -> survey.skip(name, SkipReason.OTHER_TYPE, reason)));
     }
   }
 
