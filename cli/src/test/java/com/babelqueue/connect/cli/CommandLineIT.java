@@ -91,7 +91,15 @@ class CommandLineIT {
             "init sink redis --queue out -o sink.json --set errors.deadletterqueue.topic.name=orders.dlq"
                 + common)
         .exits(0);
-    assertThat(cli.run("check source.json").exits(0).out()).isEqualTo("source.json: no problems\n");
+    assertThat(cli.run("check source.json").exits(0).out())
+        .isEqualTo(
+            """
+            Reads and removes
+              in  list, empty or missing
+            Writes
+              orders  would be created, 1 partition, records without a key
+            source.json: no problems
+            """);
     assertThat(cli.run("check sink.json").exits(1).out()).contains("Kafka has no topic orders");
     kafka.createTopic("orders", 1, Map.of());
     Files.writeString(

@@ -585,7 +585,15 @@ class StatusIT {
     sink.save();
     Run applied = cli.run("apply applied-sink.json").exits(0);
 
-    assertThat(applied.out()).isEqualTo("applied-sink: created, idle\n");
+    assertThat(applied.out())
+        .isEqualTo(
+            """
+            Reads
+              applied-sink  1 partition, 0 waiting
+            Writes
+              applied-sink  list, empty or missing
+            applied-sink: created, idle
+            """);
     assertThat(applied.err()).contains("applied-sink.retry.1 takes 5000 bytes");
     onTerminal("apply ../applied-sink.json").exits(0);
     sink.send(ENVELOPE);
