@@ -29,6 +29,10 @@ import java.util.stream.Stream;
 final class Topology {
   private final List<ConnectorState> sinks = new ArrayList<>();
   private final List<SourceQueue> queues = new ArrayList<>();
+
+  /** Also those of stopped sources, which need their subscriptions when they resume. */
+  private final List<SourceQueue> neededQueues = new ArrayList<>();
+
   private final Set<Hop> hops = new LinkedHashSet<>();
 
   /** Of any project. */
@@ -55,9 +59,12 @@ final class Topology {
     Map<String, ConnectorState> connectors = new TreeMap<>();
     Stream.concat(deployed.stream(), planned.stream())
         .forEach(one -> connectors.put(one.name(), one));
-    connectors
-        .values()
-        .removeIf(one -> !one.isOurs() || one.isReinjector() || one.state().equals("STOPPED"));
+    connectors.values().removeIf(one -> !one.isOurs() || one.isReinjector());
+    connectors.values().stream()
+        .filter(ConnectorState::isSource)
+        .flatMap(SourceQueue::allOf)
+        .forEach(neededQueues::add);
+    connectors.values().removeIf(one -> one.state().equals("STOPPED"));
     Set<String> topics = new TreeSet<>();
     for (ConnectorState connector : connectors.values()) {
       if (connector.isSource()) {
@@ -172,7 +179,7 @@ final class Topology {
     SourceQueue was = new SourceQueue(old, "", QueueAddress.of(old, queue));
     BrokerFacts broker = old.view().broker();
     // The update may write the broker's address in another way.
-    return queues.stream()
+    return neededQueues.stream()
         .anyMatch(
             next ->
                 (next.source().name().equals(old.name())

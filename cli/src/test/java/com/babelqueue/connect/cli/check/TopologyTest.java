@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -173,6 +174,21 @@ class TopologyTest {
   void aRenamedSourceIsToldToKeepItsSubscription(String broker, String settings, String remedy) {
     assertThat(SourceQueue.remedyForSharing(connector("new", broker + "Source", settings), "Stop"))
         .contains(remedy);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RUNNING, q, true", "STOPPED, q, true", "STOPPED, other, false"})
+  void aStoppedSourceStillNeedsItsSubscription(String state, String topic, boolean needed) {
+    String settings = ".subscription.name=s .topics=";
+    ConnectorState old = connector("old", "PulsarSource", settings + "q");
+    ConnectorState second = connector("second", "PulsarSource", settings + topic);
+    ((ObjectNode) second.status()).putObject("connector").put("state", state);
+
+    Topology topology =
+        new Topology(
+            List.of(old, second), List.of(connector("old", "PulsarSource", settings + "next")));
+
+    assertThat(topology.isStillRead(old, "q")).isEqualTo(needed);
   }
 
   @Test
