@@ -11,18 +11,21 @@ final class NextCall {
   /** While something is open, for outcomes to be applied and offsets to become committable. */
   static final Duration SOON = Duration.ofMillis(50);
 
+  private static final long NONE = -1;
+
   private final SinkTaskContext context;
+  private long requestedMillis = NONE;
 
   NextCall(SinkTaskContext context) {
     this.context = context;
   }
 
   void atOnce() {
-    context.timeout(1);
+    request(1);
   }
 
   void soon() {
-    context.timeout(SOON.toMillis());
+    request(SOON.toMillis());
   }
 
   /**
@@ -31,6 +34,23 @@ final class NextCall {
    * @param wait until then; not positive when that is overdue
    */
   void after(Duration wait) {
-    context.timeout(Math.max(1, wait.toMillis() + 1));
+    request(Math.max(1, wait.toMillis() + 1));
+  }
+
+  /** Nothing is open, so Connect need not call without records. */
+  void withRecords() {
+    requestedMillis = NONE;
+  }
+
+  /** For a commit: the pause that may have caused it drops the last request (CONNECT-32). */
+  void repeat() {
+    if (requestedMillis != NONE) {
+      context.timeout(requestedMillis);
+    }
+  }
+
+  private void request(long millis) {
+    requestedMillis = millis;
+    context.timeout(millis);
   }
 }

@@ -210,6 +210,7 @@ final class SinkEngine {
     duplicates.flush();
     Map<TopicPartition, OffsetAndMetadata> committable = offsets.committable(current);
     stalls.addTo(committable, obstacle());
+    nextCall.repeat();
     return withCheckpoints(committable);
   }
 
@@ -415,6 +416,8 @@ final class SinkEngine {
       nextCall.after(duplicates.untilRetry());
     } else if (!connection.isProvenIdle() || losses != null) {
       nextCall.after(losses == null ? Reconnector.LASTING : LossDetection.INTERVAL);
+    } else {
+      nextCall.withRecords();
     }
   }
 }

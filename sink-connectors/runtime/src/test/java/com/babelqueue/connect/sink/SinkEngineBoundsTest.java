@@ -5,6 +5,7 @@ import static com.babelqueue.connect.sink.Records.ORDERS_0;
 import static com.babelqueue.connect.sink.Records.ORDERS_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.retry.Reconnector;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -59,6 +60,26 @@ class SinkEngineBoundsTest {
     walk.sender.confirmOpen();
     walk.putAgain();
     assertThat(walk.sender.calls).containsExactly(List.of("a"), List.of("b"));
+  }
+
+  @Test
+  void theCommitOfAPauseAsksForTheNextCallAgainWhileRecordsWait() {
+    SinkWalk walk = SinkWalk.over(SinkConfig.MAX_IN_FLIGHT_MESSAGES.key(), "1").open(ORDERS_0);
+    walk.sender.mute = true;
+    walk.put(Records.of(ORDERS_0, 0, "a", "b"));
+    assertThat(walk.context.paused).containsExactly(ORDERS_0);
+
+    walk.context.timeout = -1;
+    walk.committable(ORDERS_0);
+    assertThat(walk.context.timeout).isEqualTo(NextCall.SOON.toMillis());
+
+    walk.sender.confirmOpen();
+    walk.putAgain();
+    walk.sender.confirmOpen();
+    walk.pass(Reconnector.LASTING);
+    walk.putAgain();
+    assertThat(walk.committable(ORDERS_0)).isEqualTo(2);
+    assertThat(walk.context.timeout).as("nothing is open").isEqualTo(-1);
   }
 
   @Test
