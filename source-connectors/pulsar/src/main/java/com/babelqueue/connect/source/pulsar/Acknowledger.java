@@ -34,13 +34,15 @@ final class Acknowledger {
 
   private final PulsarSession session;
   private final BatchProgress batches;
+  private final StaleCopies stale;
 
   private final Object lock;
 
-  Acknowledger(PulsarSession session, BatchProgress batches, Object lock) {
+  Acknowledger(PulsarSession session, BatchProgress batches, StaleCopies stale, Object lock) {
     this.lock = lock;
     this.session = session;
     this.batches = batches;
+    this.stale = stale;
   }
 
   /**
@@ -76,13 +78,22 @@ final class Acknowledger {
           String reason = failure(answer, deadline);
           if (reason == null) {
             synchronized (lock) {
-              list.forEach(one -> batches.settled(AckHandle.of(one)));
+              noteStored(list);
             }
           } else {
             list.forEach(one -> failed.add(new Unsettled(one, reason)));
           }
         });
     return failed;
+  }
+
+  private void noteStored(List<Delivery> ofOneTopic) {
+    Optional<TopicSubscription> subscription = subscription(ofOneTopic.get(0));
+    for (Delivery delivery : ofOneTopic) {
+      AckHandle handle = AckHandle.of(delivery);
+      batches.settled(handle);
+      subscription.ifPresent(open -> stale.acknowledged(handle.position(), open));
+    }
   }
 
   private CompletableFuture<Void> begin(String topic, List<Delivery> deliveries) {

@@ -73,6 +73,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   private final ChunkPins pins;
   private final SkippedTopics skipped;
   private final BatchProgress batches = new BatchProgress();
+  private final StaleCopies stale = new StaleCopies();
 
   private boolean suspended;
   private boolean drained;
@@ -112,7 +113,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   }
 
   private synchronized Acknowledger acknowledger() throws BrokerException {
-    return new Acknowledger(session(), batches, this);
+    return new Acknowledger(session(), batches, stale, this);
   }
 
   @Override
@@ -188,7 +189,9 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
       }
       AckHandle handle = AckHandle.of(delivery);
       credit.received(handle.source(), delivery.size(), delivery.isRedelivered(), now);
-      if (!batches.isSettled(handle.position()) && unsettled.add(handle.position())) {
+      if (!stale.drops(handle.position())
+          && !batches.isSettled(handle.position())
+          && unsettled.add(handle.position())) {
         handle.chunks().forEach(id -> unsettledChunks.add(Position.of(id)));
         deliveries.add(delivery);
         left -= delivery.body().length;
@@ -236,6 +239,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
     // Before a reconnect, new consumers would only offer what is unsettled to others.
     if (!unsettled.isEmpty() && !needsReconnect() && session().mayGetMore(unsettled.size())) {
       session().renewSubscriptions();
+      stale.expect(unsettled);
     }
     leaveIfIdle();
   }

@@ -52,6 +52,8 @@ final class TopicSubscription {
 
   private CompletableFuture<Void> leaving = CompletableFuture.completedFuture(null);
 
+  private boolean left;
+
   private boolean paused = true;
 
   /** Whether the cluster may have got permits since the last message was taken. */
@@ -268,6 +270,11 @@ final class TopicSubscription {
     return CompletableFuture.failedFuture(new PulsarClientException.NotConnectedException());
   }
 
+  /** Whether the consumer has neither left nor been disconnected. Good after {@link #await}. */
+  boolean hasFirstConnection() {
+    return !left && consumer().getLastDisconnectedTimestamp() == 0;
+  }
+
   /** Whether the client has a connection for any of its topics. Good after {@link #await}. */
   boolean isConnected() {
     List<? extends Consumer<byte[]>> parts = ClientInternals.partsOf(consumer());
@@ -288,6 +295,7 @@ final class TopicSubscription {
    * again.
    */
   void leave() {
+    left = true;
     leaving = subscribing.thenCompose(Consumer::closeAsync);
   }
 

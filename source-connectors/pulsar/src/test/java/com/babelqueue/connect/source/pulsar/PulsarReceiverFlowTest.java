@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.pulsar.client.api.CompressionType;
 import org.apache.pulsar.client.api.Consumer;
+import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.junit.jupiter.api.Test;
@@ -131,6 +132,41 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
 
     assertThat(bodies(receive(1))).containsExactly("3");
     assertThat(receiver.accept(received)).isEmpty();
+  }
+
+  @Test
+  void aCopyThatWasOnItsWayAtTheAcknowledgementIsNotHandedOn() throws Exception {
+    broker.send(topic, numbers(1, 50));
+    open(Map.of());
+    List<Delivery> received = receive(50);
+
+    receiver.suspend();
+    Await.until(
+        "the new consumer is sent the unsettled messages",
+        LIMIT,
+        () -> {
+          assertThat(receiver.receive(1, PLENTY, Duration.ZERO)).isEmpty();
+          return delivered(topic) > 0;
+        });
+    assertThat(receiver.accept(received)).isEmpty();
+    broker.send(topic, numbers(51, 51));
+
+    assertThat(bodies(receive(1))).containsExactly("51");
+  }
+
+  @Test
+  void aResetAfterASuspensionBringsWhatWasAcknowledgedDuringIt() throws Exception {
+    broker.send(topic, numbers(1, 2));
+    open(Map.of());
+    List<Delivery> received = receive(2);
+    receiver.suspend();
+    assertThat(receiver.accept(received.subList(0, 1))).isEmpty();
+
+    try (var other = broker.consumer(topic).startPaused(true).subscribe()) {
+      other.seek(MessageId.earliest);
+    }
+
+    assertThat(bodies(receive(1))).containsExactly("1");
   }
 
   @ParameterizedTest

@@ -1,0 +1,43 @@
+package com.babelqueue.connect.source.pulsar;
+
+import com.babelqueue.connect.source.pulsar.AckHandle.Position;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Recognizes the copy of an acknowledged message that was already on its way. New consumers get all
+ * unsettled messages again, and an acknowledgement does not take those out of the client's queue.
+ *
+ * <p>Guarded by the receiver's lock.
+ */
+@NullMarked
+final class StaleCopies {
+  private final Set<Position> expected = new HashSet<>();
+  private final Map<Position, TopicSubscription> acknowledgedOn = new HashMap<>();
+
+  /** Notes that new consumers have replaced those that brought these messages. */
+  void expect(Set<Position> unsettled) {
+    acknowledgedOn.clear();
+    expected.clear();
+    expected.addAll(unsettled);
+  }
+
+  /** Notes that the cluster has stored the acknowledgement. */
+  void acknowledged(Position position, TopicSubscription subscription) {
+    if (expected.remove(position)) {
+      acknowledgedOn.put(position, subscription);
+    }
+  }
+
+  /**
+   * Whether to drop a message that has arrived. A reset of the subscription and a broker that has
+   * lost the acknowledgement both end the connection, and what they deliver must be handed on.
+   */
+  boolean drops(Position position) {
+    TopicSubscription subscription = acknowledgedOn.remove(position);
+    return subscription != null && subscription.hasFirstConnection();
+  }
+}
