@@ -145,7 +145,8 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
         "the new consumer is sent the unsettled messages",
         LIMIT,
         () -> {
-          assertThat(receiver.receive(1, PLENTY, Duration.ZERO)).isEmpty();
+          // This gives the consumer its permits, and takes no copy out of its queue.
+          assertThat(receiver.receive(0, PLENTY, Duration.ZERO)).isEmpty();
           return delivered(topic) > 0;
         });
     assertThat(receiver.accept(received)).isEmpty();
