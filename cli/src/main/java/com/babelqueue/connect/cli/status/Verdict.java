@@ -9,7 +9,7 @@ import java.util.Optional;
 /** Weighs the evidence on one connector. Stateless. */
 final class Verdict {
   private static final String REASSIGNMENT =
-      " Start the worker that had it, or Connect moves the task after scheduled.rebalance.max.delay.ms, five minutes by default.";
+      " If its worker has stopped, Connect assigns the task again after scheduled.rebalance.max.delay.ms, five minutes by default, even if that worker returns sooner.";
 
   private Verdict() {}
 
