@@ -34,15 +34,13 @@ final class Acknowledger {
 
   private final PulsarSession session;
   private final BatchProgress batches;
-  private final StaleCopies stale;
 
   private final Object lock;
 
-  Acknowledger(PulsarSession session, BatchProgress batches, StaleCopies stale, Object lock) {
+  Acknowledger(PulsarSession session, BatchProgress batches, Object lock) {
     this.lock = lock;
     this.session = session;
     this.batches = batches;
-    this.stale = stale;
   }
 
   /**
@@ -92,7 +90,7 @@ final class Acknowledger {
     for (Delivery delivery : ofOneTopic) {
       AckHandle handle = AckHandle.of(delivery);
       batches.settled(handle);
-      subscription.ifPresent(open -> stale.acknowledged(handle.position(), open));
+      subscription.ifPresent(open -> session.staleCopies().acknowledged(handle.position(), open));
     }
   }
 

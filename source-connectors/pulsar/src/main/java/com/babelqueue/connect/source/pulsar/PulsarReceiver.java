@@ -73,7 +73,6 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   private final ChunkPins pins;
   private final SkippedTopics skipped;
   private final BatchProgress batches = new BatchProgress();
-  private final StaleCopies stale = new StaleCopies();
 
   private boolean suspended;
   private boolean drained;
@@ -97,7 +96,8 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
     config.keys().load();
     PulsarClient client =
         clients.open(builder -> SourceClient.of(builder, config.largestMessage()));
-    return new PulsarSession(config, clients, client, credit, pins, skipped, ticker);
+    return new PulsarSession(
+        config, clients, client, credit, pins, skipped, new StaleCopies(unsettled), ticker);
   }
 
   @Override
@@ -113,7 +113,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   }
 
   private synchronized Acknowledger acknowledger() throws BrokerException {
-    return new Acknowledger(session(), batches, stale, this);
+    return new Acknowledger(session(), batches, this);
   }
 
   @Override
@@ -170,6 +170,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   private List<Delivery> take(int maxMessages, long maxBytes) throws BrokerException {
     List<Delivery> deliveries = new ArrayList<>();
     ChunkAssembler chunks = session().chunks();
+    StaleCopies stale = session().staleCopies();
     long now = ticker.getAsLong();
     long left = maxBytes;
     while (deliveries.size() < maxMessages && left > 0) {
@@ -239,7 +240,6 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
     // Before a reconnect, new consumers would only offer what is unsettled to others.
     if (!unsettled.isEmpty() && !needsReconnect() && session().mayGetMore(unsettled.size())) {
       session().renewSubscriptions();
-      stale.expect(unsettled);
     }
     leaveIfIdle();
   }

@@ -58,6 +58,7 @@ final class PulsarSession implements PushReceiver.Session {
   private final ChunkAssembler chunks;
   private final ChunkPins pins;
   private final SkippedTopics skipped;
+  private final StaleCopies staleCopies;
   private final WriterSchemas schemas;
   private final LongSupplier ticker;
   private final PermitRotation rotation = new PermitRotation();
@@ -98,9 +99,11 @@ final class PulsarSession implements PushReceiver.Session {
       CreditAllocator<String> credit,
       ChunkPins pins,
       SkippedTopics skipped,
+      StaleCopies staleCopies,
       LongSupplier ticker) {
     this.pins = pins;
     this.skipped = skipped;
+    this.staleCopies = staleCopies;
     this.ticker = ticker;
     this.config = config;
     this.clients = clients;
@@ -146,6 +149,7 @@ final class PulsarSession implements PushReceiver.Session {
     long now = ticker.getAsLong();
     if (subscriptions.isEmpty()) {
       credit.budget().consumersReplaced();
+      staleCopies.consumersReplaced();
       credit.restart(topics.keySet());
     }
     topics.keySet().forEach(credit::add);
@@ -388,6 +392,10 @@ final class PulsarSession implements PushReceiver.Session {
 
   ChunkAssembler chunks() {
     return chunks;
+  }
+
+  StaleCopies staleCopies() {
+    return staleCopies;
   }
 
   DeadLetterProducers deadLetters() {

@@ -11,15 +11,24 @@ import org.jspecify.annotations.NullMarked;
  * Recognizes the copy of an acknowledged message that was already on its way. New consumers get all
  * unsettled messages again, and an acknowledgement does not take those out of the client's queue.
  *
- * <p>Guarded by the receiver's lock.
+ * <p>It belongs to one session, whose end is that of its connections. Guarded by the receiver's
+ * lock.
  */
 @NullMarked
 final class StaleCopies {
+  private final Set<Position> unsettled;
   private final Set<Position> expected = new HashSet<>();
   private final Map<Position, TopicSubscription> acknowledgedOn = new HashMap<>();
 
-  /** Notes that new consumers have replaced those that brought these messages. */
-  void expect(Set<Position> unsettled) {
+  /**
+   * @param unsettled the receiver's own set, which is only read
+   */
+  StaleCopies(Set<Position> unsettled) {
+    this.unsettled = unsettled;
+  }
+
+  /** Notes that new consumers have replaced those that brought the unsettled messages. */
+  void consumersReplaced() {
     acknowledgedOn.clear();
     expected.clear();
     expected.addAll(unsettled);

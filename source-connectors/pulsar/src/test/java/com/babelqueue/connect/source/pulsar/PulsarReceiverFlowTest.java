@@ -134,40 +134,63 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
     assertThat(receiver.accept(received)).isEmpty();
   }
 
-  @Test
-  void aCopyThatWasOnItsWayAtTheAcknowledgementIsNotHandedOn() throws Exception {
-    broker.send(topic, numbers(1, 50));
-    open(Map.of());
-    List<Delivery> received = receive(50);
+  @ParameterizedTest
+  @ValueSource(strings = {"suspension", "reconnect", "release"})
+  void aCopyThatWasOnItsWayAtTheAcknowledgementIsNotHandedOn(String cause) throws Exception {
+    broker.send(topic, numbers(1, 51));
+    boolean released = cause.equals("release");
+    open(released ? Map.of("pulsar.subscription.type", "Failover") : Map.of());
+    List<Delivery> received = receive(51);
 
-    receiver.suspend();
+    switch (cause) {
+      case "suspension" -> receiver.suspend();
+      case "reconnect" -> reconnect();
+      default -> receiver.release(received.subList(50, 51));
+    }
     Await.until(
         "the new consumer is sent the unsettled messages",
         LIMIT,
         () -> {
           // This gives the consumer its permits, and takes no copy out of its queue.
           assertThat(receiver.receive(0, PLENTY, Duration.ZERO)).isEmpty();
-          return delivered(topic) > 0;
+          return sentToConsumer() > 0;
         });
-    assertThat(receiver.accept(received)).isEmpty();
-    broker.send(topic, numbers(51, 51));
 
-    assertThat(bodies(receive(1))).containsExactly("51");
+    assertThat(receiver.accept(released ? received.subList(0, 50) : received)).isEmpty();
+    broker.send(topic, numbers(52, 52));
+
+    assertThat(bodies(receive(1))).containsExactly(released ? "51" : "52");
   }
 
-  @Test
-  void aResetAfterASuspensionBringsWhatWasAcknowledgedDuringIt() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aResetAfterASuspensionBringsWhatWasAcknowledgedDuringIt(boolean reconnects)
+      throws Exception {
     broker.send(topic, numbers(1, 2));
     open(Map.of());
     List<Delivery> received = receive(2);
     receiver.suspend();
     assertThat(receiver.accept(received.subList(0, 1))).isEmpty();
+    if (reconnects) {
+      reconnect();
+    }
 
     try (var other = broker.consumer(topic).startPaused(true).subscribe()) {
       other.seek(MessageId.earliest);
     }
+    broker.send(topic, numbers(3, 3));
 
     assertThat(bodies(receive(1))).containsExactly("1");
+  }
+
+  private void reconnect() throws BrokerException {
+    receiver.close();
+    receiver.open();
+  }
+
+  /** A cluster counts unacknowledged messages only on shared subscriptions. */
+  private long sentToConsumer() throws Exception {
+    return broker.admin().subscription(topic).at("/consumers/0/msgOutCounter").asLong();
   }
 
   @ParameterizedTest
