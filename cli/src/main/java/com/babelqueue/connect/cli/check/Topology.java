@@ -60,20 +60,16 @@ final class Topology {
     Stream.concat(deployed.stream(), planned.stream())
         .forEach(one -> connectors.put(one.name(), one));
     connectors.values().removeIf(one -> !one.isOurs() || one.isReinjector());
-    connectors.values().stream()
-        .filter(ConnectorState::isSource)
-        .flatMap(SourceQueue::allOf)
-        .forEach(neededQueues::add);
-    connectors.values().removeIf(one -> one.state().equals("STOPPED"));
     Set<String> topics = new TreeSet<>();
     for (ConnectorState connector : connectors.values()) {
       if (connector.isSource()) {
-        SourceQueue.allOf(connector).forEach(queues::add);
-      } else if (!connector.mayUseAnotherCluster()) {
+        SourceQueue.allOf(connector).forEach(neededQueues::add);
+      } else if (!isStopped(connector) && !connector.mayUseAnotherCluster()) {
         sinks.add(connector);
         topics.addAll(connector.list(Keys.TOPICS));
       }
     }
+    neededQueues.stream().filter(queue -> !isStopped(queue.source())).forEach(queues::add);
     queues.forEach(queue -> topics.add(queue.topicFor(queue.address())));
     sinks.forEach(sink -> addHops(sink, topics));
     // A wildcard source makes topics that no setting names, and topics.regex may match them.
@@ -219,6 +215,10 @@ final class Topology {
             .filter(one -> one.state == QueueFacts.State.SKIPPED)
             .map(one -> QueueAddress.of(source, one.name).name())
             .collect(Collectors.toSet()));
+  }
+
+  private static boolean isStopped(ConnectorState connector) {
+    return connector.state().equals("STOPPED");
   }
 
   private static boolean mayRead(ConnectorState deployed, ConnectorState planned, String queue) {
