@@ -41,7 +41,7 @@ class PausedSinkIT {
                     .withPlugin(PluginJar.underTest()))) {
       ConnectRest rest = worker.rest();
       TaskCounters task = TaskCounters.ofSink("paused");
-      kafka.createTopic("orders", 1, Map.of());
+      kafka.createTopic("orders", 6, Map.of());
       redis.createQueue("orders");
       Map<String, String> settings =
           Stage.sinkSettings("orders", IN_FLIGHT, redis.sink("orders", proxy.address()));
@@ -51,7 +51,8 @@ class PausedSinkIT {
       rest.awaitRunning("paused", 1, Stage.LIMIT);
 
       proxy.hangUp();
-      bodies.forEach(body -> writer.write("orders", null, body.getBytes(UTF_8), List.of()));
+      bodies.forEach(
+          body -> writer.write("orders", body.getBytes(UTF_8), body.getBytes(UTF_8), List.of()));
       Await.until("the sink is full", Stage.LIMIT, () -> (long) task.get("Received") >= IN_FLIGHT);
       rest.pause("paused");
       rest.awaitState("paused", "PAUSED", 1, Stage.LIMIT);
@@ -64,7 +65,7 @@ class PausedSinkIT {
 
       assertThat(redis.take("orders", bodies.size(), Stage.LIMIT))
           .extracting(NativeMessage::text)
-          .isEqualTo(bodies);
+          .containsExactlyInAnyOrderElementsOf(bodies);
     }
   }
 }
