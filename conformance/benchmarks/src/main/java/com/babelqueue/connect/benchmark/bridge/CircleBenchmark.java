@@ -1,5 +1,6 @@
 package com.babelqueue.connect.benchmark.bridge;
 
+import com.babelqueue.connect.benchmark.Failures;
 import com.babelqueue.connect.benchmark.Question;
 import com.babelqueue.connect.benchmark.Result;
 import java.nio.file.Files;
@@ -120,9 +121,11 @@ final class CircleBenchmark {
     long measured = System.nanoTime();
     all.forEach(one -> one.worker().thaw());
     all.forEach(one -> one.circle().stop());
+    Failures failures = new Failures();
     for (Contender one : all) {
-      one.circle().finish();
+      failures.attempt(one.label(), one.circle()::finish);
     }
+    failures.check();
     System.out.printf(
         Locale.ROOT,
         "All %d messages are there once. Start %.0f s, warm-up %.0f s, rounds %.0f s, check %.0f s%n",
