@@ -90,7 +90,9 @@ final class Acknowledger {
     for (Delivery delivery : ofOneTopic) {
       AckHandle handle = AckHandle.of(delivery);
       batches.settled(handle);
-      subscription.ifPresent(open -> session.staleCopies().acknowledged(handle.position(), open));
+      if (batches.isComplete(handle.position())) {
+        subscription.ifPresent(open -> session.staleCopies().acknowledged(handle.position(), open));
+      }
     }
   }
 

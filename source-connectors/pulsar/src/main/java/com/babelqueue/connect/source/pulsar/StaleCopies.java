@@ -9,7 +9,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Recognizes the copy of an acknowledged message that was already on its way. New consumers get all
- * unsettled messages again, and an acknowledgement does not take those out of the client's queue.
+ * unsettled messages again, and an acknowledgement does not take those out of the client's queue. A
+ * producer's batch comes again whole, so the unit is the entry: a batch or a single message.
  *
  * <p>It belongs to one session, whose end is that of its connections. Guarded by the receiver's
  * lock.
@@ -31,13 +32,13 @@ final class StaleCopies {
   void consumersReplaced() {
     acknowledgedOn.clear();
     expected.clear();
-    expected.addAll(unsettled);
+    unsettled.forEach(position -> expected.add(position.batch()));
   }
 
-  /** Notes that the cluster has stored the acknowledgement. */
+  /** Notes that the cluster has stored the acknowledgement of this message's whole entry. */
   void acknowledged(Position position, TopicSubscription subscription) {
-    if (expected.remove(position)) {
-      acknowledgedOn.put(position, subscription);
+    if (expected.remove(position.batch())) {
+      acknowledgedOn.put(position.batch(), subscription);
     }
   }
 
@@ -46,7 +47,7 @@ final class StaleCopies {
    * lost the acknowledgement both end the connection, and what they deliver must be handed on.
    */
   boolean drops(Position position) {
-    TopicSubscription subscription = acknowledgedOn.remove(position);
+    TopicSubscription subscription = acknowledgedOn.get(position.batch());
     return subscription != null && subscription.hasFirstConnection();
   }
 }

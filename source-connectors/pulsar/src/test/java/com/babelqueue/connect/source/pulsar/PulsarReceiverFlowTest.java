@@ -147,19 +147,41 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
       case "reconnect" -> reconnect();
       default -> receiver.release(received.subList(50, 51));
     }
-    Await.until(
-        "the new consumer is sent the unsettled messages",
-        LIMIT,
-        () -> {
-          // This gives the consumer its permits, and takes no copy out of its queue.
-          assertThat(receiver.receive(0, PLENTY, Duration.ZERO)).isEmpty();
-          return sentToConsumer() > 0;
-        });
-
+    awaitCopies();
     assertThat(receiver.accept(released ? received.subList(0, 50) : received)).isEmpty();
     broker.send(topic, numbers(52, 52));
 
     assertThat(bodies(receive(1))).containsExactly(released ? "51" : "52");
+  }
+
+  @Test
+  void noPartOfABatchIsHandedOnAgainThatWasHalfSettledAtTheSuspension() throws Exception {
+    sendBatch(numbers(1, 10));
+    open(Map.of());
+    List<Delivery> received = receive(10);
+    assertThat(receiver.accept(received.subList(0, 5))).isEmpty();
+
+    receiver.suspend();
+    awaitCopies();
+    assertThat(receiver.accept(received.subList(5, 10))).isEmpty();
+    broker.send(topic, numbers(11, 11));
+
+    assertThat(bodies(receive(1))).containsExactly("11");
+  }
+
+  @Test
+  void aMessageThatIsReleasedComesAgainWhenTheRestOfItsBatchIsAcknowledged() throws Exception {
+    sendBatch(numbers(1, 10));
+    open(Map.of());
+    List<Delivery> received = receive(10);
+
+    receiver.suspend();
+    awaitCopies();
+    assertThat(receiver.accept(received.subList(0, 9))).isEmpty();
+    receiver.release(received.subList(9, 10));
+    broker.send(topic, numbers(11, 11));
+
+    assertThat(bodies(receive(2))).containsExactlyInAnyOrder("10", "11");
   }
 
   @ParameterizedTest
@@ -188,9 +210,15 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
     receiver.open();
   }
 
-  /** A cluster counts unacknowledged messages only on shared subscriptions. */
-  private long sentToConsumer() throws Exception {
-    return broker.admin().subscription(topic).at("/consumers/0/msgOutCounter").asLong();
+  private void awaitCopies() {
+    Await.until(
+        "the new consumer is sent the unsettled messages",
+        LIMIT,
+        () -> {
+          // This gives the consumer its permits, and takes no copy out of its queue.
+          assertThat(receiver.receive(0, PLENTY, Duration.ZERO)).isEmpty();
+          return broker.admin().subscription(topic).at("/consumers/0/msgOutCounter").asLong() > 0;
+        });
   }
 
   @ParameterizedTest

@@ -16,11 +16,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
-import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.junit.jupiter.api.Test;
@@ -305,25 +303,6 @@ class PulsarReceiverTest extends ReceiverFixture {
           .isInstanceOfSatisfying(
               BrokerException.class,
               e -> assertThat(e.setting()).isEqualTo("pulsar.subscription.type"));
-    }
-  }
-
-  /** Sends bodies as one batch of a producer's. */
-  private void sendBatch(List<String> bodies) throws Exception {
-    try (Producer<byte[]> batching =
-        broker
-            .client()
-            .newProducer()
-            .topic(topic)
-            .batchingMaxMessages(bodies.size())
-            .batchingMaxPublishDelay(1, TimeUnit.MINUTES)
-            .create()) {
-      List<CompletableFuture<MessageId>> sent =
-          bodies.stream().map(body -> batching.sendAsync(body.getBytes(UTF_8))).toList();
-      batching.flush();
-      for (CompletableFuture<MessageId> one : sent) {
-        one.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-      }
     }
   }
 

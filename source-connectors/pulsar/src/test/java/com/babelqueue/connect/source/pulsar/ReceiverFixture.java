@@ -11,8 +11,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.apache.pulsar.client.api.MessageId;
+import org.apache.pulsar.client.api.Producer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -71,6 +75,25 @@ abstract class ReceiverFixture {
     receiver =
         new PulsarReceiver(new PulsarSourceConfig(ClientTimeouts.generous(props)), ticker::get);
     receiver.open();
+  }
+
+  /** Sends bodies as one batch of a producer's. */
+  void sendBatch(List<String> bodies) throws Exception {
+    try (Producer<byte[]> batching =
+        broker
+            .client()
+            .newProducer()
+            .topic(topic)
+            .batchingMaxMessages(bodies.size())
+            .batchingMaxPublishDelay(1, TimeUnit.MINUTES)
+            .create()) {
+      List<CompletableFuture<MessageId>> sent =
+          bodies.stream().map(body -> batching.sendAsync(body.getBytes(UTF_8))).toList();
+      batching.flush();
+      for (CompletableFuture<MessageId> one : sent) {
+        one.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+      }
+    }
   }
 
   /** Receives until so many came, or the limit is over. */
