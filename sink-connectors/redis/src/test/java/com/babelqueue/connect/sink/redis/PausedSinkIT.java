@@ -16,6 +16,8 @@ import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TopicWriter;
 import com.babelqueue.connect.harness.WorkerSettings;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -51,8 +53,12 @@ class PausedSinkIT {
       rest.awaitRunning("paused", 1, Stage.LIMIT);
 
       proxy.hangUp();
-      bodies.forEach(
-          body -> writer.write("orders", body.getBytes(UTF_8), body.getBytes(UTF_8), List.of()));
+      Map<Integer, List<String>> byPartition = new HashMap<>();
+      for (String body : bodies) {
+        byte[] bytes = body.getBytes(UTF_8);
+        int partition = writer.write("orders", bytes, bytes, List.of()).partition();
+        byPartition.computeIfAbsent(partition, any -> new ArrayList<>()).add(body);
+      }
       Await.until("the sink is full", Stage.LIMIT, () -> (long) task.get("Received") >= IN_FLIGHT);
       rest.pause("paused");
       rest.awaitState("paused", "PAUSED", 1, Stage.LIMIT);
@@ -63,9 +69,12 @@ class PausedSinkIT {
           () -> task.get("Intake").equals("receiving"));
       rest.resume("paused");
 
-      assertThat(redis.take("orders", bodies.size(), Stage.LIMIT))
-          .extracting(NativeMessage::text)
-          .containsExactlyInAnyOrderElementsOf(bodies);
+      List<String> sent =
+          redis.take("orders", bodies.size(), Stage.LIMIT).stream()
+              .map(NativeMessage::text)
+              .toList();
+      assertThat(sent).containsExactlyInAnyOrderElementsOf(bodies);
+      byPartition.values().forEach(inOrder -> assertThat(sent).containsSubsequence(inOrder));
     }
   }
 }
