@@ -64,12 +64,12 @@ final class Topology {
     for (ConnectorState connector : connectors.values()) {
       if (connector.isSource()) {
         SourceQueue.allOf(connector).forEach(neededQueues::add);
-      } else if (!isStopped(connector) && !connector.mayUseAnotherCluster()) {
+      } else if (!connector.isStopped() && !connector.mayUseAnotherCluster()) {
         sinks.add(connector);
         topics.addAll(connector.list(Keys.TOPICS));
       }
     }
-    neededQueues.stream().filter(queue -> !isStopped(queue.source())).forEach(queues::add);
+    neededQueues.stream().filter(queue -> !queue.source().isStopped()).forEach(queues::add);
     queues.forEach(queue -> topics.add(queue.topicFor(queue.address())));
     sinks.forEach(sink -> addHops(sink, topics));
     // A wildcard source makes topics that no setting names, and topics.regex may match them.
@@ -123,8 +123,7 @@ final class Topology {
   /** The deployed sources that may be connected to a source's queue now. */
   List<ConnectorState> consuming(ConnectorState source, String queue) {
     return deployed.stream()
-        .filter(
-            old -> old.isSource() && !old.state().equals("STOPPED") && mayRead(old, source, queue))
+        .filter(old -> old.isSource() && !old.isStopped() && mayRead(old, source, queue))
         .toList();
   }
 
@@ -215,10 +214,6 @@ final class Topology {
             .filter(one -> one.state == QueueFacts.State.SKIPPED)
             .map(one -> QueueAddress.of(source, one.name).name())
             .collect(Collectors.toSet()));
-  }
-
-  private static boolean isStopped(ConnectorState connector) {
-    return connector.state().equals("STOPPED");
   }
 
   private static boolean mayRead(ConnectorState deployed, ConnectorState planned, String queue) {

@@ -169,7 +169,7 @@ public final class ClusterTopicRules {
     if (deployed != null) {
       Optional<ConnectorState> running =
           deployed.stream()
-              .filter(old -> old.name().equals(sink.name()) && !old.state().equals("STOPPED"))
+              .filter(old -> old.name().equals(sink.name()) && !old.isStopped())
               .findFirst();
       found.addAll(observe(sink, () -> forecast.ofGroup(running, isFed(sink, fed))));
     }

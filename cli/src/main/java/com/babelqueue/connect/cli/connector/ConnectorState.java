@@ -302,4 +302,8 @@ public record ConnectorState(String name, JsonNode status, ConnectorSettings vie
         .filter(TopicTemplate::isLegal)
         .toList();
   }
+
+  public boolean isStopped() {
+    return state().equals("STOPPED");
+  }
 }
