@@ -89,7 +89,7 @@ public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushRece
   }
 
   @Override
-  public final boolean needsReconnect() {
+  public boolean needsReconnect() {
     S open = session;
     return open != null && credit.budget().hasOverflowed() && open.mayRequeueOverflow();
   }

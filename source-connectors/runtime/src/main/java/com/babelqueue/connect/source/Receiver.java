@@ -319,6 +319,17 @@ public interface Receiver extends AutoCloseable {
   }
 
   /**
+   * Announces that the engine will replace a working connection. Called before {@link #drain}.
+   *
+   * @return whether the receiver needs this connection until the next one is open. The engine then
+   *     leaves out {@link #close()} before {@link #open()}. False by default
+   * @throws BrokerException on an outage
+   */
+  default boolean prepareReconnect() throws BrokerException {
+    return false;
+  }
+
+  /**
    * Limits the prefetch to one message from the next {@link #open()} on, or lifts that limit at
    * once (SOURCE-15). The engine receives one message at a time meanwhile, so a receiver without a
    * prefetch has nothing to do.

@@ -36,6 +36,11 @@ import org.jspecify.annotations.Nullable;
  * of order and at the cost of a delivery; so one is replaced only when it has used up its window,
  * or is idle.
  *
+ * <p>Two kinds of queue notice the end of a consumer (SOURCE-19). One with a single active consumer
+ * keeps its consumer and its window. One that may be auto-delete gets its next consumer before the
+ * last one ends; where it is to have no window, that is a <b>placeholder</b> with a prefetch of
+ * one.
+ *
  * <p>Of a thousand queues each response would be a round trip. So the client registers only the
  * first consumer of a channel, whose end says that all before it have ended; the others share
  * {@link #unregistered}.
@@ -69,6 +74,9 @@ final class ChannelConsumers {
 
   /** By queue, the one ended consumer that {@link #unregistered} still has. */
   private final Map<String, String> endedTags = new HashMap<>();
+
+  /** The running consumers that are {@link QueueConsumer#park parked}. */
+  private final Set<Running> parked = new HashSet<>();
 
   private long tags;
 
@@ -107,14 +115,26 @@ final class ChannelConsumers {
     channels.all().forEach(channel -> channel.setDefaultConsumer(new Unregistered(channel)));
   }
 
+  /** Whether {@link #suspend} has anything to do. */
   boolean areRunning() {
-    return !running.isEmpty();
+    return running.values().stream().anyMatch(this::endsInPause);
+  }
+
+  private boolean endsInPause(Running consumer) {
+    return !consumer.placeholder && !inspected.of(consumer.queue()).singleActiveConsumer();
+  }
+
+  /** Whether the queue must never be without a consumer, and its channel has capacity for two. */
+  boolean mustOverlap(String queue) {
+    return inspected.of(queue).mayAutoDelete() && channels.haveSpareConsumer();
   }
 
   /** Whether the queue has a consumer whose window the engine's messages do not use up. */
   boolean hasCredit(String queue) {
     Running consumer = running.get(queue);
-    return consumer != null && consumer.unsettled < consumer.window;
+    return consumer != null
+        && consumer.unsettled < consumer.window
+        && !consumer.consumer.hasDropped();
   }
 
   /** Whether the broker has got no credit for so long. */
@@ -132,24 +152,41 @@ final class ChannelConsumers {
     List<Grant<String>> together = new ArrayList<>();
     for (Grant<String> grant : credit.due(orphans, System.nanoTime())) {
       Running old = running.get(grant.queue());
-      if (old != null && grant.pressing()) {
+      boolean hasWindow = old != null && !old.placeholder;
+      if (hasWindow && grant.pressing()) {
         awaitUsedUp(old);
       }
-      if (buffer.hasRefused() || (old == null ? !mayStart : !isSafeToEnd(old, grant))) {
+      if (buffer.hasRefused() || (hasWindow ? !isSafeToEnd(old, grant) : !mayStart)) {
         continue;
       }
-      if (old != null) {
-        end(List.of(old));
-      }
-      if (grant.window() > 0 && old == null && !credit.takesTurns()) {
+      if (old == null && !credit.takesTurns()) {
         together.add(grant);
-      } else if (grant.window() > 0) {
+      } else if (old == null) {
         start(List.of(grant));
+      } else if (old.placeholder && (grant.window() == 1 || old.consumer.isParked())) {
+        granted(old);
+      } else {
+        replace(List.of(old), grant.window());
       }
     }
     if (!together.isEmpty() && !buffer.hasRefused()) {
       start(together);
     }
+    unpark();
+  }
+
+  /** Lets the parked consumers that have been granted their window deliver again. */
+  private void unpark() throws BrokerException {
+    try {
+      for (Running waiting : parked) {
+        if (!waiting.placeholder) {
+          waiting.consumer.unpark(channels.tagsOn(waiting.consumer.getChannel()));
+        }
+      }
+    } catch (IOException | ShutdownSignalException e) {
+      throw failures.receiving("cannot requeue a message", e);
+    }
+    parked.removeIf(waiting -> !waiting.consumer.isParked());
   }
 
   /**
@@ -175,7 +212,9 @@ final class ChannelConsumers {
     }
     starvedCheckedAt = now;
     for (Running one : running.values()) {
-      if (one.unsettled >= one.window && now - one.creditAt >= CREDIT_SPENT.toNanos()) {
+      if (!one.placeholder
+          && one.unsettled >= one.window
+          && now - one.creditAt >= CREDIT_SPENT.toNanos()) {
         credit.starved(one.queue());
       }
     }
@@ -213,26 +252,50 @@ final class ChannelConsumers {
     running.keySet().forEach(queue -> inUse.add(channels.of(queue)));
     List<Running> started = new ArrayList<>();
     for (Grant<String> grant : grants) {
-      String queue = grant.queue();
-      Channel channel = channels.of(queue);
-      QueueConsumer consumer =
-          new QueueConsumer(channel, queue, epoch, buffer, null, inspected.deliveryLimit(queue));
-      String tag = null;
       // In turns, the response to a registered consumer comes behind what those before it were
       // sent.
-      if (!inUse.add(channel) && !credit.takesTurns()) {
-        tag = "babelqueue-" + ++tags;
-        unregistered.put(tag, consumer);
-      }
-      started.add(new Running(consumer, grant.window(), tag));
+      boolean registered = inUse.add(channels.of(grant.queue())) || credit.takesTurns();
+      started.add(create(grant.queue(), grant.window(), registered));
     }
     channels.forEach(started, Running::queue, this::begin);
-    creditAt = System.nanoTime();
-    for (Running one : started) {
-      running.put(one.queue(), one);
-      one.creditAt = creditAt;
-      credit.granted(one.queue(), one.window, creditAt);
+    started.forEach(this::granted);
+  }
+
+  /** Starts a parked placeholder on each queue that {@link #mustOverlap}. For a new connection. */
+  void startPlaceholders(List<String> queues) throws BrokerException {
+    List<Running> started =
+        queues.stream().filter(this::mustOverlap).map(queue -> create(queue, 1, true)).toList();
+    started.forEach(consumer -> asPlaceholder(consumer, true));
+    channels.forEach(started, Running::queue, this::begin);
+    started.forEach(consumer -> running.put(consumer.queue(), consumer));
+  }
+
+  private Running create(String queue, int window, boolean registered) {
+    QueueConsumer consumer =
+        new QueueConsumer(
+            channels.of(queue), queue, epoch, buffer, null, inspected.of(queue).limit());
+    String tag = registered ? null : "babelqueue-" + ++tags;
+    if (tag != null) {
+      unregistered.put(tag, consumer);
     }
+    return new Running(consumer, window, tag);
+  }
+
+  private void asPlaceholder(Running consumer, boolean park) {
+    consumer.placeholder = true;
+    if (park) {
+      consumer.consumer.park();
+      parked.add(consumer);
+    }
+  }
+
+  /** Records that a consumer has its queue's window from now on. */
+  private void granted(Running consumer) {
+    creditAt = System.nanoTime();
+    running.put(consumer.queue(), consumer);
+    consumer.placeholder = false;
+    consumer.creditAt = creditAt;
+    credit.granted(consumer.queue(), consumer.window, creditAt);
   }
 
   /** Any thread, but one at a time for each channel. */
@@ -285,38 +348,65 @@ final class ChannelConsumers {
     }
   }
 
-  /** Ends all; what was pushed before is in the buffer then. */
-  void end() throws BrokerException, InterruptedException {
-    end(
+  /** Takes the queues' windows away for a pause; what was pushed before is in the buffer then. */
+  void suspend() throws BrokerException, InterruptedException {
+    replace(
         running.values().stream()
+            .filter(this::endsInPause)
             .sorted(Comparator.comparing(one -> one.consumer.isRegistered()))
-            .toList());
+            .toList(),
+        0);
   }
 
-  private void end(List<Running> some) throws BrokerException, InterruptedException {
-    channels.forEach(some, Running::queue, this::cancel);
-    for (Running one : some) {
-      if (!one.consumer.awaitEnd(CANCEL_WAIT)) {
-        throw failures.inUse("consuming queue " + one.queue() + " did not stop", null);
+  /** Gives the queues of these consumers another window, or with zero none. */
+  private void replace(List<Running> old, int window) throws BrokerException, InterruptedException {
+    List<Running> ending = new ArrayList<>();
+    for (Running consumer : old) {
+      if (mustOverlap(consumer.queue())) {
+        consumer.next =
+            window == 0 && consumer.window == 1
+                ? consumer
+                : create(consumer.queue(), Math.max(1, window), consumer.tag == null);
+        // In turns, not even one message of each queue fits into the buffer.
+        asPlaceholder(consumer.next, window == 0 && credit.takesTurns());
+      }
+      if (consumer.next != consumer) {
+        ending.add(consumer);
       }
     }
-    orphans -= buffer.count(one -> consumerOf(one) == null);
-    if (some.size() == running.size()) {
+    channels.forEach(ending, Running::queue, this::cancel);
+    for (Running consumer : ending) {
+      if (!consumer.consumer.awaitEnd(CANCEL_WAIT)) {
+        throw failures.inUse("consuming queue " + consumer.queue() + " did not stop", null);
+      }
+    }
+    for (Running consumer : ending) {
+      orphans += delivered(consumer);
+      parked.remove(consumer);
+      running.compute(consumer.queue(), (queue, ended) -> consumer.next);
+      if (consumer.tag != null) {
+        unregistered.remove(
+            Objects.requireNonNullElse(endedTags.put(consumer.queue(), consumer.tag), ""));
+      }
+    }
+    if (running.isEmpty()) {
       credit.endedAll();
     }
-    for (Running one : some) {
-      running.remove(one.queue());
-      if (one.tag != null) {
-        unregistered.remove(Objects.requireNonNullElse(endedTags.put(one.queue(), one.tag), ""));
+    for (Running consumer : old) {
+      credit.ended(consumer.queue());
+      if (window > 0 && consumer.next != null) {
+        granted(consumer.next);
+      } else if (window > 0) {
+        start(List.of(new Grant<>(consumer.queue(), window, false)));
       }
-      credit.ended(one.queue());
-      orphans += one.unsettled;
     }
-    orphans += buffer.count(one -> consumerOf(one) == null);
   }
 
-  /** Any thread, like {@link #begin}. */
+  /** Cancels a consumer, once its successor has begun. Any thread, like {@link #begin}. */
   private void cancel(Running one) throws BrokerException {
+    if (one.next != null) {
+      begin(one.next);
+    }
     try {
       one.consumer.end();
     } catch (IOException | ShutdownSignalException e) {
@@ -361,6 +451,12 @@ final class ChannelConsumers {
     int unsettled;
 
     long creditAt;
+
+    /** Whether it only keeps its queue from being deleted, and has no window of the allocator. */
+    boolean placeholder;
+
+    /** The consumer that begins before this one ends, if its queue needs that. */
+    @Nullable Running next;
 
     Running(QueueConsumer consumer, int window, @Nullable String tag) {
       this.consumer = consumer;

@@ -51,12 +51,14 @@ final class ChannelSession implements PushReceiver.Session {
   private final Connection connection;
   private final QueueChannels channels;
   private final PrefetchBuffer<Delivery> buffer;
-  private final Map<Channel, DeliveryTags> tags = new HashMap<>();
   private final ChannelConsumers consumers;
   private final WaitingRedeliveries redeliveries = new WaitingRedeliveries();
 
   private boolean suspended;
   private boolean drained;
+
+  /** Whether its consumers must last until the next session has its own; see {@link #handOver}. */
+  private boolean overlaps;
 
   private ChannelSession(
       RabbitMqSourceConfig config,
@@ -164,7 +166,7 @@ final class ChannelSession implements PushReceiver.Session {
     List<Delivery> taken = buffer.take(maxMessages, maxBytes);
     if (!taken.isEmpty()) {
       for (Delivery delivery : taken) {
-        tagsOn(channels.of(delivery.queue())).add(QueueConsumer.tagOf(delivery));
+        channels.tagsOn(channels.of(delivery.queue())).add(QueueConsumer.tagOf(delivery));
         redeliveries.note(delivery);
       }
       consumers.taken(taken);
@@ -236,14 +238,15 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   private void cancel() throws BrokerException, InterruptedException {
-    consumers.end();
+    consumers.suspend();
     buffer.signal().check();
   }
 
   /**
    * Waits until queues have no consumer, which is when they have requeued what a closed channel
    * left. A consumer that came sooner would get the messages behind those. Where others consume too
-   * there is no order to keep, and the time runs out.
+   * there is no order to keep, and the time runs out. {@link #handOver} has waited for a queue that
+   * always has a consumer.
    */
   void awaitRequeued(Collection<String> overflowed, Duration limit)
       throws BrokerException, InterruptedException {
@@ -252,6 +255,7 @@ final class ChannelSession implements PushReceiver.Session {
       try {
         while (System.nanoTime() - end < 0
             && queues.contains(queue)
+            && !consumers.mustOverlap(queue)
             && counts(queue).map(counts -> counts.consumers() > 0).orElse(true)) {
           buffer.await(REQUEUE_CHECK);
         }
@@ -292,7 +296,7 @@ final class ChannelSession implements PushReceiver.Session {
     try {
       Map<Channel, List<Long>> accepted = tagsOf(deliveries);
       for (Map.Entry<Channel, List<Long>> on : accepted.entrySet()) {
-        for (Frame frame : tagsOn(on.getKey()).settle(on.getValue())) {
+        for (Frame frame : channels.tagsOn(on.getKey()).settle(on.getValue())) {
           on.getKey().basicAck(frame.tag(), frame.multiple());
         }
       }
@@ -311,7 +315,7 @@ final class ChannelSession implements PushReceiver.Session {
     try {
       for (Map.Entry<Channel, List<Long>> on : tagsOf(deliveries).entrySet()) {
         for (long tag : on.getValue()) {
-          if (tagsOn(on.getKey()).remove(tag)) {
+          if (channels.tagsOn(on.getKey()).remove(tag)) {
             on.getKey().basicReject(tag, false);
           }
         }
@@ -330,20 +334,48 @@ final class ChannelSession implements PushReceiver.Session {
   void release(List<Delivery> deliveries) throws BrokerException {
     buffer.signal().check();
     if (drained) {
-      channels.close(failures);
+      if (!overlaps) {
+        channels.close(failures);
+      }
       return;
     }
     try {
       for (Map.Entry<Channel, List<Long>> on : tagsOf(deliveries).entrySet()) {
-        Redeliveries.of(connection).requeue(on.getKey(), tagsOn(on.getKey()), on.getValue());
+        Redeliveries.of(connection)
+            .requeue(on.getKey(), channels.tagsOn(on.getKey()), on.getValue());
       }
     } catch (IOException | ShutdownSignalException e) {
       throw failures.receiving("cannot give back", e);
     }
   }
 
+  /** See {@link com.babelqueue.connect.source.Receiver#prepareReconnect}. */
+  boolean prepareReconnect() {
+    overlaps = queues.stream().anyMatch(consumers::mustOverlap);
+    return overlaps;
+  }
+
+  /**
+   * Closes this session if it was left open for the next one, once that has a consumer on each
+   * queue that may be auto-delete. Classic queues have requeued its messages when this returns.
+   */
+  void handOver(ChannelSession next) throws BrokerException {
+    if (!overlaps) {
+      return;
+    }
+    try {
+      next.consumers.startPlaceholders(next.queues);
+      if (connection.isOpen()) {
+        channels.close(failures);
+      }
+    } finally {
+      close();
+    }
+  }
+
   @Override
   public void close() {
+    overlaps = false;
     connection.abort(CLOSE_TIMEOUT_MS);
     limits.learn(connection);
     int unseen = buffer.close();
@@ -362,9 +394,5 @@ final class ChannelSession implements PushReceiver.Session {
             (channel, some) ->
                 byChannel.put(channel, some.stream().map(QueueConsumer::tagOf).sorted().toList()));
     return byChannel;
-  }
-
-  private DeliveryTags tagsOn(Channel channel) {
-    return tags.computeIfAbsent(channel, first -> new DeliveryTags());
   }
 }

@@ -13,21 +13,28 @@ import java.util.TreeSet;
  * frame may settle: AMQP's {@code multiple} means every unsettled tag up to the one named, so it
  * may be used only while all of those are meant.
  *
- * <p>Tags are added in the order in which the channel numbers them. Owned by the engine's thread.
+ * <p>Owned by the engine's thread.
  */
 final class DeliveryTags {
   private final NavigableSet<Long> unsettled = new TreeSet<>();
 
   /**
-   * All tags up to this one were added. One that is left out is of a message that the buffer has
-   * refused: it is unsettled for the broker until the channel ends, so no frame may span it.
+   * The tags below {@link #highest} that were not added, since the bodies of their messages were
+   * dropped. They are unsettled for the broker, so no frame may span them.
    */
-  private long contiguous;
+  private final NavigableSet<Long> gaps = new TreeSet<>();
+
+  private long highest;
 
   /** Takes note of a delivery. */
   void add(long tag) {
-    if (tag == contiguous + 1) {
-      contiguous = tag;
+    if (tag < highest) {
+      gaps.remove(tag);
+    }
+    while (highest < tag) {
+      if (++highest < tag) {
+        gaps.add(highest);
+      }
     }
     unsettled.add(tag);
   }
@@ -48,6 +55,7 @@ final class DeliveryTags {
    */
   List<Frame> settle(Collection<Long> tags) {
     Set<Long> meant = new HashSet<>(tags);
+    long contiguous = gaps.isEmpty() ? highest : gaps.first();
     long upTo = 0;
     int covered = 0;
     while (!unsettled.isEmpty()

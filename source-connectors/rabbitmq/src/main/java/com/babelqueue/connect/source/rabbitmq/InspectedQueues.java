@@ -7,19 +7,18 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * What a task knows of its queues. Each is inspected once, and not after every reconnect, since
  * each probe leaves a line in the broker's log. Owned by the engine's thread.
  */
 final class InspectedQueues {
-  private final Map<String, DeliveryLimit> limits = new HashMap<>();
-  private final Set<String> quorumQueues = new HashSet<>();
+  private final Map<String, QueueTraits> traits = new HashMap<>();
 
   /** Whether none has passed its inspection yet. */
   boolean isEmpty() {
-    return limits.isEmpty();
+    return traits.isEmpty();
   }
 
   /**
@@ -29,22 +28,20 @@ final class InspectedQueues {
    */
   void update(RabbitMqSourceConfig config, RabbitMqFailures failures, Connection connection)
       throws BrokerException {
-    limits.keySet().retainAll(new HashSet<>(config.queues()));
-    quorumQueues.retainAll(limits.keySet());
+    traits.keySet().retainAll(new HashSet<>(config.queues()));
     List<String> added =
-        config.queues().stream().filter(queue -> !limits.containsKey(queue)).toList();
+        config.queues().stream().filter(queue -> !traits.containsKey(queue)).toList();
     if (!added.isEmpty()) {
-      QueueInspection inspection = new QueueInspection(config, failures, connection);
-      limits.putAll(inspection.run(added));
-      quorumQueues.addAll(inspection.quorumQueues());
+      traits.putAll(new QueueInspection(config, failures, connection).run(added));
     }
   }
 
-  List<String> quorumQueues() {
-    return List.copyOf(quorumQueues);
+  /** The queues that have a trait. */
+  List<String> with(Predicate<QueueTraits> trait) {
+    return traits.keySet().stream().filter(queue -> trait.test(of(queue))).toList();
   }
 
-  DeliveryLimit deliveryLimit(String queue) {
-    return limits.getOrDefault(queue, DeliveryLimit.NONE);
+  QueueTraits of(String queue) {
+    return traits.getOrDefault(queue, QueueTraits.NONE);
   }
 }

@@ -32,6 +32,7 @@ final class QueueChannels {
 
   private final List<Channel> all;
   private final Map<String, Channel> byQueue = new HashMap<>();
+  private final Map<Channel, DeliveryTags> tags = new HashMap<>();
   private final boolean spareConsumer;
 
   /**
@@ -62,6 +63,7 @@ final class QueueChannels {
     spareConsumer = mostOnOne < limits.consumersPerChannel();
     all = SideBySide.ask(Collections.nCopies(count, connection), THREADS, on -> open(on, failures));
     all.forEach(channel -> channel.addShutdownListener(closed));
+    all.forEach(channel -> tags.put(channel, new DeliveryTags()));
     for (int i = 0; i < queues.size(); i++) {
       byQueue.put(queues.get(i), all.get(i % count));
     }
@@ -98,6 +100,10 @@ final class QueueChannels {
 
   Channel of(String queue) {
     return Objects.requireNonNull(byQueue.get(queue));
+  }
+
+  DeliveryTags tagsOn(Channel channel) {
+    return Objects.requireNonNull(tags.get(channel));
   }
 
   /** Whether a channel may have a consumer beside those of its queues. */

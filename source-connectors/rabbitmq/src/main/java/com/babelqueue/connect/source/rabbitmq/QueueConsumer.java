@@ -53,6 +53,14 @@ final class QueueConsumer extends DefaultConsumer {
   /** Written by the client's thread. */
   private volatile @Nullable Long firstPosition;
 
+  /** See {@link #park}. Written by the engine's thread. */
+  private volatile boolean parked;
+
+  /**
+   * The tag of the message that it dropped while parked, or zero. Both threads write it in turn.
+   */
+  private volatile long droppedTag;
+
   /** Null until it begins; owned by the engine's thread, or one that it waits for. */
   private @Nullable String tag;
 
@@ -113,6 +121,41 @@ final class QueueConsumer extends DefaultConsumer {
         .asyncRpc(new AMQP.Basic.Consume.Builder().queue(queue).consumerTag(tag).nowait().build());
   }
 
+  /**
+   * Makes a consumer with a prefetch of one drop the body of its next message, and leave that
+   * unacknowledged. It then has no credit and takes no memory, which AMQP 0-9-1 offers in no other
+   * way. Only for a classic queue, where a requeue keeps the order and counts towards no limit.
+   */
+  void park() {
+    parked = true;
+  }
+
+  boolean isParked() {
+    return parked;
+  }
+
+  /** Whether it is parked and has used its credit. */
+  boolean hasDropped() {
+    return droppedTag != 0;
+  }
+
+  /**
+   * Requeues the dropped message, so that the queue's first one arrives next. Without one it stays
+   * parked, since a message that has overtaken others may be in transit.
+   *
+   * @param tags those of its channel
+   */
+  void unpark(DeliveryTags tags) throws IOException {
+    long dropped = droppedTag;
+    if (dropped != 0) {
+      droppedTag = 0;
+      parked = false;
+      tags.add(dropped);
+      tags.remove(dropped);
+      getChannel().basicReject(dropped, true);
+    }
+  }
+
   /** Whether {@link #awaitEnd} tells something about this one. */
   boolean isRegistered() {
     return registered;
@@ -131,6 +174,11 @@ final class QueueConsumer extends DefaultConsumer {
   @Override
   public void handleDelivery(
       String consumerTag, Envelope envelope, AMQP.BasicProperties properties, byte[] body) {
+    if (parked) {
+      droppedTag = envelope.getDeliveryTag();
+      buffer.signal().wakeup();
+      return;
+    }
     Delivery delivery =
         Delivery.read(
             queue,

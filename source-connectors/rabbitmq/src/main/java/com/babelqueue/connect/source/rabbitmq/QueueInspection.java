@@ -9,8 +9,10 @@ import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.settings.PluginFindings;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.NamedQueues;
 import com.babelqueue.connect.source.flow.ByteBudget;
 import com.babelqueue.connect.source.flow.PrefetchBuffer;
 import com.rabbitmq.client.Channel;
@@ -26,6 +28,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,9 +60,6 @@ final class QueueInspection {
   /** Queues of which the broker does not say how they were declared; any of the threads adds. */
   private final Queue<String> untold = new ConcurrentLinkedQueue<>();
 
-  /** Any of the threads adds. */
-  private final Queue<String> quorumQueues = new ConcurrentLinkedQueue<>();
-
   /**
    * @param connection open; each look takes a channel of its own, since a refusal closes it
    */
@@ -73,18 +73,18 @@ final class QueueInspection {
    * Inspects queues, and warns of those that can lose messages.
    *
    * @param queues at least one
-   * @return the delivery limit of each
+   * @return the traits of each
    * @throws BrokerException naming the setting at fault, or an outage; a queue that is missing is
    *     no fault where the settings have it declared
    */
-  Map<String, DeliveryLimit> run(List<String> queues) throws BrokerException {
+  Map<String, QueueTraits> run(List<String> queues) throws BrokerException {
     config.declaration().probeExchanges(connection, failures);
-    List<DeliveryLimit> found = ask(queues, this::inspect);
-    Map<String, DeliveryLimit> limits = new LinkedHashMap<>();
+    List<QueueTraits> found = ask(queues, this::inspect);
+    Map<String, QueueTraits> traits = new LinkedHashMap<>();
     for (int i = 0; i < queues.size(); i++) {
-      limits.put(queues.get(i), found.get(i));
+      traits.put(queues.get(i), found.get(i));
     }
-    warnOfDrops(limits);
+    warnOfDrops(traits);
     if (!untold.isEmpty()) {
       PluginFindings.report(
           config,
@@ -93,7 +93,7 @@ final class QueueInspection {
               "The broker does not tell whether queues " + untold + " have a dead-letter exchange",
               "without one it drops what " + config.rejectingSetting() + " rejects"));
     }
-    return limits;
+    return traits;
   }
 
   /** Only checks that queues exist, which leaves no error in the broker's log if they do. */
@@ -114,11 +114,11 @@ final class QueueInspection {
         all, QueueChannels.leftForInspection(connection), "rabbitmq-look", question);
   }
 
-  private void warnOfDrops(Map<String, DeliveryLimit> limits) {
+  private void warnOfDrops(Map<String, QueueTraits> traits) {
     List<String> dropping =
-        limits.entrySet().stream()
-            .filter(queue -> queue.getValue().drops())
-            .map(queue -> queue.getKey() + " (limit " + queue.getValue().count() + ")")
+        traits.entrySet().stream()
+            .filter(queue -> queue.getValue().limit().drops())
+            .map(queue -> queue.getKey() + " (limit " + queue.getValue().limit().count() + ")")
             .toList();
     if (dropping.isEmpty()) {
       return;
@@ -136,9 +136,19 @@ final class QueueInspection {
                 .formatted(DEAD_LETTER_EXCHANGE, RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY)));
   }
 
-  /** The quorum queues that {@link #run} has found. */
-  List<String> quorumQueues() {
-    return List.copyOf(quorumQueues);
+  /** Notes in the survey what the broker does not tell of these existing queues. */
+  void describe(List<String> queues, QueueSurvey survey) throws BrokerException {
+    List<Boolean> seen =
+        ask(queues, queue -> QueueProperties.of(queue, false, connection, failures).isPresent());
+    List<String> unseen =
+        IntStream.range(0, queues.size()).filter(i -> !seen.get(i)).mapToObj(queues::get).toList();
+    if (!unseen.isEmpty()) {
+      boolean classic = ask(unseen, this::requireReadable).contains(Kind.OTHER);
+      survey.unseen(
+          "whether a queue has a single active consumer"
+              + (classic ? ", or is auto-delete, so that a stop deletes it with its messages" : "")
+              + " (needs RabbitMQ's configure permission)");
+    }
   }
 
   /**
@@ -233,7 +243,7 @@ final class QueueInspection {
     return given.size() > 0;
   }
 
-  private DeliveryLimit inspect(String queue) throws BrokerException {
+  private QueueTraits inspect(String queue) throws BrokerException {
     QueueDeclaration declaration = config.declaration();
     if (declaration.declares()) {
       declaration.probe(connection, queue, RabbitMqSourceConfig.QUEUES.key(), failures);
@@ -246,24 +256,31 @@ final class QueueInspection {
       }
       Long argument =
           declaration.argumentOf(DeliveryLimit.ARGUMENT) instanceof Long limit ? limit : null;
-      return declaration.declaresQuorum() ? limit(argument, deadLetters) : DeliveryLimit.NONE;
+      return new QueueTraits(
+          false,
+          declaration.declaresQuorum() ? limit(argument, deadLetters) : DeliveryLimit.NONE,
+          Boolean.TRUE.equals(declaration.argumentOf(QueueProperties.SINGLE_ACTIVE_CONSUMER)),
+          false);
     }
     if (config.readsLogs()) {
-      return DeliveryLimit.NONE;
+      return QueueTraits.NONE;
     }
-    Optional<QueueProperties> properties =
-        kind == Kind.QUORUM
-            ? QueueProperties.ofQuorum(queue, connection, failures)
-            : QueueProperties.of(queue, connection, failures);
+    boolean quorum = kind == Kind.QUORUM;
+    Optional<QueueProperties> properties = QueueProperties.of(queue, quorum, connection, failures);
     requireKeeping(queue, properties);
-    if (kind == Kind.QUORUM) {
-      quorumQueues.add(queue);
-    }
-    return kind == Kind.QUORUM
-        ? limit(
-            properties.map(QueueProperties::deliveryLimit).orElse(null),
-            properties.filter(QueueProperties::deadLetters).isPresent())
-        : DeliveryLimit.NONE;
+    return new QueueTraits(
+        quorum,
+        quorum
+            ? limit(
+                properties.map(QueueProperties::deliveryLimit).orElse(null),
+                properties.filter(QueueProperties::deadLetters).isPresent())
+            : DeliveryLimit.NONE,
+        properties.filter(QueueProperties::singleActiveConsumer).isPresent(),
+        // A wildcard matches no auto-delete queue. Other brokers lose one in requireReadable.
+        !quorum
+            && properties.isEmpty()
+            && !NamedQueues.isMatch(config, queue)
+            && QueueProperties.isRabbitMq(connection));
   }
 
   private DeliveryLimit limit(@Nullable Long argument, boolean deadLetters) {
@@ -318,7 +335,7 @@ final class QueueInspection {
           "queue "
               + queue
               + " deletes itself, with its messages, when its last consumer goes, and so whenever"
-              + " this connector pauses; declare it without auto-delete",
+              + " this connector stops; declare it without auto-delete",
           null);
     }
     if (drops() && !properties.get().deadLetters()) {

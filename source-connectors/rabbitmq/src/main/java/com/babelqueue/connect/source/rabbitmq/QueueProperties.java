@@ -7,6 +7,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
@@ -20,15 +21,23 @@ import org.jspecify.annotations.Nullable;
  * <p>A client can ask for none of it. But a declaration with other properties is refused, and the
  * broker names the first that differs with both values. No exchange is named by a number, so the
  * declaration made here is always refused, and creates no queue where there is none. The same holds
- * for a leader locator, which RabbitMQ compares last.
+ * for the arguments that RabbitMQ compares later: the single active consumer, and last the leader
+ * locator.
  *
  * @param autoDelete whether the queue is deleted when its last consumer goes
  * @param deadLetters whether its arguments name a dead-letter exchange
+ * @param singleActiveConsumer whether only one consumer at a time gets messages
  * @param deliveryLimit the argument of a quorum queue; null for none
  */
-record QueueProperties(boolean autoDelete, boolean deadLetters, @Nullable Long deliveryLimit) {
+record QueueProperties(
+    boolean autoDelete,
+    boolean deadLetters,
+    boolean singleActiveConsumer,
+    @Nullable Long deliveryLimit) {
   /** The argument that names a dead-letter exchange. */
   static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
+
+  static final String SINGLE_ACTIVE_CONSUMER = "x-single-active-consumer";
 
   private static final String AUTO_DELETE = "auto_delete";
   private static final String DURABLE = "durable";
@@ -47,35 +56,46 @@ record QueueProperties(boolean autoDelete, boolean deadLetters, @Nullable Long d
    * Finds them out.
    *
    * @param connection open; each look takes a channel of its own, since the refusal closes it
+   * @param quorum whether to read the delivery limit too
    * @return empty where the broker does not tell, as to users who may not declare the queue
    * @throws BrokerException on an outage
    */
   static Optional<QueueProperties> of(
-      String queue, Connection connection, RabbitMqFailures failures) throws BrokerException {
-    return probe(queue, DEAD_LETTER_EXCHANGE, Map.of(), connection, failures)
-        .map(
-            known ->
-                new QueueProperties(
-                    Boolean.parseBoolean(known.get(AUTO_DELETE)),
-                    known.get(DEAD_LETTER_EXCHANGE) != null,
-                    null));
+      String queue, boolean quorum, Connection connection, RabbitMqFailures failures)
+      throws BrokerException {
+    if (!isRabbitMq(connection)) {
+      // Another broker words its refusal differently, and may close the connection with it.
+      return Optional.empty();
+    }
+    // A probe can fail at an argument that it cannot repeat, so the next one ends earlier.
+    List<String> lasts = List.of(LEADER_LOCATOR, SINGLE_ACTIVE_CONSUMER, DEAD_LETTER_EXCHANGE);
+    for (String last : lasts.subList(quorum ? 0 : 1, lasts.size())) {
+      Map<String, String> known = new HashMap<>();
+      if (last.equals(LEADER_LOCATOR)) {
+        known.put("x-queue-type", "quorum");
+      }
+      String refusal;
+      do {
+        refusal = refusal(queue, last, known, connection, failures);
+      } while (learn(refusal, known) && !known.containsKey(last));
+      if (known.containsKey(last)) {
+        return Optional.of(of(known));
+      }
+      if (refusal.isEmpty()) {
+        break;
+      }
+    }
+    return Optional.empty();
   }
 
-  /** The same for a quorum queue, with its delivery limit. */
-  static Optional<QueueProperties> ofQuorum(
-      String queue, Connection connection, RabbitMqFailures failures) throws BrokerException {
-    Optional<QueueProperties> properties =
-        probe(queue, LEADER_LOCATOR, Map.of("x-queue-type", "quorum"), connection, failures)
-            .map(
-                known ->
-                    new QueueProperties(
-                        false,
-                        known.get(DEAD_LETTER_EXCHANGE) != null,
-                        typed(DeliveryLimit.ARGUMENT, known.get(DeliveryLimit.ARGUMENT))
-                                instanceof Long limit
-                            ? limit
-                            : null));
-    return properties.isPresent() ? properties : of(queue, connection, failures);
+  private static QueueProperties of(Map<String, String> known) {
+    return new QueueProperties(
+        Boolean.parseBoolean(known.get(AUTO_DELETE)),
+        known.get(DEAD_LETTER_EXCHANGE) != null,
+        Boolean.parseBoolean(known.get(SINGLE_ACTIVE_CONSUMER)),
+        typed(DeliveryLimit.ARGUMENT, known.get(DeliveryLimit.ARGUMENT)) instanceof Long limit
+            ? limit
+            : null);
   }
 
   /** Whether the broker is RabbitMQ, which its vendors and operators may give another name. */
@@ -85,38 +105,23 @@ record QueueProperties(boolean autoDelete, boolean deadLetters, @Nullable Long d
         || String.valueOf(server.get("platform")).startsWith("Erlang");
   }
 
-  /**
-   * Learns one property from each refusal.
-   *
-   * @param last the argument that is sent as a number, so that the broker never gets past it
-   * @return those that the broker compares up to that one; empty where it does not tell
-   */
-  private static Optional<Map<String, String>> probe(
-      String queue,
-      String last,
-      Map<String, String> given,
-      Connection connection,
-      RabbitMqFailures failures)
-      throws BrokerException {
-    if (!isRabbitMq(connection)) {
-      // Another broker words its refusal differently, and may close the connection with it.
-      return Optional.empty();
+  /** Adds the property that a refusal names; returns false if it names no new one. */
+  private static boolean learn(String refusal, Map<String, String> known) {
+    Matcher difference = DIFFERENCE.matcher(refusal);
+    if (known.size() >= MAX_PROBES
+        || !difference.find()
+        || known.containsKey(difference.group(1))) {
+      return false;
     }
-    Map<String, String> known = new HashMap<>(given);
-    for (int probe = 0; probe < MAX_PROBES; probe++) {
-      Matcher difference = DIFFERENCE.matcher(refusal(queue, last, known, connection, failures));
-      if (!difference.find() || known.containsKey(difference.group(1))) {
-        return Optional.empty();
-      }
-      known.put(difference.group(1), difference.group(2));
-      if (difference.group(1).equals(last)) {
-        return Optional.of(known);
-      }
-    }
-    return Optional.empty();
+    known.put(difference.group(1), difference.group(2));
+    return true;
   }
 
-  /** What the broker says against the declaration; empty when that is about the user. */
+  /**
+   * Returns what the broker says against the declaration; empty when that is about the user.
+   *
+   * @param last the argument that is sent as a number, so that the broker never gets past it
+   */
   private static String refusal(
       String queue,
       String last,

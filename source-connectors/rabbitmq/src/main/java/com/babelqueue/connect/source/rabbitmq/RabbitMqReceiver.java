@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.rabbitmq;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqConnections;
 import com.babelqueue.connect.broker.settings.TaskSettings;
+import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.PushReceiver;
 import com.babelqueue.connect.source.Receiver;
@@ -36,6 +37,11 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   /** How long a queue may take to requeue what a closed channel left. */
   private static final Duration REQUEUE_WAIT = Duration.ofSeconds(3);
 
+  /** How many more bytes than its record a message may count, for the Java objects around it. */
+  private static final int OVERHEAD = 4_096;
+
+  private static final EscapingLogger LOG = EscapingLogger.of(RabbitMqReceiver.class);
+
   private final RabbitMqConnections connections;
 
   private final InspectedQueues inspected = new InspectedQueues();
@@ -66,16 +72,41 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
 
   @Override
   protected void check(ChannelSession opened) throws BrokerException, InterruptedException {
-    Set<String> overflowed = last == null ? Set.of() : last.overflowedQueues();
+    ChannelSession previous = last;
     last = opened;
-    opened.awaitRequeued(overflowed, REQUEUE_WAIT);
+    if (previous != null) {
+      previous.handOver(opened);
+      opened.awaitRequeued(previous.overflowedQueues(), REQUEUE_WAIT);
+    }
     // The inspection finds a missing queue too, and with many queues each check takes seconds.
     if (!inspected.isEmpty() || config.declaration().declares() || config.queues().size() == 1) {
       opened.lookForQueues(config);
     }
     inspected.update(config, connections.failures(), opened.connection());
     new QueueInspection(config, connections.failures(), opened.connection())
-        .awaitResponses(inspected.quorumQueues(), REQUEUE_WAIT);
+        .awaitResponses(inspected.with(QueueTraits::quorum), REQUEUE_WAIT);
+    List<String> singleActive = inspected.with(QueueTraits::singleActiveConsumer);
+    allowed.pin(
+        Set.copyOf(singleActive), (long) SourceConfig.MAX_RECORD_BYTES.of(config) + OVERHEAD);
+    if (!singleActive.isEmpty() && previous == null) {
+      LOG.info(
+          "Queue {} has a single active consumer, so its prefetch stays at {}. For a higher rate, lower {} or raise {}",
+          singleActive.get(0),
+          allowed.pinnedWindow(),
+          SourceConfig.MAX_RECORD_BYTES,
+          SourceConfig.MAX_IN_FLIGHT_BYTES);
+    }
+  }
+
+  /** Also true if only a new connection can give a single active consumer its usual window. */
+  @Override
+  public boolean needsReconnect() {
+    return super.needsReconnect() || allowed.isPinnedTooSmall();
+  }
+
+  @Override
+  public boolean prepareReconnect() throws BrokerException {
+    return session().prepareReconnect();
   }
 
   @Override

@@ -15,6 +15,7 @@ import com.babelqueue.connect.source.SourceConfig;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ShutdownSignalException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,6 +124,7 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
     new RabbitMqConnections(config.broker(), config.connectorName() + "-validation")
         .look(
             (connection, failures) -> {
+              List<String> existing = new ArrayList<>();
               for (String name : config.queues()) {
                 QueueFacts queue = new QueueFacts(name, null);
                 if (config.readsLogs()) {
@@ -133,6 +135,12 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
                           + RabbitMqSourceConfig.STREAM_OFFSET.of(config);
                 }
                 config.declaration().describe(connection, queue, failures, survey);
+                if (queue.state == QueueFacts.State.EXISTS && !config.readsLogs()) {
+                  existing.add(name);
+                }
+              }
+              if (!existing.isEmpty()) {
+                new QueueInspection(config, failures, connection).describe(existing, survey);
               }
             });
     survey.suggest(RabbitMqSourceConfig.MANAGEMENT_URL.key(), () -> listing().list(config, "*"));

@@ -121,6 +121,6 @@ class DeliveryLimitTest extends ReceiverFixture {
     InspectedQueues inspected = new InspectedQueues();
     new RabbitMqConnections(config.broker(), "test")
         .look((connection, failures) -> inspected.update(config, failures, connection));
-    return inspected.deliveryLimit(queue);
+    return inspected.of(queue).limit();
   }
 }

@@ -91,4 +91,14 @@ class DeliveryTagsTest {
     assertThat(gapped.settle(List.of(6L, 7L)))
         .containsExactly(new Frame(6, false), new Frame(7, false));
   }
+
+  /** A parked consumer has dropped tag 2, and requeues it later. */
+  @Test
+  void framesSpanAGapOnceItIsSettled() {
+    DeliveryTags gapped = new DeliveryTags();
+    List.of(1L, 3L, 4L, 2L).forEach(gapped::add);
+    gapped.remove(2);
+
+    assertThat(gapped.settle(List.of(1L, 3L, 4L))).containsExactly(new Frame(4, true));
+  }
 }

@@ -22,8 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** How much a real broker may have on its way, and in which order it comes. */
 @SystemTest
 class RabbitMqFlowTest extends ReceiverFixture {
-  private static final int MIB = 1 << 20;
-
   @ParameterizedTest
   @ValueSource(strings = {"classic", "quorum"})
   void keepsTheOrderWhileConsumersBeginAgainWithMore(String type) throws Exception {
@@ -473,26 +471,6 @@ class RabbitMqFlowTest extends ReceiverFixture {
     receiver.isolate(false);
     receiver.accept(first);
     assertThat(bodies(receive(99))).containsExactlyElementsOf(numbers(2, 100));
-  }
-
-  private void awaitOverflow() {
-    Await.until("the prefetch overflows", LIMIT, ((RabbitMqReceiver) receiver)::hasOverflowed);
-  }
-
-  private List<Delivery> receiveAsTheEngineDoes(int count) throws Exception {
-    List<Delivery> all = new ArrayList<>();
-    long deadline = System.nanoTime() + LIMIT.toNanos();
-    while (all.size() < count && System.nanoTime() - deadline < 0) {
-      if (receiver.needsReconnect()) {
-        receiver.drain(LIMIT);
-        receiver.close();
-        receiver.open();
-      }
-      List<Delivery> received = receiver.receive(count - all.size(), PLENTY, WAIT);
-      receiver.accept(received);
-      all.addAll(received);
-    }
-    return all;
   }
 
   @Test

@@ -58,6 +58,38 @@ class RabbitMqSourceIT {
     broker = fixture.broker();
   }
 
+  /** The large messages overflow the prefetch, so the task reconnects of its own accord. */
+  @Test
+  void anAutoDeleteQueueOutlivesFlowControlAndAPause() throws Exception {
+    String queue = "deletes-itself";
+    broker.addUser("reader", "secret", "^$", "^$", ".*");
+    broker.channel().queueDeclare(queue, true, false, true, null);
+    List<String> sent = new ArrayList<>(ReceiverFixture.numbers(1, 3_000));
+    broker.send(queue, sent);
+    fixture.connectSource(
+        queue,
+        "message.format",
+        "raw",
+        "max.in.flight.bytes",
+        "4194304",
+        "rabbitmq.username",
+        "reader",
+        "rabbitmq.password",
+        "secret");
+    fixture.records(queue, sent.size());
+
+    fixture.rest().pause(queue);
+    fixture.rest().awaitState(queue, "PAUSED", 1, ConnectFixture.LIMIT);
+    List<String> later = new ArrayList<>(ReceiverFixture.numbers(3_001, 4_000));
+    ReceiverFixture.numbers(4_001, 4_060).forEach(text -> later.add(text + " ".repeat(900_000)));
+    broker.send(queue, later);
+    fixture.rest().resume(queue);
+
+    assertThat(fixture.records(queue, 4_060))
+        .map(record -> text(record.value()).strip())
+        .isEqualTo(ReceiverFixture.numbers(1, 4_060));
+  }
+
   @Test
   void nativeHeadersOfAnyTypeCrossAndNativePropertiesDoNotDecide() throws Exception {
     broker.createQueue("crossing");

@@ -31,6 +31,7 @@ abstract class ReceiverFixture {
   static final Duration LIMIT = Duration.ofMinutes(3);
   static final Duration WAIT = Duration.ofMillis(200);
   static final long PLENTY = Long.MAX_VALUE;
+  static final int MIB = 1 << 20;
 
   /** One for all classes; it ends with the JVM. */
   static RabbitMqTestBroker broker;
@@ -112,6 +113,37 @@ abstract class ReceiverFixture {
       received.addAll(receiver.receive(count - received.size(), PLENTY, WAIT));
     }
     return received;
+  }
+
+  void awaitOverflow() {
+    Await.until("the prefetch overflows", LIMIT, ((RabbitMqReceiver) receiver)::hasOverflowed);
+  }
+
+  /** Receives and acknowledges messages, and reconnects whenever the receiver asks for it. */
+  List<Delivery> receiveAsTheEngineDoes(int count) throws Exception {
+    List<Delivery> all = new ArrayList<>();
+    long deadline = System.nanoTime() + LIMIT.toNanos();
+    while (all.size() < count && System.nanoTime() - deadline < 0) {
+      if (receiver.needsReconnect()) {
+        reconnect(List.of());
+      }
+      List<Delivery> received = receiver.receive(count - all.size(), PLENTY, WAIT);
+      receiver.accept(received);
+      all.addAll(received);
+    }
+    return all;
+  }
+
+  void reconnect(List<Delivery> unsettled) throws Exception {
+    boolean overlaps = receiver.prepareReconnect();
+    receiver.drain(LIMIT);
+    if (!unsettled.isEmpty()) {
+      receiver.release(unsettled);
+    }
+    if (!overlaps) {
+      receiver.close();
+    }
+    receiver.open();
   }
 
   long ready() throws IOException {

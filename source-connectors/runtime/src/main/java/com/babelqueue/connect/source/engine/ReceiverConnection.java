@@ -153,6 +153,14 @@ final class ReceiverConnection {
     return cause;
   }
 
+  /** Makes the next {@link #open} due; see {@link Receiver#prepareReconnect}. */
+  void closeToReconnect(boolean overlaps) {
+    reconnector.closed();
+    if (!overlaps) {
+      receiver.close();
+    }
+  }
+
   /** Closes the receiver; never throws. */
   void close() {
     reconnector.closed();

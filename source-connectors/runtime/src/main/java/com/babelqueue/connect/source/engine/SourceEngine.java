@@ -186,8 +186,9 @@ public final class SourceEngine {
       boolean hasCapacity = received && inFlight.isMostlyFree();
       tracking.mayDeliver(queue -> hasCapacity && receiver.hasCredit(queue));
       if (received ? backpressure.isStalled() : isTimeToReconnect()) {
+        boolean overlaps = receiver.prepareReconnect();
         endSession();
-        connection.close();
+        connection.closeToReconnect(overlaps);
         deduplication.dropClosed();
         return Duration.ZERO;
       }

@@ -36,6 +36,8 @@ public final class CreditAllocator<Q> {
   private final WindowSharing<Q> sharing;
   private final Turns<Q> turns;
   private Set<?> paused = Set.of();
+  private Set<Q> pinned = Set.of();
+  private int pinnedWindow;
 
   /**
    * An allocator without queues.
@@ -66,6 +68,7 @@ public final class CreditAllocator<Q> {
 
   /** Replaces the set of queues with these, and resets the credit of each to zero. */
   public void restart(Collection<Q> queues) {
+    pinned = Set.of();
     endedAll();
     Set<Q> kept = new HashSet<>(queues);
     List.copyOf(windows.all()).stream()
@@ -88,6 +91,32 @@ public final class CreditAllocator<Q> {
       windows.remove(window);
       sharing.remove(window);
     }
+  }
+
+  /**
+   * Sets the queues whose window must not change while they have one, because replacing their
+   * consumer has side effects. Their windows are so small that all their messages fit into the
+   * budget at once, whenever the engine stops taking them. Only {@code Turns} changes such a
+   * window.
+   *
+   * @param largestMessage the size in bytes to plan for
+   */
+  public void pin(Set<Q> queues, long largestMessage) {
+    pinned = queues;
+    long fitting = windows.budget.limit() / largestMessage / Math.max(1, queues.size());
+    pinnedWindow = (int) Math.max(1, Math.min(fitting, windows.maxMessages / windows.count()));
+  }
+
+  /** The window of each queue that is {@link #pin pinned}, apart from recovery and isolation. */
+  public int pinnedWindow() {
+    return pinnedWindow;
+  }
+
+  /** Whether recovery or isolation is over, and has left a pinned queue with a smaller window. */
+  public boolean isPinnedTooSmall() {
+    return pinnedWindow > 1
+        && safeCredit() == Integer.MAX_VALUE
+        && pinned.stream().map(this::window).anyMatch(size -> size > 0 && size < pinnedWindow);
   }
 
   /** Sets the names of the queues from which the receiver must stop fetching. */
@@ -203,7 +232,7 @@ public final class CreditAllocator<Q> {
     }
     windows.setCredit(window, Math.max(window.size, window.credit - 1));
     sharing.count(window, bytes);
-    if (!turns.received(window, bytes, redelivered)) {
+    if (!turns.received(window, bytes, redelivered) && !pinned.contains(queue)) {
       sharing.checkBusy(window);
     }
   }
@@ -213,7 +242,7 @@ public final class CreditAllocator<Q> {
    * time. The window may then grow.
    */
   public void starved(Q queue) {
-    if (!paused.contains(queue) && !takesTurns()) {
+    if (!mustKeepWindow(queue) && !takesTurns()) {
       Window<Q> window = windows.of(queue);
       window.saturate();
       sharing.checkBusy(window);
@@ -232,10 +261,23 @@ public final class CreditAllocator<Q> {
       turns.propose(held, now, grants);
     } else {
       sharing.propose(held, now, grants);
-      // Where settlements refill a window, a new one would bring a paused queue more messages.
-      grants.removeIf(grant -> paused.contains(grant.queue()) && window(grant.queue()) > 0);
+      grants.removeIf(grant -> mustKeepWindow(grant.queue()) && window(grant.queue()) > 0);
+      grants.replaceAll(grant -> pinned.contains(grant.queue()) ? pinnedGrant(grant) : grant);
     }
     return grants;
+  }
+
+  /**
+   * Whether a queue is pinned or paused. Where settlements refill a window, a new one would bring a
+   * paused queue more messages.
+   */
+  private boolean mustKeepWindow(Q queue) {
+    return pinned.contains(queue) || paused.contains(queue);
+  }
+
+  private Grant<Q> pinnedGrant(Grant<Q> first) {
+    return new Grant<>(
+        first.queue(), Math.min(pinnedWindow, safeCredit() / windows.count()), false);
   }
 
   /** Whether only some queues may have credit at a time. */

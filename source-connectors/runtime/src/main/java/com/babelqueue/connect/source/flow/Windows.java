@@ -17,6 +17,7 @@ final class Windows<Q> {
   /** See {@link #isMany}. */
   private static final int MANY = 10;
 
+  final int maxMessages;
   final ByteBudget budget;
   final CreditTerms terms;
 
@@ -28,7 +29,6 @@ final class Windows<Q> {
   /** See {@link CreditAllocator#readAhead}. */
   volatile long readAhead = Long.MAX_VALUE;
 
-  private final int maxMessages;
   private final Map<Q, Window<Q>> byQueue = new LinkedHashMap<>();
 
   /** The sum of all windows' credit. */

@@ -2,6 +2,9 @@ package com.babelqueue.connect.source.flow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +28,33 @@ class CreditAllocatorTest {
     start(bytes);
 
     assertThat(credit.window("orders")).isEqualTo(window);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1048576, 32", "65536, 512", "1024, 1000", "67108864, 1"})
+  void aPinnedWindowNeverChangesAndLeavesTheRestToOtherQueues(long largest, int window) {
+    credit.restart(List.of("pinned", "other"));
+    credit.pin(Set.of("pinned"), largest);
+    List<Integer> pinned = new ArrayList<>();
+
+    for (long now = 0; now < 20_000_000_000L; now += 1_000_000) {
+      for (CreditAllocator.Grant<String> grant : credit.due(0, now)) {
+        credit.ended(grant.queue());
+        if (grant.window() > 0) {
+          credit.granted(grant.queue(), grant.window(), now);
+        }
+        if (grant.queue().equals("pinned")) {
+          pinned.add(grant.window());
+        }
+      }
+      for (int i = 0; i < 5; i++) {
+        credit.received("pinned", 330, false, now);
+        credit.received("other", 330, false, now);
+      }
+    }
+
+    assertThat(pinned).containsExactly(window);
+    assertThat(credit.window("other")).isBetween(900, 2_000 - window);
   }
 
   @Test
