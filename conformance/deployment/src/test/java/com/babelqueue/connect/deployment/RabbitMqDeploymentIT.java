@@ -17,7 +17,8 @@ class RabbitMqDeploymentIT extends DeploymentContract {
             .unnumbered()
             .ordered(Ordering.UNLESS_HALF_OPEN),
         kind("single", broker, Map.of("x-queue-type", "quorum", "x-single-active-consumer", true))
-            .guardedWhile(broker::hasConsumer)
+            // The prefetch goes by this, and has to reach the dead letters amid a load.
+            .sourcesWith(Map.of("max.record.bytes", "131072"))
             .unnumbered()
             .withoutSinks(),
         kind("classic", broker, Map.of()).unnumbered().ordered(Ordering.UNLESS_HALF_OPEN),

@@ -7,7 +7,9 @@ import com.babelqueue.connect.harness.ConnectRest;
 import com.babelqueue.connect.harness.ConnectWorker;
 import com.babelqueue.connect.harness.ConnectWorkerProcess;
 import com.babelqueue.connect.harness.KafkaServer;
+import com.babelqueue.connect.harness.RecordText;
 import com.babelqueue.connect.harness.RunningWorker;
+import com.babelqueue.connect.harness.TopicReader;
 import com.babelqueue.connect.harness.WorkerSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +24,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ClassicGroupDescription;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -120,6 +123,20 @@ public final class Stage implements AutoCloseable {
   /** Starts another worker in the same Connect group; the caller closes it. */
   public ConnectWorkerProcess addWorker() {
     return process(workerSettings);
+  }
+
+  /** Prints every offset that a source has stored, oldest first. */
+  void printOffsets(String connector) {
+    try (TopicReader offsets = kafka.committedReader(workerSettings.group() + "-offsets")) {
+      for (ConsumerRecord<byte[], byte[]> record : offsets.drain(LIMIT)) {
+        String key = RecordText.text(record.key());
+        if (key.contains('"' + connector + '"')) {
+          System.out.printf(
+              "[offset] %tT.%<tL %s %s%n",
+              record.timestamp(), key, RecordText.text(record.value()));
+        }
+      }
+    }
   }
 
   /** Whether the Connect group has so many workers, and no rebalance is in progress. */
