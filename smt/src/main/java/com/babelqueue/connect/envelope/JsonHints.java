@@ -149,7 +149,7 @@ public final class JsonHints {
   }
 
   /** The name that a field has in JSON. */
-  static String member(Schema struct, Field field) {
+  public static String member(Schema struct, Field field) {
     String name = of(struct, NAME, field);
     return name == null ? field.name() : name;
   }

@@ -53,6 +53,11 @@ public final class PlainView {
     return value instanceof Collection;
   }
 
+  /** The value as it is, or that of a union's branch. */
+  public @Nullable Object value() {
+    return value;
+  }
+
   /** The plain form, which for an object or array is a copy. */
   public @Nullable Object plain() {
     return PlainData.of(schema, value);

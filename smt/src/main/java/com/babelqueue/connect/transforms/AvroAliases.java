@@ -53,15 +53,11 @@ final class AvroAliases implements AvroMembers {
     if (aliases.containsKey(member)) {
       return new Match(record.field(aliases.get(member)), 0);
     }
-    if (StructSchemas.isSegment(member)
-        || member.codePointCount(0, member.length()) > longestName) {
+    if (member.codePointCount(0, member.length()) > longestName) {
       return null;
     }
-    // The two schema.types sanitize differently, and either may have registered the schema.
-    List<String> sanitized =
-        member.chars().allMatch(c -> c < 0x80)
-            ? List.of(StructSchemas.segment(member))
-            : List.of(AvroNames.field(member), StructSchemas.segment(member));
+    // Either of the two schema.types may have registered the schema.
+    List<String> sanitized = AvroNames.sanitized(member);
     for (String name : sanitized) {
       Field field = record.field(name);
       if (field != null) {

@@ -2,6 +2,7 @@ package com.babelqueue.connect.transforms;
 
 import java.text.Normalizer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.data.Schema;
@@ -24,7 +25,20 @@ final class AvroNames {
     return StructSchemas.segment(name.toString());
   }
 
-  /** The same for each part of a name with a namespace. */
+  /**
+   * The other names that a member's field may have, since the two schema.types sanitize
+   * differently.
+   */
+  static List<String> sanitized(String member) {
+    if (StructSchemas.isSegment(member)) {
+      return List.of();
+    }
+    return member.chars().allMatch(c -> c < 0x80)
+        ? List.of(StructSchemas.segment(member))
+        : List.of(field(member), StructSchemas.segment(member));
+  }
+
+  /** As {@link #field}, for each part of a name with a namespace. */
   static String fullName(String name) {
     return Arrays.stream(name.split("[:.]", -1))
         .map(AvroNames::field)

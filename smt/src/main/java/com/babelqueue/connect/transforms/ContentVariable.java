@@ -200,7 +200,7 @@ final class ContentVariable {
           return inPlain(child, choice.rest());
         }
       }
-      return null;
+      return inRenamedField(view, path);
     }
     Object plain = view.plain();
     if (plain instanceof Fragment fragment) {
@@ -225,7 +225,12 @@ final class ContentVariable {
         return inPlain(member, choice.rest());
       }
     }
-    return view == null || view.isObject() ? null : inPlain(view, path);
+    return view == null ? null : view.isObject() ? inRenamedField(view, path) : inPlain(view, path);
+  }
+
+  private static @Nullable Object inRenamedField(PlainView view, MemberPath path) {
+    return RecordView.inRenamedField(
+        view.value(), path, (held, rest) -> inData(held.schema(), held.value(), rest));
   }
 
   private static boolean isUnion(Schema struct) {

@@ -2,6 +2,7 @@ package com.babelqueue.connect.transforms;
 
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.JsonDescent;
+import com.babelqueue.connect.envelope.JsonHints;
 import com.babelqueue.connect.envelope.MemberPath;
 import com.babelqueue.connect.envelope.PayloadText.Fragment;
 import com.babelqueue.connect.envelope.PlainData;
@@ -9,6 +10,7 @@ import com.babelqueue.connect.envelope.StructuredEnvelope;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
@@ -84,7 +86,34 @@ final class RecordView {
         return null;
       }
     }
-    return path.mayEnd() ? at : null;
+    return path.mayEnd() ? at : inRenamedField(at.value(), path, RecordView::member);
+  }
+
+  /**
+   * Follows a path into the field that has a member's sanitized name. It is the last resort, since
+   * only {@code schema.types=full} records which member a field holds.
+   *
+   * @param reader reads the rest of the path in that field
+   * @return null unless the value is a Struct with such a field
+   */
+  static <T> @Nullable T inRenamedField(
+      @Nullable Object value,
+      MemberPath path,
+      BiFunction<SchemaAndValue, MemberPath, @Nullable T> reader) {
+    if (value instanceof Struct struct) {
+      for (MemberPath.Choice choice : path.choices()) {
+        for (String name : AvroNames.sanitized(choice.name())) {
+          Field field = struct.schema().field(name);
+          if (field != null
+              && List.of(name, choice.name()).contains(JsonHints.member(struct.schema(), field))) {
+            SchemaAndValue held =
+                present(field.schema(), StructuredEnvelope.valueOf(struct, field));
+            return held == null ? null : reader.apply(held, choice.rest());
+          }
+        }
+      }
+    }
+    return null;
   }
 
   private static boolean has(Object parent, String name) {
