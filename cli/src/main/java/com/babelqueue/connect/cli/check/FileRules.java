@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.check;
 
+import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.JobIdLists;
 import com.babelqueue.connect.broker.rules.Keys;
@@ -42,6 +43,8 @@ final class FileRules {
     if (connector.isOurs()) {
       problems.addAll(JobIdLists.of(connector.view()));
       problems.addAll(SettingRules.of(connector.view(), false));
+    } else {
+      problems.addAll(ConverterRules.ofForeign(connector.view()));
     }
     return problems;
   }

@@ -95,7 +95,9 @@ final class SourceChains {
                 "{\"schema\":{\"type\":\"struct\",\"fields\":["
                     + "{\"type\":\"int64\",\"optional\":false,\"field\":\"orderId\"},"
                     + "{\"type\":\"string\",\"optional\":true,\"field\":\"customer_name\"}],"
-                    + "\"optional\":false,\"name\":\"com.example.Order\"},"
+                    + "\"optional\":false,\"name\":\"com.example.Order\",\"parameters\":{"
+                    + "\"babelqueue.name.customer_name\":\"customer-name\","
+                    + "\"babelqueue.omit.null.customer_name\":\"true\"}},"
                     + "\"payload\":{\"orderId\":1,\"customer_name\":\"Zoë\"}}"),
             new ChainOutput(
                 "plain-orders.dlq",

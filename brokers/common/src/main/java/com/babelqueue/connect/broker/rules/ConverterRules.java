@@ -42,6 +42,7 @@ public final class ConverterRules {
       List.of("JsonConverter", "AvroConverter", "ProtobufConverter", "JsonSchemaConverter");
 
   private static final String ENCODING = VALUE + ".converter.encoding";
+  private static final String DECIMAL_FORMAT = "value.converter.decimal.format";
   private static final String BYTE_ARRAY = "ByteArrayConverter";
   private static final String STRING = "StringConverter";
 
@@ -227,6 +228,7 @@ public final class ConverterRules {
     }
     if (!sink) {
       registries(settings, warnings);
+      decimals(settings, warnings);
     } else if (!transforms && !settings.isReinjector()) {
       needlessDecoding(settings).ifPresent(warnings::add);
     }
@@ -255,6 +257,42 @@ public final class ConverterRules {
               "To keep them, put it before the transform with behavior=route"));
     }
     return warnings;
+  }
+
+  /** The warnings about this project's transforms in another project's connector. */
+  public static List<Finding> ofForeign(ConnectorSettings settings) {
+    List<Finding> warnings = new ArrayList<>();
+    if (settings.isSource()) {
+      decimals(settings, warnings);
+      return warnings;
+    }
+    for (TransformChain.Step step : settings.transforms().steps()) {
+      if (step.makesDeadLetters() && !step.isForeign()) {
+        String setting = step.prefix() + "behavior";
+        warnings.add(
+            warning(
+                setting,
+                "behavior=route only changes a refused record's topic, so another project's sink stores that record and writes no dead letter",
+                "For a dead letter, set "
+                    + setting
+                    + "=fail, errors.tolerance=all and errors.deadletterqueue.topic.name"));
+      }
+    }
+    return warnings;
+  }
+
+  /** Warns of Base64 where no schema tells a consumer that it is a decimal, and of which scale. */
+  private static void decimals(ConnectorSettings source, List<Finding> warnings) {
+    if (uses(source, VALUE, "JsonConverter")
+        && source.is(VALUE + ".schemas.enable", "false")
+        && !source.has(DECIMAL_FORMAT)
+        && source.transforms().mayMakeDecimals()) {
+      warnings.add(
+          warning(
+              DECIMAL_FORMAT,
+              "JsonConverter writes ParseJson's decimals in Base64, such as \"B8Y=\" for 19.90",
+              "set value.converter.decimal.format=NUMERIC"));
+    }
   }
 
   /** For a sink without transforms, where nothing needs the value that a converter decodes. */

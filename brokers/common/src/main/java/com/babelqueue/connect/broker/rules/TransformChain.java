@@ -182,6 +182,20 @@ public final class TransformChain {
         .toList();
   }
 
+  /**
+   * Whether ParseJson may make decimals. Only a schema in the settings can show that it has none.
+   */
+  boolean mayMakeDecimals() {
+    return steps.stream()
+        .filter(step -> step.name().equals("ParseJson"))
+        .filter(step -> step.get("schema.json", "").matches("(?s)|.*(decimal|multipleOf|\\$\\{).*"))
+        .anyMatch(
+            step ->
+                step.is("schema.types", "", "full")
+                    || step.get("schema.file", "").endsWith(".avsc")
+                    || step.get("schema.json", "").contains("logicalType"));
+  }
+
   /** Whether a transform is named like one that gives every record another topic. */
   public boolean renames() {
     return steps.stream().anyMatch(step -> step.name().matches(".*(Router|Topic)(\\$\\w+)?"));
