@@ -3,6 +3,7 @@ package com.babelqueue.connect.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.transforms.ParseJson;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -124,6 +126,35 @@ class PreviewTest {
     } finally {
       System.setIn(before);
     }
+  }
+
+  @Test
+  void namesTheMembersThatEachSampleLoses() throws Exception {
+    Path built =
+        Path.of(ParseJson.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    Path jar = folder.resolve("smt.jar");
+    if (Files.isDirectory(built)) {
+      ToolProvider.findFirst("jar")
+          .orElseThrow()
+          .run(System.out, System.err, "cf", jar.toString(), "-C", built.toString(), ".");
+    } else {
+      Files.copy(built, jar);
+    }
+    Files.writeString(
+        connector,
+        Files.readString(connector).replaceAll("(?m)^transforms.*\n", "")
+            + """
+        transforms=json
+        transforms.json.type=com.babelqueue.connect.transforms.ParseJson
+        transforms.json.schema.json={"properties":{"total":{"type":"integer"}}}
+        """);
+    String lossy = "{\"body\":{\"totl\":1,\"a@example.com\":2}}\n";
+    Path samples = file((lossy + "{\"body\":{\"total\":1}}\n" + lossy).getBytes(UTF_8));
+
+    assertThat(preview("--samples", samples, "--json").exits(0).json().path("results"))
+        .extracting(result -> result.path("dropped_members").toString())
+        .containsExactly("[\"/totl\",\"/*\"]", "", "[\"/totl\",\"/*\"]");
+    assertThat(preview("--samples", samples).exits(0).out()).contains("dropped_members", "/totl");
   }
 
   @Test

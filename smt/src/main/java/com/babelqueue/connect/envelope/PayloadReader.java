@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -61,7 +61,7 @@ public final class PayloadReader {
   private static final Pattern PLAIN_NAME = Pattern.compile("[\\p{L}_$@][\\p{L}\\d_ -]{0,30}");
 
   private final InexactNumbers inexactNumbers;
-  private final Function<@Nullable AvroMembers, StructReader> structs;
+  private final BiFunction<@Nullable AvroMembers, DroppedMembers, StructReader> structs;
 
   /**
    * @param dropsUnknown whether a member that a Struct's schema does not name is left out, instead
@@ -87,7 +87,13 @@ public final class PayloadReader {
     this.inexactNumbers = Objects.requireNonNull(inexactNumbers, "inexactNumbers");
     TypedScalars scalars = new TypedScalars(inexactNumbers == InexactNumbers.ROUND);
     this.structs =
-        names -> new StructReader(scalars, dropsUnknown, needsUtf8, maxAbsentFields, names);
+        (names, dropped) ->
+            new StructReader(scalars, dropsUnknown, needsUtf8, maxAbsentFields, names, dropped);
+  }
+
+  /** A member's name if it is a {@link #PLAIN_NAME}, and otherwise a star. */
+  static String shown(String name) {
+    return PLAIN_NAME.matcher(name).matches() ? name : "*";
   }
 
   /** A copy of the bytes of {@code data}; an empty object where there is none (ACC-4). */
@@ -152,7 +158,7 @@ public final class PayloadReader {
       try {
         members.put(name, value(reader));
       } catch (InexactNumber e) {
-        throw e.within(PLAIN_NAME.matcher(name).matches() ? name : "*");
+        throw e.within(shown(name));
       }
     }
     return members;
@@ -228,7 +234,7 @@ public final class PayloadReader {
    * @throws IllegalArgumentException when the data does not fit the schema
    */
   public Struct struct(Envelope envelope, Schema schema) {
-    return struct(bytes(envelope), schema);
+    return struct(bytes(envelope), schema, null, false, new DroppedMembers(false));
   }
 
   /**
@@ -246,12 +252,28 @@ public final class PayloadReader {
    * @param names null for any other schema
    */
   public Struct struct(byte[] json, Schema schema, @Nullable AvroMembers names) {
+    return struct(json, schema, names, false, new DroppedMembers(true));
+  }
+
+  /**
+   * The same, and notes the members that it leaves out.
+   *
+   * @param closed whether the object is refused if it has members and the schema names none of them
+   */
+  public Struct struct(
+      byte[] json,
+      Schema schema,
+      @Nullable AvroMembers names,
+      boolean closed,
+      DroppedMembers dropped) {
     JsonReader reader = new JsonReader(json, EnvelopeScanner.DEFAULT_MAX_DEPTH);
     try {
       if (reader.readValue() != JsonType.OBJECT) {
         throw new IllegalArgumentException("is no JSON object");
       }
-      return structs.apply(names).struct(reader, schema, new StructReader.Pointer(null, ""));
+      return structs
+          .apply(names, dropped)
+          .struct(reader, schema, new StructReader.Pointer(null, ""), closed);
     } catch (BrokenJson e) {
       throw new IllegalArgumentException("is no JSON that can be read", e);
     }
@@ -265,7 +287,9 @@ public final class PayloadReader {
    */
   public @Nullable Object value(byte[] json, Schema schema, String path) {
     try {
-      return structs.apply(null).read(json, schema, new StructReader.Pointer(null, path));
+      return structs
+          .apply(null, new DroppedMembers(true))
+          .read(json, schema, new StructReader.Pointer(null, path));
     } catch (BrokenJson e) {
       throw new IllegalArgumentException("is no JSON that can be read", e);
     }

@@ -28,6 +28,18 @@ final class RenamedMembers {
     return members.getOrDefault(field.index(), Map.of()).size();
   }
 
+  /** Adds the names of the field's members whose JSON is not among the kept values. */
+  void addLost(Field field, List<String> kept, List<String> lost) {
+    members
+        .getOrDefault(field.index(), Map.of())
+        .forEach(
+            (name, member) -> {
+              if (!kept.contains(member.json())) {
+                lost.add(name);
+              }
+            });
+  }
+
   /** The JSON of the field's best members: one value, or two if these members disagree. */
   List<String> best(Field field) {
     List<String> values = new ArrayList<>();

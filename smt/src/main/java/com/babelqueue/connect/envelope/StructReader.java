@@ -31,10 +31,12 @@ final class StructReader {
   }
 
   private static final TypedScalars EXACT = new TypedScalars(false);
+  private static final int MAX_NAMES_IN_ERROR = 20;
 
   private final TypedScalars scalars;
   private final boolean dropsUnknown;
   private final boolean needsUtf8;
+  private final DroppedMembers dropped;
 
   /** The size of a body limits the fields that it has, but not those that it leaves out. */
   private final int maxAbsentFields;
@@ -49,8 +51,10 @@ final class StructReader {
       boolean dropsUnknown,
       boolean needsUtf8,
       int maxAbsentFields,
-      @Nullable AvroMembers names) {
+      @Nullable AvroMembers names,
+      DroppedMembers dropped) {
     this.names = names;
+    this.dropped = dropped;
     this.scalars = scalars;
     this.dropsUnknown = dropsUnknown;
     this.needsUtf8 = needsUtf8;
@@ -68,8 +72,12 @@ final class StructReader {
     return value(reader, schema, at);
   }
 
-  /** The object that the reader has just opened. */
-  Struct struct(JsonReader reader, Schema schema, Pointer at) throws BrokenJson {
+  /**
+   * The object that the reader has just opened.
+   *
+   * @param closed whether it is refused if all its members are unknown
+   */
+  Struct struct(JsonReader reader, Schema schema, Pointer at, boolean closed) throws BrokenJson {
     Struct struct = new Struct(schema);
     boolean[] present = new boolean[schema.fields().size()];
     String additionalName = JsonHints.of(schema, JsonHints.ADDITIONAL);
@@ -77,6 +85,8 @@ final class StructReader {
     Map<String, @Nullable Object> others = new LinkedHashMap<>();
     boolean sameNames = JsonHints.keepsNames(schema);
     RenamedMembers renamed = null;
+    List<String> unknown = new ArrayList<>();
+    boolean needsKnownMember = closed;
     while (reader.nextMember()) {
       String name = reader.name();
       reader.readValue();
@@ -85,6 +95,7 @@ final class StructReader {
       if (field != null) {
         struct.put(field, value(reader, field.schema(), at.child(name)));
         present[field.index()] = true;
+        needsKnownMember = false;
       } else if (match != null) {
         reader.finishValue();
         renamed = renamed == null ? new RenamedMembers() : renamed;
@@ -93,26 +104,47 @@ final class StructReader {
         others.put(
             whole(name, at.child("*")),
             value(reader, additional.schema().valueSchema(), at.child("*")));
-      } else if (dropsUnknown) {
-        reader.finishValue();
       } else {
-        throw misfit(
-            at, "has a member that the schema does not name; add it, or set unknown.members=drop");
+        reader.finishValue();
+        if (unknown.size() < DroppedMembers.MAX_NAMES) {
+          unknown.add(name);
+        }
       }
     }
+    if (!unknown.isEmpty() && (needsKnownMember || !dropsUnknown)) {
+      String paths =
+          unknown.stream()
+              .map(name -> at + "/" + dropped.shown(name))
+              .distinct()
+              .limit(MAX_NAMES_IN_ERROR)
+              .collect(Collectors.joining(", "));
+      throw misfit(
+          at,
+          needsKnownMember
+              ? "has only members that the schema does not name: "
+                  + paths
+                  + "; spell its properties as the body does, also in letter case, or remove its additionalProperties: false"
+              : "has members that the schema does not name: "
+                  + paths
+                  + "; add them, or set unknown.members=drop");
+    }
     if (renamed != null) {
-      putRenamed(renamed, struct, present, at);
+      putRenamed(renamed, struct, present, at, unknown);
     }
     for (Field field : schema.fields()) {
       if (!present[field.index()]) {
         struct.put(field, absent(struct, field, at));
       }
     }
+    if (!unknown.isEmpty()) {
+      dropped.add(schema, at, unknown);
+    }
     return additional == null || others.isEmpty() ? struct : struct.put(additional, others);
   }
 
   /** A member that loses its field to a better name counts as one that the schema does not name. */
-  private void putRenamed(RenamedMembers renamed, Struct struct, boolean[] present, Pointer at)
+  private void putRenamed(
+      RenamedMembers renamed, Struct struct, boolean[] present, Pointer at, List<String> unknown)
       throws BrokenJson {
     for (Field field : struct.schema().fields()) {
       int count = renamed.count(field);
@@ -126,6 +158,7 @@ final class StructReader {
             "is given by several members; send only one, or give each a field of its own with the"
                 + " member's name in its aliases");
       }
+      renamed.addLost(field, values, unknown);
       if (!values.isEmpty()) {
         struct.put(
             field, read(values.get(0).getBytes(UTF_8), field.schema(), at.child(field.name())));
@@ -288,7 +321,7 @@ final class StructReader {
       throw new Misfit("must be " + TypedScalars.expected(schema));
     }
     return switch (schema.type()) {
-      case STRUCT -> struct(reader, schema, at);
+      case STRUCT -> struct(reader, schema, at, false);
       case ARRAY -> {
         List<@Nullable Object> items = new ArrayList<>();
         while (reader.nextItem()) {

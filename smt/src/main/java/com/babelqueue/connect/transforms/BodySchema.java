@@ -28,7 +28,7 @@ final class BodySchema {
 
   static final String NO_PROPERTIES =
       "describes no object with properties; add them, or remove unknown.members and all schema.* settings to get a map."
-          + " If the schema is inside an OpenAPI document or a registry's response, save the schema alone";
+          + " In an OpenAPI document, add \"$ref\": \"#/components/schemas/NAME\" at the top. From a registry's response, save the schema alone";
 
   static final String FEWER_FIELDS =
       "give the largest properties the schema {}, which keeps their values as JSON text";
@@ -36,6 +36,7 @@ final class BodySchema {
   private final Map<String, String> renamedMembers = new LinkedHashMap<>();
   private final Schema asWritten;
   private final Schema renamed;
+  private final boolean closed;
 
   /**
    * @param name of the outermost Struct
@@ -54,6 +55,7 @@ final class BodySchema {
               + (needsFull ? ". For alternatives or a map at the top, set schema.types=full" : ""));
     }
     asWritten = derived;
+    closed = StructSchemas.isClosed(json);
     renamed = rename(derived, derived.name(), "", sanitize, new HashSet<>());
   }
 
@@ -78,6 +80,11 @@ final class BodySchema {
   /** The field names that differ from their members', by the member's path. */
   Map<String, String> renamedMembers() {
     return renamedMembers;
+  }
+
+  /** Whether a body may have no other members than its properties. */
+  boolean isClosed() {
+    return closed;
   }
 
   /** With the names that the body uses. */

@@ -3,6 +3,7 @@ package com.babelqueue.connect.transforms;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.envelope.AttemptsRule;
 import com.babelqueue.connect.envelope.ContractHeaders;
+import com.babelqueue.connect.envelope.DroppedMembers;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.PayloadReader;
@@ -12,12 +13,15 @@ import com.babelqueue.connect.envelope.RecordLocation;
 import com.babelqueue.connect.logging.ConnectErrors;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> source or sink record
  */
-public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTransform<R> {
+public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTransform<R>
+    implements Supplier<List<String>> {
   /** What the plugin lists of a worker say about this transform. */
   public static final String OVERVIEW_DOC =
       "Replace the BabelQueue envelope in the record value by its data, as JSON text, a schemaless map or"
@@ -108,7 +113,11 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
           INEXACT_NUMBERS,
           ParseJson.MAX_ABSENT_FIELDS);
 
-  private final Map<String, Schema> structs = new HashMap<>();
+  /** The Connect schema of a URN, and whether its JSON Schema forbids other members. */
+  private record Payload(Schema schema, boolean closed) {}
+
+  private final Map<String, Payload> structs = new HashMap<>();
+  private final DroppedMembers dropped = new DroppedMembers(false);
   private Format format = Format.TEXT;
   private boolean headers = true;
   private NoSchema noSchema = NoSchema.FAIL;
@@ -140,9 +149,10 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
         .byUrn()
         .forEach(
             (urn, text) -> {
-              Schema schema = derivation.of(urn, json.map(text));
+              Map<String, Object> keywords = json.map(text);
+              Schema schema = derivation.of(urn, keywords);
               if (schema != null) {
-                structs.put(urn, schema);
+                structs.put(urn, new Payload(schema, StructSchemas.isClosed(keywords)));
               }
             });
   }
@@ -168,9 +178,13 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
   }
 
   private R struct(R record, Envelope envelope) {
-    Schema schema = structs.get(envelope.urn());
-    if (schema != null) {
-      return extracted(record, envelope, schema, reader.struct(envelope, schema));
+    Payload payload = structs.get(envelope.urn());
+    if (payload != null) {
+      Schema schema = payload.schema();
+      Struct struct =
+          reader.struct(PayloadReader.bytes(envelope), schema, null, payload.closed(), dropped);
+      dropped.log(schema);
+      return extracted(record, envelope, schema, struct);
     }
     if (noSchema == NoSchema.FAIL) {
       throw failure(record, "has no schema with properties for its URN", null);
@@ -197,6 +211,14 @@ public final class ExtractPayload<R extends ConnectRecord<R>> extends EnvelopeTr
       ConnectRecord<?> record, @Nullable String fault, @Nullable Exception cause) {
     return ConnectErrors.data(
         "The data of the envelope at " + RecordLocation.of(record) + " " + fault, cause);
+  }
+
+  /**
+   * Returns and forgets the paths of the dropped members. {@code preview} asks after each sample.
+   */
+  @Override
+  public List<String> get() {
+    return dropped.drain();
   }
 
   @Override

@@ -39,6 +39,7 @@ final class FullSchema {
   private final PayloadReader reader;
   private final Set<String> recordNames = new HashSet<>();
   private final Map<String, String> renamed = new LinkedHashMap<>();
+  private boolean closed;
 
   /**
    * @param sanitize whether field names are made valid for Avro
@@ -63,8 +64,17 @@ final class FullSchema {
     if (propertyNames(objects).isEmpty() && additional(objects).isEmpty()) {
       throw new IllegalArgumentException(BodySchema.NO_PROPERTIES);
     }
+    closed =
+        objects.stream().noneMatch(object -> object.path("additionalProperties").asBoolean(true));
     String valid = AvroNames.fullName(name);
     return record(objects, new Place(valid, valid.toLowerCase(Locale.ROOT), "")).build();
+  }
+
+  /**
+   * Whether each alternative of the {@link #root} forbids the members that it does not describe.
+   */
+  boolean isClosed() {
+    return closed;
   }
 
   /** The field names that differ from their members', by the member's path. */
@@ -178,7 +188,7 @@ final class FullSchema {
       addField(record, member, objects, place);
     }
     if (objects.size() > 1) {
-      describeAlternatives(record, objects, place);
+      describeAlternatives(record, objects);
     }
     List<JsonNode> others = additional(objects);
     if (!others.isEmpty()) {
@@ -198,20 +208,20 @@ final class FullSchema {
   }
 
   /** The alternatives share their fields, but each keeps its own defaults and members. */
-  private void describeAlternatives(SchemaBuilder record, List<ObjectNode> objects, Place place) {
+  private void describeAlternatives(SchemaBuilder record, List<ObjectNode> objects) {
     for (String member : propertyNames(objects)) {
       Map<String, ObjectNode> alternatives = choices.byDiscriminator(objects, member);
       if (!alternatives.isEmpty()) {
         record.parameter(JsonHints.DISCRIMINATOR, fieldName(member));
         alternatives.forEach(
-            (text, object) -> describe(record, JsonHints.when(text), object, objects, place));
+            (text, object) -> describe(record, JsonHints.when(text), object, objects));
         return;
       }
     }
   }
 
   private void describe(
-      SchemaBuilder record, String when, ObjectNode object, List<ObjectNode> objects, Place in) {
+      SchemaBuilder record, String when, ObjectNode object, List<ObjectNode> objects) {
     for (String member : propertyNames(objects)) {
       String field = fieldName(member);
       JsonNode own = object.path("properties").get(member);
@@ -219,10 +229,7 @@ final class FullSchema {
           choices.of(
               own != null ? own : SchemaChoices.combined("anyOf", additional(List.of(object))));
       JsonNode fallback = own == null ? null : commonDefault(all);
-      if (fallback != null) {
-        // Fails now for a default that does not fit, instead of with each body.
-        defaultValue(
-            fallback, record.field(field).schema(), in.child(AvroNames.field(member), member));
+      if (fallback != null && defaultValue(fallback, record.field(field).schema()) != null) {
         record.parameter(when + JsonHints.DEFAULT + field, fallback.toString());
       } else if (all.isEmpty() || !allowsNull(all)) {
         record.parameter(when + JsonHints.OMIT_NULL + field, "true");
@@ -255,13 +262,16 @@ final class FullSchema {
     boolean nullable = allowsNull(all);
     SchemaBuilder type = type(all, place);
     JsonNode fallback = everywhere ? commonDefault(all) : null;
+    Object value = fallback == null ? null : defaultValue(fallback, type.build());
+    if (value == null) {
+      fallback = null;
+    }
     // Converters write a default in place of null, and Avro has none for an optional record.
     boolean held = fallback != null && !nullable && holdsDefault(type, fallback);
     if (!required || nullable || (fallback != null && !held)) {
       type.optional();
     }
     if (fallback != null) {
-      Object value = defaultValue(fallback, type.build(), place);
       if (held) {
         type.defaultValue(value);
       } else {
@@ -301,11 +311,12 @@ final class FullSchema {
     };
   }
 
-  private @Nullable Object defaultValue(JsonNode fallback, Schema type, Place place) {
+  /** The value of a default; null if it does not fit its type, which JSON Schema allows. */
+  private @Nullable Object defaultValue(JsonNode fallback, Schema type) {
     try {
-      return reader.value(fallback.toString().getBytes(UTF_8), type, place.path());
+      return reader.value(fallback.toString().getBytes(UTF_8), type, "");
     } catch (IllegalArgumentException e) {
-      throw SchemaFile.wrongDefault(e);
+      return null;
     }
   }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.config.TextEncoding;
 import com.babelqueue.connect.envelope.AvroMembers;
+import com.babelqueue.connect.envelope.DroppedMembers;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
 import com.babelqueue.connect.envelope.JsonHints;
 import com.babelqueue.connect.envelope.PayloadReader;
@@ -17,8 +18,10 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -36,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> source or sink record
  */
-public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform<R> {
+public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform<R>
+    implements Supplier<List<String>> {
 
   /** What the plugin lists of a worker say about this transform. */
   public static final String OVERVIEW_DOC =
@@ -73,8 +77,8 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
       Setting.optionalText("schema.file")
           .high(
               "A JSON Schema or Avro schema (.avsc) of the body, on every worker. With it the value becomes a Struct,"
-                  + " which Avro and Protobuf converters need; without it, a schemaless map. Types and required"
-                  + " are enforced, a JSON Schema's other constraints are not. See docs/parse-json.md.");
+                  + " which Avro and Protobuf converters need; without it, a schemaless map. It checks types and"
+                  + " most required properties, but is no validator. See docs/parse-json.md.");
 
   private static final Setting<String> SCHEMA_JSON =
       Setting.optionalText("schema.json")
@@ -110,7 +114,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
   private static final Setting<UnknownMembers> UNKNOWN_MEMBERS =
       Setting.oneOf("unknown.members", UnknownMembers.DROP)
           .medium(
-              "What happens to a member that the schema does not name: drop leaves it out, fail"
+              "What happens to a member that the schema does not name: drop leaves it out and logs its name, fail"
                   + " refuses the record. An Avro schema also names a member by an alias or by its sanitized name.");
 
   private static final Setting<InexactNumbers> INEXACT_NUMBERS =
@@ -153,6 +157,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
               MAX_ABSENT_FIELDS));
 
   private final EnvelopeScanner scanner = new EnvelopeScanner();
+  private final DroppedMembers dropped = new DroppedMembers(true);
   private RefusedRecords refused;
   private PayloadReader reader;
   private int maxInflatedBytes;
@@ -213,7 +218,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
     return SCHEMA_UNIONS.of(config) == Unions.GLUE ? JsonHints.GLUE_UNION : JsonHints.UNION;
   }
 
-  private static Function<byte[], Struct> loadAvro(JsonNode json, AbstractConfig config) {
+  private Function<byte[], Struct> loadAvro(JsonNode json, AbstractConfig config) {
     if (INEXACT_NUMBERS.of(config) == InexactNumbers.TEXT) {
       throw new ConfigException(
           INEXACT_NUMBERS.key(),
@@ -224,7 +229,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
     AvroSchema avro = new AvroSchema(unionName(config), reader);
     Schema schema = avro.root(json);
     AvroMembers members = avro.members();
-    return body -> reader.struct(body, schema, members);
+    return body -> reader.struct(body, schema, members, false, dropped);
   }
 
   private Function<byte[], Struct> load(JsonNode json, String fileName, AbstractConfig config) {
@@ -246,11 +251,13 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
       FullSchema full = new FullSchema(file, sanitize, numbersAsText, unionName(config), reader);
       Schema schema = full.root(name);
       unloggedNames = full.renamed();
-      return body -> reader.struct(body, schema);
+      boolean closed = full.isClosed();
+      return body -> reader.struct(body, schema, null, closed, dropped);
     }
     BodySchema basic = new BodySchema(file, name, sanitize, numbersAsText);
     unloggedNames = basic.renamedMembers();
-    return body -> basic.renamed(reader.struct(body, basic.asWritten()));
+    return body ->
+        basic.renamed(reader.struct(body, basic.asWritten(), null, basic.isClosed(), dropped));
   }
 
   @Override
@@ -315,6 +322,7 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
         return ChangedRecord.value(record, null, reader.map(json), headers);
       }
       Struct struct = structs.apply(json);
+      dropped.log(struct.schema());
       return ChangedRecord.value(record, struct.schema(), struct, headers);
     } catch (PayloadReader.TooManyAbsentFields e) {
       return refused.refuse(record, TOO_LARGE_REASON, "has a body that " + e.getMessage());
@@ -325,6 +333,14 @@ public final class ParseJson<R extends ConnectRecord<R>> extends RecordTransform
 
   private @Nullable R refuse(R record, Refusal refusal) {
     return refused.refuse(record, refusal.code(), "cannot be parsed: " + refusal.description());
+  }
+
+  /**
+   * Returns and forgets the paths of the dropped members. {@code preview} asks after each sample.
+   */
+  @Override
+  public List<String> get() {
+    return dropped.drain();
   }
 
   @Override

@@ -41,6 +41,12 @@ final class StructSchemas {
     return isStruct(json) ? struct(json, name(urn), true) : null;
   }
 
+  /** Whether an object may have no other members than its {@code properties}. */
+  static boolean isClosed(Map<String, Object> json) {
+    return Boolean.FALSE.equals(json.get("additionalProperties"))
+        && !json.containsKey("patternProperties");
+  }
+
   private static boolean isStruct(Map<String, Object> json) {
     return "object".equals(type(json))
         && json.get("properties") instanceof Map<?, ?> properties

@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericRecord;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.errors.DataException;
+import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -190,11 +190,31 @@ class ParseJsonAvroTest {
     assertThat(PayloadText.of(struct)).isEqualTo(body);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          {'type':'integer'%s} | 'x' | 1
+          {'type':['boolean','null']%s} | 'false' | true
+          {'type':'string','format':'date'%s} | '' | '2026-01-31'
+          {'type':'array','items':{'type':'string'}%s} | [1] | []
+          {'properties':{'b':{'type':'string'}},'required':['b']%s} | {} | {'b':'x'}
+          {'oneOf':[{'properties':{'k':{'const':'p'},'n':{'type':'integer'%s}}},{'properties':{'k':{'const':'q'}}}]} | 'x' | {'k':'p'}
+          """)
+  void aDefaultThatDoesNotFitItsTypeIsIgnored(String schema, String fallback, String value)
+      throws IOException {
+    SourceRecord without = member(schema.formatted("")).parse(body(value));
+
+    SourceRecord with = member(schema.formatted(",'default':" + fallback)).parse(body(value));
+
+    assertThat(with.valueSchema()).isEqualTo(without.valueSchema());
+    assertThat(with.value()).isEqualTo(without.value());
+  }
+
   @Test
   void anUnusableSchemaIsRefusedWithTheCause() {
-    assertThatThrownBy(() -> member("{'type':'integer','default':'x'}"))
-        .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("has a default that does not fit the schema: /a must be an integer");
     String either = "{'anyOf':[{'title':'x'},{'title':'y'}]}";
     assertThatThrownBy(() -> member("{'allOf':[" + (either + ",").repeat(40) + either + "]}"))
         .hasMessageContaining("too many");

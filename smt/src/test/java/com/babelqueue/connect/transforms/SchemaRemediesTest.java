@@ -48,6 +48,12 @@ class SchemaRemediesTest {
     String choice = "{'oneOf':[" + text + "," + json("'g':{}") + "]}";
     String huge = doubling("{'$ref':'#/$defs/d0'}");
     String others = "{'additionalProperties':{'type':'string'},'properties':{'f':{}%s}}" + FULL;
+    String api =
+        "'openapi':'3.0.3','components':{'schemas':{'F':{'type':'string'},'Order':"
+            + json("'f':{'$ref':'#/components/schemas/F'}")
+            + "}}}";
+    String advice = "\"$ref\": \"#/components/schemas/NAME\"";
+    String top = "{" + advice.replace("NAME", "Order") + ",";
     return Stream.of(
         arguments("[" + ENUM + "," + avro("'E'") + "]", "is a list of Avro types", avro(ENUM)),
         arguments("'string'", "use the topic's record", avro("'string'")),
@@ -55,8 +61,8 @@ class SchemaRemediesTest {
         arguments(avro("'E'"), "define it in this file", avro(ENUM)),
         arguments(avro("['string','R']"), "use a JSON Schema", json("'f':{'$ref':'#'}")),
         arguments(avro("'string','default':1"), "remove that default", avro("'string'")),
-        arguments(
-            json("'f':{'type':'string','default':1}") + FULL, "remove that default", text + FULL),
+        arguments("{" + api, advice, top + api),
+        arguments("{" + api + FULL, advice, top + api + FULL),
         arguments(hyphens, "or set field.names=keep", hyphens + ";field.names=keep"),
         arguments(hyphens + FULL, "field.names=keep", hyphens + FULL + ";field.names=keep"),
         arguments(hyphens, "remove one", hyphens.replace(",'a_b':{}", "")),

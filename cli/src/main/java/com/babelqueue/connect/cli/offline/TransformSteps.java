@@ -5,11 +5,13 @@ import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.connector.KafkaDefinitions;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Configurable;
 import org.apache.kafka.connect.connector.ConnectRecord;
@@ -168,6 +170,21 @@ public final class TransformSteps {
   /** Why steps could not be made. Unless this is empty, the chain is incomplete. */
   public List<Finding> problems() {
     return Stream.concat(missing.stream(), refusals.stream()).toList();
+  }
+
+  /**
+   * The paths of the members that this project's transforms have dropped since the last call. They
+   * supply these through a type of the JDK, since a plugin may be of another release.
+   */
+  public List<Object> droppedMembers() {
+    List<Object> paths = new ArrayList<>();
+    for (Step step : steps) {
+      if (step.transform() instanceof Supplier<?> dropped
+          && dropped.getClass().getName().startsWith("com.babelqueue.")) {
+        paths.addAll((Collection<?>) dropped.get());
+      }
+    }
+    return paths;
   }
 
   /** Returns the record that leaves the last transform. */

@@ -141,6 +141,15 @@ final class LocalWorker {
    */
   Map<String, Object> outcome(Sample sample, long index) {
     this.index = index;
+    Map<String, Object> outcome = new LinkedHashMap<>(run(sample));
+    List<Object> dropped = connector.transforms().droppedMembers();
+    if (!dropped.isEmpty()) {
+      outcome.put("dropped_members", dropped.toArray());
+    }
+    return outcome;
+  }
+
+  private Map<String, Object> run(Sample sample) {
     if (connector.isSource()) {
       fatal = null;
       Map<String, Object> outcome = plugin.apply(sample.asMap());

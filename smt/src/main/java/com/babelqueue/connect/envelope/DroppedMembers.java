@@ -1,0 +1,74 @@
+package com.babelqueue.connect.envelope;
+
+import com.babelqueue.connect.envelope.StructReader.Pointer;
+import com.babelqueue.connect.logging.EscapingLogger;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.connect.data.Schema;
+
+/**
+ * Collects the members that a transform leaves out of its Structs, and logs each once. Producers
+ * choose the names, so both memory and log are limited. For the transform's thread.
+ */
+public final class DroppedMembers {
+  static final int MAX_NAMES = 100;
+  private static final int MAX_WARNINGS = 10;
+  private static final EscapingLogger LOG = EscapingLogger.of(DroppedMembers.class);
+
+  private final boolean showsNames;
+
+  /** The names that {@link #paths} has for each Struct. With them a repeat costs only a lookup. */
+  private final IdentityHashMap<Schema, Set<String>> known = new IdentityHashMap<>();
+
+  private final List<String> paths = new ArrayList<>();
+  private int loggedPaths;
+  private int warnings;
+
+  /**
+   * @param showsNames false for an envelope's data, whose names neither errors nor the log show
+   */
+  public DroppedMembers(boolean showsNames) {
+    this.showsNames = showsNames;
+  }
+
+  /** The name as errors and the log may show it. */
+  String shown(String name) {
+    return showsNames ? PayloadReader.shown(name) : "*";
+  }
+
+  /** Notes the members that one object has lost. */
+  void add(Schema struct, Pointer at, List<String> names) {
+    Set<String> seen = known.computeIfAbsent(struct, schema -> new HashSet<>());
+    for (String name : names) {
+      if (paths.size() < MAX_NAMES && !seen.contains(name) && seen.add(shown(name))) {
+        paths.add(at + "/" + shown(name));
+      }
+    }
+  }
+
+  /** Warns of the members that are new since the last warning. */
+  public void log(Schema root) {
+    if (loggedPaths < paths.size() && warnings < MAX_WARNINGS) {
+      LOG.warn(
+          "Members that the schema {} does not name are dropped: {}. Add them to it, or set"
+              + " unknown.members=fail to refuse such records. Each is logged once, in at most {} warnings",
+          root.name(),
+          String.join(", ", paths.subList(loggedPaths, paths.size())),
+          MAX_WARNINGS);
+      loggedPaths = paths.size();
+      warnings++;
+    }
+  }
+
+  /** Returns the members' paths and forgets them, so that the next body's are all new. */
+  public List<String> drain() {
+    List<String> all = List.copyOf(paths);
+    paths.clear();
+    known.clear();
+    loggedPaths = 0;
+    return all;
+  }
+}
