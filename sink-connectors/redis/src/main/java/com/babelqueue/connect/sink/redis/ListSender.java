@@ -256,6 +256,7 @@ final class ListSender implements Sender {
       return new LaravelPush(list);
     }
     if (config.writesStreams()) {
+      transactions.writesTo(list);
       return new StreamPush(list, config, once, transactions);
     }
     ListEnd tail = ListEnd.PUSH.of(config);

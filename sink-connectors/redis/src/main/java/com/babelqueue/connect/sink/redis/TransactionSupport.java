@@ -7,6 +7,7 @@ import com.babelqueue.connect.logging.EscapingLogger;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.exceptions.JedisDataException;
@@ -20,7 +21,11 @@ import redis.clients.jedis.exceptions.JedisException;
 final class TransactionSupport {
   private static final EscapingLogger LOG = EscapingLogger.of(TransactionSupport.class);
 
-  private final boolean wanted;
+  /** False for good once the sink has had a second stream. */
+  private boolean wanted;
+
+  /** The latest stream; null before the first message. */
+  private @Nullable String stream;
 
   /** The connections that ran the empty transaction. */
   private final Set<Connection> proven = new HashSet<>();
@@ -39,6 +44,15 @@ final class TransactionSupport {
    */
   TransactionSupport(boolean wanted) {
     this.wanted = wanted;
+  }
+
+  /**
+   * Notes a stream before anything of its batch is written. A second stream ends the transactions:
+   * a sharding proxy such as Envoy sends what is pipelined behind one to that transaction's shard.
+   */
+  void writesTo(String next) {
+    wanted &= stream == null || stream.equals(next);
+    stream = next;
   }
 
   /**
@@ -74,7 +88,8 @@ final class TransactionSupport {
 
   /** A proxy that refuses one command for its many arguments might still run the others. */
   boolean allows(Connection connection, StreamTransaction transaction) {
-    return !refused
+    return wanted
+        && !refused
         && proven.contains(connection)
         && transaction.largestCommand() <= ServerRules.MOST_MESSAGE_ARGUMENTS
         && (!limited || transaction.bytes() <= largest);

@@ -209,7 +209,40 @@ class StreamTransactionTest {
       assertThat(outcome(probe).reason()).isEqualTo(reason);
     }
     assertHolds(broker, "s", 20);
-    assertThat(broker.calls("eval")).isZero();
+  }
+
+  /** A sharding proxy sends what is pipelined behind a transaction to that transaction's shard. */
+  @Test
+  void aSinkWithSeveralStreamsBeginsNoTransaction() throws Exception {
+    try (OpenSender sender = open(broker.address(), ANY_LIST)) {
+      long probes = broker.calls("multi");
+      send(
+          sender,
+          Kind.SENT,
+          Stream.of(batch("s", 0, 10), batch("other", 0, 10))
+              .flatMap(Arrays::stream)
+              .toArray(SendProbe[]::new));
+      sender.reopen();
+      send(sender, Kind.SENT, batch("other", 10, 20));
+
+      assertThat(broker.calls("multi")).isEqualTo(probes);
+    }
+    assertHolds(broker, "s", 10);
+    assertHolds(broker, "other", 20);
+  }
+
+  @Test
+  void aTemplateKeepsTheTransactionUntilItNamesASecondStream() throws Exception {
+    try (OpenSender sender = open(broker.address(), ANY_LIST)) {
+      send(sender, Kind.SENT, batch("s", 0, 10));
+      send(sender, Kind.SENT, batch("s", 10, 20));
+      assertThat(broker.calls("eval")).isZero();
+
+      send(sender, Kind.SENT, batch("other", 0, 10));
+      send(sender, Kind.SENT, batch("s", 20, 30));
+      assertThat(broker.calls("eval")).isEqualTo(2);
+    }
+    assertHolds(broker, "s", 30);
   }
 
   @Test
