@@ -123,6 +123,11 @@ final class BackPressure {
     }
   }
 
+  /** Pauses a partition again, if need be, that was resumed during the connector's pause. */
+  void restore(TopicPartition partition) {
+    opened(List.of(partition));
+  }
+
   private static TopicPartition[] array(Collection<TopicPartition> partitions) {
     return partitions.toArray(new TopicPartition[0]);
   }

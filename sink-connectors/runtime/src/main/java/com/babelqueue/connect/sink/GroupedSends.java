@@ -152,6 +152,18 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
     returnAll(drain(destination), send -> send.retry(reason));
   }
 
+  /**
+   * Returns all waiting messages to the engine, for {@link Sender#returnUnsent}. No other thread
+   * may be filling a batch meanwhile.
+   */
+  public synchronized void returnUnsent() {
+    for (Destination destination : List.copyOf(destinations.values())) {
+      if (destination.waiting > 0) {
+        failDestination(destination.name, drain(destination.name), Send::unsent, FOLLOWS);
+      }
+    }
+  }
+
   private void returnAll(List<M> entries, Consumer<Send> report) {
     for (M entry : entries) {
       returned.add(entry.send().message());

@@ -11,21 +11,18 @@ final class NextCall {
   /** While something is open, for outcomes to be applied and offsets to become committable. */
   static final Duration SOON = Duration.ofMillis(50);
 
-  private static final long NONE = -1;
-
   private final SinkTaskContext context;
-  private long requestedMillis = NONE;
 
   NextCall(SinkTaskContext context) {
     this.context = context;
   }
 
   void atOnce() {
-    request(1);
+    context.timeout(1);
   }
 
   void soon() {
-    request(SOON.toMillis());
+    context.timeout(SOON.toMillis());
   }
 
   /**
@@ -34,23 +31,6 @@ final class NextCall {
    * @param wait until then; not positive when that is overdue
    */
   void after(Duration wait) {
-    request(Math.max(1, wait.toMillis() + 1));
-  }
-
-  /** Nothing is open, so Connect need not call without records. */
-  void withRecords() {
-    requestedMillis = NONE;
-  }
-
-  /** For a commit: the pause that may have caused it drops the last request (CONNECT-32). */
-  void repeat() {
-    if (requestedMillis != NONE) {
-      context.timeout(requestedMillis);
-    }
-  }
-
-  private void request(long millis) {
-    requestedMillis = millis;
-    context.timeout(millis);
+    context.timeout(Math.max(1, wait.toMillis() + 1));
   }
 }

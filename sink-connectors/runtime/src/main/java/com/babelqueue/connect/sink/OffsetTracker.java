@@ -109,6 +109,17 @@ public final class OffsetTracker {
     return offsets;
   }
 
+  /** Whether a partition has records that are not done. */
+  boolean hasOpen(TopicPartition name) {
+    Partition partition = partitions.get(name);
+    return partition != null && !partition.open.isEmpty();
+  }
+
+  /** Restarts the times of {@link #stalled}, since a pause is no stall. */
+  void resetStalls() {
+    partitions.values().forEach(partition -> partition.watched = -1);
+  }
+
   /** How many records the next commit would pass. */
   long uncommitted() {
     long sum = 0;

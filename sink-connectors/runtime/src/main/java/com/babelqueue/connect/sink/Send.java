@@ -34,6 +34,11 @@ public interface Send {
    */
   void retry(String reason);
 
+  /** The message has not left the sender, and waits for a resume: {@link Sender#returnUnsent}. */
+  default void unsent() {
+    retry("paused");
+  }
+
   /**
    * The broker refused this delivery, and may take another one later: a negative confirm, a full
    * queue. Counts as a failed attempt where retry tiers are configured (RTY-1). Otherwise it is

@@ -108,6 +108,12 @@ public interface Sender extends AutoCloseable {
   default void patience(int times) {}
 
   /**
+   * Reports {@link Send#unsent} for the messages that wait in the sender, because the connector is
+   * paused. Called repeatedly, and only while open; must not wait.
+   */
+  default void returnUnsent() {}
+
+  /**
    * These partitions are another task's now, and what only one may hold for each has to be let go.
    * Also called while closed; must not wait.
    */

@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.idempotency.Deduplicator;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
+import com.babelqueue.connect.broker.metrics.SinkPause;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.broker.retry.Reconnector;
 import com.babelqueue.connect.logging.ConnectErrors;
@@ -56,6 +57,7 @@ final class SinkEngine {
   private final @Nullable LossDetection losses;
   private final ClusterGuard cluster;
   private final NextCall nextCall;
+  private final SinkPause pause;
   private final OffsetTracker offsets;
   private final StallReports stalls;
   private final RecordProcessor processor;
@@ -102,6 +104,7 @@ final class SinkEngine {
     this.cluster = new ClusterGuard(config, context);
     this.failure = new TaskFailure(task);
     this.nextCall = new NextCall(context);
+    this.pause = new SinkPause(context, SinkPause.status(config.connectorName(), config.taskId()));
     this.offsets = new OffsetTracker(metrics);
     this.stalls = new StallReports(context, offsets, metrics, clock);
     this.outcomes = outcomes;
@@ -148,7 +151,7 @@ final class SinkEngine {
   /**
    * Takes records in and sends what may be sent. While the broker is away they wait, and once as
    * much waits as may, the partitions are paused: an exception would only have Connect hand over
-   * the same records again, and log it each time (CONNECT-18).
+   * the same records again, and log it each time (CONNECT-18). A paused connector sends nothing.
    *
    * @throws ConnectException when the task cannot go on; always what an earlier call found out.
    *     Connect counts a list as delivered only after a put that returns, and would commit nothing
@@ -156,7 +159,11 @@ final class SinkEngine {
    */
   void put(Collection<SinkRecord> records) {
     failure.raise();
-    processor.take(records, backPressure);
+    boolean paused = records.isEmpty() && pause.isPaused();
+    if (!paused) {
+      processor.take(pause.resume(records, backPressure::restore), backPressure);
+    }
+    boolean gathering = false;
     try {
       admit();
       linger.readAnswers(this::hasCapacity);
@@ -164,12 +171,12 @@ final class SinkEngine {
       pipeline.checkOverdue();
       writes.proceed();
       errant.settle();
-      if (connection.open()) {
+      if (connection.open() && !paused) {
         if (pipeline.waiting().messages() > 0) {
           cluster.check();
         }
         rewindToLost();
-        send(!records.isEmpty());
+        gathering = send(!records.isEmpty());
         errant.settle();
       }
     } catch (BrokerException e) {
@@ -178,9 +185,18 @@ final class SinkEngine {
       failure.add(e);
     }
     duplicates.flush();
+    if (paused) {
+      offsets.resetStalls();
+    }
     stalls.update(obstacle());
     backPressure.update(flowing(), pipeline.blocked(), pipeline::isBlocked);
-    callAgain(!records.isEmpty() && hasCapacity());
+    if (paused) {
+      connection.returnUnsent();
+      // No confirmation can end an outage now.
+      connection.isProvenIdle();
+      pause.awaitResume(offsets::hasOpen, backPressure::restore);
+    }
+    callAgain(gathering || (!records.isEmpty() && hasCapacity()), paused);
     if (offsets.uncommitted() >= recordsPerCommit) {
       context.requestCommit();
     }
@@ -192,6 +208,9 @@ final class SinkEngine {
    * commit and have everything since sent again.
    */
   Map<TopicPartition, OffsetAndMetadata> preCommit(Map<TopicPartition, OffsetAndMetadata> current) {
+    if (pause.isPaused()) {
+      connection.returnUnsent();
+    }
     long begin = ticker.getAsLong();
     // Commits by count are frequent, and a destination that does not answer must not slow the
     // others.
@@ -208,9 +227,10 @@ final class SinkEngine {
       }
     }
     duplicates.flush();
-    Map<TopicPartition, OffsetAndMetadata> committable = offsets.committable(current);
+    Map<TopicPartition, OffsetAndMetadata> committable = offsets.committable(pause.limit(current));
     stalls.addTo(committable, obstacle());
-    nextCall.repeat();
+    // A pause may have caused this commit, and has dropped the last request (CONNECT-32).
+    nextCall.atOnce();
     return withCheckpoints(committable);
   }
 
@@ -277,6 +297,7 @@ final class SinkEngine {
     offsets.forget(partitions);
     dropRecords(partitions);
     backPressure.forget(partitions);
+    pause.forget(partitions);
     connection.revoked(partitions);
     offsets.showOpen();
   }
@@ -312,8 +333,9 @@ final class SinkEngine {
    * @param more whether Connect may have more to deliver. Then what waits is to be as much as may
    *     be in flight before time is spent on waiting: brokers confirm in bursts, and what fills the
    *     capacity after one must be there already
+   * @return whether the time ran out while it was sending. Connect can pause only between puts
    */
-  private void send(boolean more) throws BrokerException {
+  private boolean send(boolean more) throws BrokerException {
     long begin = ticker.getAsLong();
     while (linger.readAnswers(this::hasCapacity)) {
       outcomes.applyAll();
@@ -321,10 +343,14 @@ final class SinkEngine {
       if (!sends.isEmpty()) {
         pipeline.send(sends);
         linger.sent(sends.size());
+        if (left(begin, PUT_WAIT).isZero()) {
+          return true;
+        }
       } else if ((more && hasCapacity()) || !awaitOutcome(begin, putWait())) {
-        return;
+        break;
       }
     }
+    return false;
   }
 
   /** What records wait for other than the broker; empty for nothing. */
@@ -403,10 +429,12 @@ final class SinkEngine {
    *     records. The next one does, so that a message behind an unconfirmed one is sent at once.
    *     The same goes for a full window, for which each call waits only briefly
    */
-  private void callAgain(boolean gathering) {
+  private void callAgain(boolean gathering, boolean paused) {
     if (failure.isPresent()
         || connection.hasUnreadAnswers()
-        || (pipeline.waitsForConfirmations() && (gathering || !pipeline.waitsForCapacity()))) {
+        || (!paused
+            && pipeline.waitsForConfirmations()
+            && (gathering || !pipeline.waitsForCapacity()))) {
       nextCall.atOnce();
     } else if (hasPendingWork()) {
       nextCall.soon();
@@ -416,8 +444,6 @@ final class SinkEngine {
       nextCall.after(duplicates.untilRetry());
     } else if (!connection.isProvenIdle() || losses != null) {
       nextCall.after(losses == null ? Reconnector.LASTING : LossDetection.INTERVAL);
-    } else {
-      nextCall.withRecords();
     }
   }
 }

@@ -34,6 +34,36 @@ class GroupedSendsTest {
   }
 
   @Test
+  void aPauseReturnsWhatWaitsAndNothingOvertakesIt() throws InterruptedException {
+    add("qa1", "qa2", "qb1");
+    GroupedSends<Labelled>.Group inFlight = sends.claim();
+    inFlight.remove();
+
+    sends.returnUnsent();
+    inFlight.release();
+    assertThat(sendAll()).isEmpty();
+    assertThat(attempts.get("qa1").isDone()).isFalse();
+
+    add("qa3");
+    assertThat(kinds("qa2", "qb1", "qa3")).containsOnly(Kind.RETRY);
+    add("qa2", "qb1", "qa3");
+    assertThat(sendAll()).containsExactly("qa2", "qb1", "qa3");
+  }
+
+  @Test
+  void aPauseWithNothingWaitingHoldsUpNothing() {
+    add("qa1");
+    GroupedSends<Labelled>.Group inFlight = sends.claim();
+    inFlight.remove();
+
+    sends.returnUnsent();
+    inFlight.release();
+    add("qa2");
+
+    assertThat(sendAll()).containsExactly("qa2");
+  }
+
+  @Test
   void givesDestinationsAndTheirGroupsTurns() {
     add("qa1", "qa2", "qb1", "ra1", "ra2");
 

@@ -80,6 +80,16 @@ final class ScriptedSender implements Sender {
   /** Null for a broker that cannot tell. */
   LossDetection losses;
 
+  /** Whether what is open still waits in the sender, as in {@link GroupedSends}. */
+  boolean openAreUnsent;
+
+  @Override
+  public void returnUnsent() {
+    while (openAreUnsent && !open.isEmpty()) {
+      open.remove().unsent();
+    }
+  }
+
   @Override
   public LossDetection lossDetection() {
     return losses;

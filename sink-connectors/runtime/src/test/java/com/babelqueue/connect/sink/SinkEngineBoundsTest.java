@@ -71,15 +71,15 @@ class SinkEngineBoundsTest {
 
     walk.context.timeout = -1;
     walk.committable(ORDERS_0);
-    assertThat(walk.context.timeout).isEqualTo(NextCall.SOON.toMillis());
+    assertThat(walk.context.timeout).isEqualTo(1);
 
     walk.sender.confirmOpen();
     walk.putAgain();
     walk.sender.confirmOpen();
     walk.pass(Reconnector.LASTING);
     walk.putAgain();
-    assertThat(walk.committable(ORDERS_0)).isEqualTo(2);
     assertThat(walk.context.timeout).as("nothing is open").isEqualTo(-1);
+    assertThat(walk.committable(ORDERS_0)).isEqualTo(2);
   }
 
   @Test

@@ -77,9 +77,9 @@ class SinkEngineDuplicatesTest {
     walk.putAgain();
 
     assertThat(walk.sender.calls).containsExactly(List.of("a"));
+    assertThat(walk.context.timeout).isEqualTo(-1);
     assertThat(walk.committable(ORDERS_0)).isEqualTo(3);
     assertThat(walk.metrics.getDeduplicated()).isEqualTo(Map.of("orders", 2L));
-    assertThat(walk.context.timeout).isEqualTo(-1);
   }
 
   @Test

@@ -84,9 +84,9 @@ class SinkEngineStoreOutageTest {
     walk.putAgain();
 
     assertThat(walk.sender.holds).containsExactly("orders:a", "orders:b");
+    assertThat(walk.context.timeout).isGreaterThan(NextCall.SOON.toMillis());
     assertThat(walk.committable(ORDERS_0)).isEqualTo(2);
     assertThat(walk.committable(ORDERS_1)).isZero();
-    assertThat(walk.context.timeout).isGreaterThan(NextCall.SOON.toMillis());
   }
 
   @Test

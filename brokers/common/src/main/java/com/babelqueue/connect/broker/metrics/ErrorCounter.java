@@ -46,6 +46,13 @@ public final class ErrorCounter {
 
   /** Empty where the worker has no JMX reporter. */
   public OptionalLong count() {
+    return value() instanceof Number count
+        ? OptionalLong.of(count.longValue())
+        : OptionalLong.empty();
+  }
+
+  /** The metric's value, of any type; null where the worker has no JMX reporter. */
+  @Nullable Object value() {
     try {
       MBeanServer server = ManagementFactory.getPlatformMBeanServer();
       ObjectName name = counters;
@@ -54,13 +61,13 @@ public final class ErrorCounter {
         name = named(ObjectName.quote(connector));
         name = server.isRegistered(name) ? name : named(connector);
         if (!server.isRegistered(name)) {
-          return OptionalLong.empty();
+          return null;
         }
         counters = name;
       }
-      return OptionalLong.of(((Number) server.getAttribute(name, attribute)).longValue());
+      return server.getAttribute(name, attribute);
     } catch (JMException | RuntimeException e) {
-      return OptionalLong.empty();
+      return null;
     }
   }
 

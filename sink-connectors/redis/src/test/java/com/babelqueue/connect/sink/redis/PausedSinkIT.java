@@ -21,16 +21,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The shared engine on a worker whose regular commit, which also wakes a task, never comes. */
 @SystemTest
 class PausedSinkIT {
-  private static final int IN_FLIGHT = 10;
+  private static final int RECORDS = 100;
 
-  @Test
-  void aSinkThatWasFullAtItsPauseResumesWithoutACommit() throws Exception {
-    List<String> bodies = IntStream.range(0, 10 * IN_FLIGHT).mapToObj(n -> "order " + n).toList();
+  /** With the larger limit the sink has read the whole topic, so no new record can wake it. */
+  @ParameterizedTest
+  @ValueSource(ints = {10, 1_000})
+  void aPausedSinkSendsNothingAndResumesWithoutACommit(int inFlight) throws Exception {
+    String name = "paused";
+    List<String> bodies = IntStream.range(0, RECORDS).mapToObj(n -> "order " + n).toList();
     try (RedisTestBroker redis = RedisTestBroker.start();
         TcpProxy proxy = TcpProxy.to(redis.address());
         KafkaServer kafka = KafkaServer.start();
@@ -42,15 +46,16 @@ class PausedSinkIT {
                     .withProperty("offset.flush.interval.ms", "3600000")
                     .withPlugin(PluginJar.underTest()))) {
       ConnectRest rest = worker.rest();
-      TaskCounters task = TaskCounters.ofSink("paused");
+      TaskCounters task = TaskCounters.ofSink(name);
       kafka.createTopic("orders", 6, Map.of());
       redis.createQueue("orders");
       Map<String, String> settings =
-          Stage.sinkSettings("orders", IN_FLIGHT, redis.sink("orders", proxy.address()));
+          Stage.sinkSettings("orders", inFlight, redis.sink("orders", proxy.address()));
       settings.put("message.format", "auto");
-      settings.put("consumer.override.max.poll.records", String.valueOf(IN_FLIGHT));
-      rest.put("paused", settings);
-      rest.awaitRunning("paused", 1, Stage.LIMIT);
+      settings.put("max.messages.per.second", "50");
+      settings.put("consumer.override.max.poll.records", String.valueOf(inFlight));
+      rest.put(name, settings);
+      rest.awaitRunning(name, 1, Stage.LIMIT);
 
       proxy.hangUp();
       Map<Integer, List<String>> byPartition = new HashMap<>();
@@ -59,15 +64,16 @@ class PausedSinkIT {
         int partition = writer.write("orders", bytes, bytes, List.of()).partition();
         byPartition.computeIfAbsent(partition, any -> new ArrayList<>()).add(body);
       }
-      Await.until("the sink is full", Stage.LIMIT, () -> (long) task.get("Received") >= IN_FLIGHT);
-      rest.pause("paused");
-      rest.awaitState("paused", "PAUSED", 1, Stage.LIMIT);
-      proxy.accept();
       Await.until(
-          "the sink has sent what it had read",
+          "the sink has read all that it can",
           Stage.LIMIT,
-          () -> task.get("Intake").equals("receiving"));
-      rest.resume("paused");
+          () -> (long) task.get("Received") >= Math.min(inFlight, RECORDS));
+      rest.pause(name);
+      rest.awaitState(name, "PAUSED", 1, Stage.LIMIT);
+      proxy.accept();
+      Await.until("the sink is connected", Stage.LIMIT, () -> task.get("Connected").equals(1));
+      assertThat(redis.ready("orders")).isZero();
+      rest.resume(name);
 
       List<String> sent =
           redis.take("orders", bodies.size(), Stage.LIMIT).stream()
@@ -75,6 +81,7 @@ class PausedSinkIT {
               .toList();
       assertThat(sent).containsExactlyInAnyOrderElementsOf(bodies);
       byPartition.values().forEach(inOrder -> assertThat(sent).containsSubsequence(inOrder));
+      assertThat(task.get("Received")).isEqualTo((long) RECORDS);
     }
   }
 }

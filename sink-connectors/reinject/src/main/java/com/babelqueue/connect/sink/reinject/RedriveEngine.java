@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -47,6 +48,7 @@ final class RedriveEngine implements TaskEngine {
 
   private final String task;
   private final SinkTaskContext context;
+  private final BooleanSupplier connectorPaused;
   private final Redrive run;
   private final Lookups ledgers;
   private final TargetOutages outages;
@@ -69,6 +71,7 @@ final class RedriveEngine implements TaskEngine {
   RedriveEngine(
       String task,
       SinkTaskContext context,
+      BooleanSupplier connectorPaused,
       Redrive run,
       Lookups ledgers,
       TargetOutages outages,
@@ -76,6 +79,7 @@ final class RedriveEngine implements TaskEngine {
       Clock clock) {
     this.task = task;
     this.context = context;
+    this.connectorPaused = connectorPaused;
     this.run = run;
     this.ledgers = ledgers;
     this.outages = outages;
@@ -119,7 +123,11 @@ final class RedriveEngine implements TaskEngine {
       redrive.add(record.originalKafkaOffset(), record.timestamp(), CarriedRecord.of(record));
     }
     partition.unread.clear();
-    if (!redrive.isFlushed() && redrive.flush(WRITE_WAIT) == PartitionRedrive.Progress.DONE) {
+    if (connectorPaused.getAsBoolean()) {
+      // Releases the ledger's lock, for which another redrive may wait.
+      redrive.settle(WRITE_WAIT);
+    } else if (!redrive.isFlushed()
+        && redrive.flush(WRITE_WAIT) == PartitionRedrive.Progress.DONE) {
       outages.accepted(partition.at.topic());
       context.requestCommit();
     }

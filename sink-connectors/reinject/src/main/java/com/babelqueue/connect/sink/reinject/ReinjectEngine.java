@@ -1,10 +1,12 @@
 package com.babelqueue.connect.sink.reinject;
 
+import com.babelqueue.connect.broker.metrics.SinkPause;
 import java.time.Clock;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -26,12 +28,15 @@ final class ReinjectEngine implements TaskEngine {
   private static final long COMMIT_WAIT_MS = 2_000;
 
   private final SinkTaskContext context;
+  private final SinkPause pause;
   private final ParkedRecords parked;
   private final Clock clock;
   private final Set<TopicPartition> paused = new HashSet<>();
 
-  ReinjectEngine(SinkTaskContext context, ParkedRecords parked, Clock clock) {
+  ReinjectEngine(
+      SinkTaskContext context, BooleanSupplier connectorPaused, ParkedRecords parked, Clock clock) {
     this.context = context;
+    this.pause = new SinkPause(context, connectorPaused);
     this.parked = parked;
     this.clock = clock;
   }
@@ -45,9 +50,13 @@ final class ReinjectEngine implements TaskEngine {
   @Override
   public void put(Collection<SinkRecord> records) {
     parked.settle();
-    parked.take(records);
-    parked.write();
-    hold();
+    if (records.isEmpty() && pause.isPaused()) {
+      pause.awaitResume(parked::isHeld, paused::remove);
+    } else {
+      parked.take(pause.resume(records, paused::remove));
+      parked.write();
+      hold();
+    }
     context.timeout(untilNext());
   }
 
@@ -73,12 +82,15 @@ final class ReinjectEngine implements TaskEngine {
   public Map<TopicPartition, OffsetAndMetadata> preCommit(
       Map<TopicPartition, OffsetAndMetadata> consumed) {
     parked.awaitWrites(COMMIT_WAIT_MS);
-    return parked.committable(consumed);
+    // A pause may have caused this commit, and has dropped the last timeout (CONNECT-32).
+    context.timeout(1);
+    return parked.committable(pause.limit(consumed));
   }
 
   @Override
   public void close(Collection<TopicPartition> partitions) {
     paused.removeAll(partitions);
+    pause.forget(partitions);
     parked.forget(partitions);
   }
 }

@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink.reinject;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaWriter;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
+import com.babelqueue.connect.broker.metrics.SinkPause;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.logging.ConnectErrors;
@@ -13,6 +14,7 @@ import java.time.Clock;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -60,10 +62,11 @@ public final class ReinjectSinkTask extends SinkTask {
     Supplier<Backoff> backoffs =
         () -> Backoff.of(config, () -> ThreadLocalRandom.current().nextDouble());
     TargetOutages outages = new TargetOutages(task, backoffs);
+    BooleanSupplier paused = SinkPause.status(config.connectorName(), config.taskId());
     if (config.mode() == ReinjectConfig.Mode.RETRY) {
       Reinjection router = new Reinjection(config.tiers(), config.nameableTopics(), clock);
       ParkedRecords parked = new ParkedRecords(router, writer::write, outages, metrics, clock);
-      engine = new ReinjectEngine(context, parked, clock);
+      engine = new ReinjectEngine(context, paused, parked, clock);
     } else {
       ledgers = new RedriveLedgers(config, clientId, writer::write, clock);
       Redrive run =
@@ -74,7 +77,7 @@ public final class ReinjectSinkTask extends SinkTask {
                   ReinjectConfig.REDRIVE_SINK.of(config), ledgers::topicsOf, ledgers::groupsOf),
               writer::write,
               clock);
-      engine = new RedriveEngine(task, context, run, ledgers, outages, metrics, clock);
+      engine = new RedriveEngine(task, context, paused, run, ledgers, outages, metrics, clock);
     }
     registration =
         MetricsRegistration.of("reinject-task", config.connectorName(), config.taskId(), metrics);

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.sink.reinject;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,9 @@ import org.apache.kafka.connect.sink.SinkTaskContext;
 final class FakeContext implements SinkTaskContext {
   final Set<TopicPartition> assignment = new HashSet<>();
   final Set<TopicPartition> paused = new HashSet<>();
+  final Map<TopicPartition, Long> seeks = new HashMap<>();
+
+  boolean connectorPaused;
 
   /** The last timeout asked for, in ms. */
   long timeout = -1;
@@ -24,12 +28,12 @@ final class FakeContext implements SinkTaskContext {
 
   @Override
   public void offset(Map<TopicPartition, Long> offsets) {
-    throw new AssertionError("the task never moves the consumer");
+    throw new AssertionError("the task moves one partition at a time");
   }
 
   @Override
   public void offset(TopicPartition partition, long offset) {
-    throw new AssertionError("the task never moves the consumer");
+    seeks.put(partition, offset);
   }
 
   @Override

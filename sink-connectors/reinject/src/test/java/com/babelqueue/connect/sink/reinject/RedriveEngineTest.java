@@ -98,6 +98,24 @@ class RedriveEngineTest {
   }
 
   @Test
+  void writesNothingWhileTheConnectorIsPaused() {
+    RedriveEngine engine = open(0, false);
+    failure = BrokerException.outage("listing offsets failed", null);
+    engine.put(List.of(envelope(0)));
+
+    context.connectorPaused = true;
+    failure = null;
+    clock.now += 250;
+    engine.put(List.of());
+    assertThat(written).isEmpty();
+    assertThat(engine.preCommit(consumed(1)).get(DLQ).offset()).isZero();
+
+    context.connectorPaused = false;
+    engine.put(List.of());
+    assertThat(written).hasSize(1);
+  }
+
+  @Test
   void failsIfItMayNotLookUpItsEnd() {
     RedriveEngine engine = open(0, false);
     failure = BrokerException.misconfigured("kafka.client.*", "not authorized", null);
@@ -227,6 +245,13 @@ class RedriveEngineTest {
         new TargetOutages(
             "Task 0", () -> new Backoff(Duration.ofMillis(250), Duration.ofMillis(250), () -> 0));
     return new RedriveEngine(
-        "Task 0", context, run, ledgers, outages, new ReinjectMetrics(), clock);
+        "Task 0",
+        context,
+        () -> context.connectorPaused,
+        run,
+        ledgers,
+        outages,
+        new ReinjectMetrics(),
+        clock);
   }
 }

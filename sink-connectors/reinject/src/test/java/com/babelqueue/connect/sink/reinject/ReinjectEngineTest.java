@@ -48,6 +48,47 @@ class ReinjectEngineTest {
   }
 
   @Test
+  void aPausedConnectorWritesNothingAndIsCalledAtTheResume() {
+    ReinjectEngine engine = reinjection();
+    open(engine, RETRY);
+    long now = clock.now;
+    engine.put(List.of(record(RETRY, 0, now - 500), record(RETRY, 1, now)));
+
+    context.connectorPaused = true;
+    engine.preCommit(Map.of(RETRY, new OffsetAndMetadata(2)));
+    assertThat(context.timeout).isEqualTo(1);
+    clock.now += 500;
+    engine.put(List.of());
+    assertThat(writer.openValues()).isEmpty();
+    assertThat(context.paused).isEmpty();
+    assertThat(context.seeks).isEqualTo(Map.of(RETRY, 1L));
+
+    context.connectorPaused = false;
+    engine.put(List.of(record(RETRY, 1, now), record(RETRY, 2, now)));
+    assertThat(writer.openValues()).hasSize(1);
+    assertThat(context.paused).containsExactly(RETRY);
+    assertThat(context.seeks).isEqualTo(Map.of(RETRY, 2L));
+  }
+
+  @Test
+  void noCommitPassesTheRecordsThatWereDiscardedAtTheResume() {
+    ReinjectEngine engine = reinjection();
+    open(engine, RETRY);
+    engine.put(List.of(record(RETRY, 0, clock.now)));
+    context.connectorPaused = true;
+    engine.preCommit(Map.of(RETRY, new OffsetAndMetadata(1)));
+    engine.put(List.of());
+    clock.now += 1_000;
+
+    context.connectorPaused = false;
+    engine.put(List.of(record(RETRY, 0, 0), record(RETRY, 1, 0)));
+    writer.acknowledgeAll();
+
+    assertThat(engine.preCommit(Map.of(RETRY, new OffsetAndMetadata(2))).get(RETRY).offset())
+        .isEqualTo(1);
+  }
+
+  @Test
   void aPartitionThatComesBackIsReadAgain() {
     ReinjectEngine engine = reinjection();
     open(engine, RETRY);
@@ -109,7 +150,7 @@ class ReinjectEngineTest {
             new TargetOutages("Task 0 of test", ReinjectEngineTest::backoff),
             new ReinjectMetrics(),
             clock);
-    return new ReinjectEngine(context, parked, clock);
+    return new ReinjectEngine(context, () -> context.connectorPaused, parked, clock);
   }
 
   private static Backoff backoff() {

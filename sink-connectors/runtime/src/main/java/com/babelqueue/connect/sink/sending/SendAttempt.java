@@ -61,6 +61,11 @@ final class SendAttempt implements Send {
   }
 
   @Override
+  public void unsent() {
+    report(() -> pipeline.unsent(this));
+  }
+
+  @Override
   public void refused(String reason, String detail) {
     report(() -> pipeline.refused(this, new RecordError(reason, detail)));
   }

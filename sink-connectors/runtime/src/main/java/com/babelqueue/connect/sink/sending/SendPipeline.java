@@ -309,6 +309,16 @@ public final class SendPipeline {
     }
   }
 
+  /** Queues a message again that the broker has not seen, so it counts as no failure. */
+  void unsent(SendAttempt attempt) {
+    if (inFlight.remove(attempt, ticker.getAsLong())) {
+      if (!attempt.pending.settled) {
+        queues.add(attempt.pending);
+      }
+      queues.cameBack(attempt.pending);
+    }
+  }
+
   void refused(SendAttempt attempt, RecordError error) {
     if (endFailedAttempt(attempt)) {
       refused.refused(attempt.pending, error);

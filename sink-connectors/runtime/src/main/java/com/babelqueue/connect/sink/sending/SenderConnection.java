@@ -141,6 +141,13 @@ public final class SenderConnection {
     return sender.isInGroup(message);
   }
 
+  /** See {@link Sender#returnUnsent}. */
+  public void returnUnsent() {
+    if (isOpen()) {
+      sender.returnUnsent();
+    }
+  }
+
   /** See {@link Sender#revoked}. */
   public void revoked(Collection<TopicPartition> partitions) {
     sender.revoked(partitions);

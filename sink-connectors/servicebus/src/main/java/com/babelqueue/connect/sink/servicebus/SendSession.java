@@ -100,6 +100,11 @@ final class SendSession implements AutoCloseable {
     run(this::startBatches);
   }
 
+  /** Returns the messages that are in no batch yet. For any thread. */
+  void returnUnsent() {
+    run(sends::returnUnsent);
+  }
+
   /** Does something on this session's thread, unless it is closed. For any thread. */
   void run(Runnable work) {
     try {

@@ -96,6 +96,11 @@ final class ServiceBusSender implements Sender {
   }
 
   @Override
+  public void returnUnsent() {
+    Objects.requireNonNull(session).returnUnsent();
+  }
+
+  @Override
   public boolean holdsBack() {
     return true;
   }

@@ -325,6 +325,29 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
     assertThat(loss().setting()).isEqualTo(ServiceBusSinkConfig.SESSION_ID.key());
   }
 
+  /** The first batch still waits for its link when the pause comes. */
+  @Test
+  void aPauseReturnsWhatWaitsAndItFollowsInOrder() throws Exception {
+    try (TcpProxy proxy = TcpProxy.to("127.0.0.1", emulator.address().getPort())) {
+      broker.createQueue("orders");
+      open(
+          "${topic}",
+          "servicebus.connection.string",
+          emulator.connectionString(new InetSocketAddress("localhost", proxy.port())));
+      proxy.stall();
+      List<SendProbe> probes = numbered("orders", 0, 5);
+      send(probes);
+
+      sender.returnUnsent();
+      proxy.unstall();
+
+      assertThat(kinds(probes)).containsOnly(Kind.RETRY);
+      deliver(probes.stream().map(old -> SendProbe.of(old.message())).toArray(SendProbe[]::new));
+      assertThat(bodies(take("orders", 5))).isEqualTo(Envelopes.range(0, 5));
+      assertThat(emulator.depth("orders")).isZero();
+    }
+  }
+
   /** A partitioned entity needs more than 15 s to move a message to another partition. */
   @Test
   void aSendMayTakeLongerThanOtherOperations() throws Exception {

@@ -84,6 +84,13 @@ final class SendCalls implements AutoCloseable {
     }
   }
 
+  /** Returns the messages that are in no call yet. */
+  void returnUnsent() {
+    synchronized (lock) {
+      sends.returnUnsent();
+    }
+  }
+
   /** As many as there are batches for. Called with the lock held. */
   private void startThreads() {
     int batches = maySend() ? sends.batches(SqsBinding.MAX_BATCH) : 0;

@@ -119,6 +119,11 @@ final class SqsSender implements Sender {
   }
 
   @Override
+  public void returnUnsent() {
+    Objects.requireNonNull(session).calls().returnUnsent();
+  }
+
+  @Override
   public boolean holdsBack() {
     return true;
   }

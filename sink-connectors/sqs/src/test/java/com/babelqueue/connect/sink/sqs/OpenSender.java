@@ -56,6 +56,10 @@ final class OpenSender implements AutoCloseable {
     sender.send(List.<Send>copyOf(probes));
   }
 
+  void pause() {
+    sender.returnUnsent();
+  }
+
   /** Hands one message on and waits for its outcome. */
   SendProbe.Outcome outcome(OutboundMessage.Builder message) throws Exception {
     SendProbe probe = SendProbe.of(message.build());

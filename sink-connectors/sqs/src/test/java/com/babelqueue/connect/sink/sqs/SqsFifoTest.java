@@ -14,6 +14,7 @@ import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
 import com.babelqueue.connect.contract.SystemTest;
+import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.testbroker.sqs.SqsGateway;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
@@ -272,6 +273,26 @@ class SqsFifoTest {
       assertThat(OpenSender.kinds(again)).containsOnly(Kind.SENT);
       assertThat(numbers(broker.consumer("failed.fifo").take(51, LIMIT), "a"))
           .isEqualTo(IntStream.range(0, 26).boxed().toList());
+    }
+  }
+
+  @Test
+  void aPauseEndsTheCallsAndTheRestFollowsInOrder() throws Exception {
+    broker.createQueue("paused.fifo");
+    SqsGateway gateway = broker.gateway();
+    try (OpenSender sender = byKey("paused.fifo", gateway)) {
+      gateway.answerLate("\"number\":0,", Duration.ofSeconds(2));
+      List<SendProbe> probes = probes("paused.fifo", "a", 0, 30);
+      sender.send(probes);
+      Await.until("the first call is made", LIMIT, () -> !gateway.batches().isEmpty());
+
+      sender.pause();
+
+      assertThat(OpenSender.kinds(probes.subList(0, 10))).containsOnly(Kind.SENT);
+      assertThat(OpenSender.kinds(probes.subList(10, 30))).containsOnly(Kind.RETRY);
+      sender.send(probes.subList(10, 30).stream().map(old -> SendProbe.of(old.message())).toList());
+      assertThat(numbers(broker.consumer("paused.fifo").take(30, LIMIT), "a"))
+          .isEqualTo(IntStream.range(0, 30).boxed().toList());
     }
   }
 

@@ -1,0 +1,124 @@
+package com.babelqueue.connect.broker.metrics;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.sink.SinkRecord;
+import org.apache.kafka.connect.sink.SinkTaskContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a sink task whether its connector is paused, and has Connect call it at the resume.
+ *
+ * <p>After a resume Connect calls a task only with records, or at the next commit (CONNECT-32). So
+ * while a paused task holds records, one of their partitions is rewound by one record, which
+ * Connect delivers at the resume. That delivery is discarded and the position restored, so nothing
+ * is sent twice and a full task takes no more. Owned by the task's thread.
+ */
+public final class SinkPause {
+  private final SinkTaskContext context;
+  private final BooleanSupplier status;
+
+  /** Connect's positions when the pause began. */
+  private final Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
+
+  private @Nullable TopicPartition rewound;
+
+  /**
+   * @param status whether the connector is paused, as from {@link #status}
+   */
+  public SinkPause(SinkTaskContext context, BooleanSupplier status) {
+    this.context = context;
+    this.status = status;
+  }
+
+  /** Reads from Connect's metrics whether a task is paused. Without JMX it never is. */
+  public static BooleanSupplier status(String connector, int task) {
+    ErrorCounter metric = new ErrorCounter("connector-task-metrics", connector, task, "status");
+    return () -> "paused".equals(metric.value());
+  }
+
+  /** Whether the connector is paused. That changes only between Connect's calls. */
+  public boolean isPaused() {
+    return status.getAsBoolean();
+  }
+
+  /**
+   * Begins a put of a connector that is not paused.
+   *
+   * @param restored takes the partition that was rewound, which the task may want to pause again
+   * @return the records that the task is to take
+   */
+  public Collection<SinkRecord> resume(
+      Collection<SinkRecord> records, Consumer<TopicPartition> restored) {
+    TopicPartition partition = rewound;
+    positions.keySet().removeIf(other -> !other.equals(partition));
+    if (partition == null) {
+      return records;
+    }
+    restore(restored);
+    return records.stream()
+        .filter(
+            record ->
+                !partition.equals(
+                    new TopicPartition(record.originalTopic(), record.originalKafkaPartition())))
+        .toList();
+  }
+
+  /**
+   * Ends a put of a paused connector.
+   *
+   * @param holds whether a partition has unfinished records. No other stays rewound, since its last
+   *     record could not be committed
+   * @param restored as for {@link #resume}
+   */
+  public void awaitResume(Predicate<TopicPartition> holds, Consumer<TopicPartition> restored) {
+    if (rewound != null && !holds.test(rewound)) {
+      restore(restored);
+    }
+    for (TopicPartition partition : positions.keySet()) {
+      if (rewound == null && holds.test(partition)) {
+        rewound = partition;
+        context.offset(partition, positions.get(partition).offset() - 1);
+      }
+    }
+    if (rewound != null) {
+      context.resume(rewound);
+    }
+  }
+
+  private void restore(Consumer<TopicPartition> restored) {
+    context.offset(rewound, Objects.requireNonNull(positions.get(rewound)).offset());
+    restored.accept(rewound);
+    rewound = null;
+  }
+
+  /** Begins a commit. Returns Connect's positions, but none beyond a discarded record. */
+  public Map<TopicPartition, OffsetAndMetadata> limit(
+      Map<TopicPartition, OffsetAndMetadata> current) {
+    if (isPaused()) {
+      current.forEach(positions::putIfAbsent);
+    }
+    Map<TopicPartition, OffsetAndMetadata> limited = new HashMap<>(current);
+    limited.replaceAll(
+        (partition, now) -> {
+          OffsetAndMetadata before = positions.getOrDefault(partition, now);
+          return before.offset() < now.offset() ? before : now;
+        });
+    return limited;
+  }
+
+  /** Forgets revoked partitions. */
+  public void forget(Collection<TopicPartition> partitions) {
+    positions.keySet().removeAll(partitions);
+    if (!positions.containsKey(rewound)) {
+      rewound = null;
+    }
+  }
+}
