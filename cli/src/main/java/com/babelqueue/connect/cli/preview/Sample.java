@@ -3,6 +3,7 @@ package com.babelqueue.connect.cli.preview;
 import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.Preview;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.envelope.HeaderText;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,7 @@ record Sample(
     Preview.put(map, "body", body);
     Preview.put(map, "queue", queue);
     Preview.put(map, "key", key == null ? null : NativeText.of(key));
+    Preview.put(map, "key_bytes", HeaderText.of(key) == null ? key : null);
     return map;
   }
 }

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.preview;
 
+import com.babelqueue.connect.broker.ExactText;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.kafka.CarriedRecord;
@@ -7,12 +8,14 @@ import com.babelqueue.connect.broker.message.HeaderRenames;
 import com.babelqueue.connect.broker.message.KafkaHeaders;
 import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
+import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.cli.kafka.Tally;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.sink.reinject.deadletter.Diagnosis;
 import com.babelqueue.connect.sink.reinject.deadletter.StoredDeadLetter;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,14 +69,25 @@ final class SampleLine {
       line.put("queue", letter.diagnosis().queue());
     }
     MessageHead head = head(lastOfEach(letter.messageHeaders()), settings);
+    List<NativeHeader> headers = new ArrayList<>(head.headers());
     head.properties()
         .forEach(
-            (property, value) ->
-                line.withObjectProperty("properties").put(property.key(), NativeText.of(value)));
-    if (NativeHeader.valueOf(head.headers(), "rabbitmq.routing.key") instanceof String key) {
-      line.put("key", key);
+            (property, value) -> {
+              line.withObjectProperty("properties").put(property.key(), NativeText.of(value));
+              if (value instanceof byte[] bytes && HeaderText.of(bytes) == null) {
+                // A sample's properties are text, and a source restores the bytes from this header.
+                headers.add(new NativeHeader(property.header(), bytes));
+              }
+            });
+    Object key = NativeHeader.valueOf(headers, "rabbitmq.routing.key");
+    if (key == null) {
+      key = NativeHeader.valueOf(headers, MessageProperty.GROUP.header());
     }
-    return finish(line, head.headers(), letter.content().value());
+    if (key != null) {
+      content(
+          line, "key", key instanceof byte[] bytes ? bytes : ExactText.bytes(NativeText.of(key)));
+    }
+    return finish(line, headers, letter.content().value());
   }
 
   private static MessageHead head(List<NativeHeader> written, ConnectorSettings settings) {
@@ -106,7 +120,7 @@ final class SampleLine {
       Object value = header.value();
       if (value instanceof byte[] bytes) {
         all.putObject(header.name()).put("base64", Base64.getEncoder().encodeToString(bytes));
-      } else if (value == null || value instanceof Number || value instanceof Boolean) {
+      } else if (value == null || isExactInJson(value)) {
         all.set(header.name(), SampleFile.JSON.valueToTree(value));
       } else {
         all.put(header.name(), NativeText.of(value));
@@ -114,6 +128,14 @@ final class SampleLine {
     }
     content(line, "body", body);
     return line;
+  }
+
+  /** Whether {@link SampleFile} reads a value back with the same text. */
+  private static boolean isExactInJson(Object value) {
+    return value instanceof Boolean
+        || value instanceof Double
+        || (value instanceof Number number
+            && Long.toString(number.longValue()).equals(NativeText.of(value)));
   }
 
   private static void content(ObjectNode line, String field, byte @Nullable [] bytes) {

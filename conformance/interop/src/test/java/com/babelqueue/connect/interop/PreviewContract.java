@@ -37,6 +37,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -208,6 +209,94 @@ abstract class PreviewContract {
         records.forEach(record -> assertSame(only(own, "value", text(record.value())), record));
       }
     }
+  }
+
+  /** A dead letter has the key that its record would have had, and names the refused topic. */
+  @Test
+  void aCorrectedListGivesADeadLetterTheTopicAndKeyOfItsMessage() throws Exception {
+    String chooser =
+        switch (broker.name()) {
+          case "rabbitmq" -> "rabbitmq.consumer.tag";
+          case "pulsar" -> "pulsar.producer.name";
+          case "sqs" -> "sqs.sent.timestamp";
+          case "servicebus" -> "servicebus.enqueued.time";
+          case "artemis" -> "artemis.timestamp";
+          default -> "region";
+        };
+    OrdinaryMessage text =
+        message("text", Map.of("region", "eu", "total", "7"))
+            .with("timestamp", Instant.parse("2026-01-02T03:04:05Z"));
+    List<OrdinaryMessage> sent =
+        Stream.of(text, text.with("id", "order-1").with("group", "customer-7"))
+            .map(client::sendable)
+            .filter(Objects::nonNull)
+            .toList();
+    SoftAssertions softly = new SoftAssertions();
+    for (String key : List.of("id", "group", "header:total")) {
+      String name = "by-" + key.replace(':', '-');
+      Map<String, String> settings = source(name, Map.of("message.format", "raw"));
+      settings.put("kafka.topic", "chosen.${header." + chooser + "}");
+      settings.put("kafka.topic.sanitize", "true");
+      settings.put("kafka.topic.allowed", "chosen.other");
+      settings.put("kafka.key", key);
+      stage.createTopic(name + ".dlq");
+      stage.rest().put(name, settings);
+      client.send(name, sent);
+      stage.feed(List.of(letterOfTypedValues(name, chooser, key)));
+      List<ConsumerRecord<byte[], byte[]>> letters;
+      try (TopicReader reader = stage.kafka().reader(name + ".dlq")) {
+        letters = reader.read(sent.size() + 1, Stage.LIMIT);
+      }
+
+      cli.write(
+          "connector.json",
+          OfflineCommand.JSON.writeValueAsString(
+              with(settings, "kafka.topic.allowed", "chosen.*")));
+      JsonNode results =
+          cli.run(
+                  "preview connector.json --from-topic %s.dlq --json --timeout=2m --bootstrap-server=%s"
+                      .formatted(name, stage.kafka().bootstrapServers()))
+              .exits(0)
+              .json()
+              .path("results");
+
+      assertThat(results).hasSameSizeAs(letters);
+      for (ConsumerRecord<byte[], byte[]> letter : letters) {
+        String from = "%s %d:%d".formatted(letter.topic(), letter.partition(), letter.offset());
+        JsonNode shown = only(results.valueStream().toList(), "from", from).at("/records/0");
+        softly.assertThat(field(shown, "key")).as("key of %s", from).isEqualTo(text(letter.key()));
+        softly
+            .assertThat(text(letter.headers().lastHeader("bq-error-detail").value()))
+            .contains(" " + shown.path("topic").asText() + " ");
+      }
+    }
+    softly.assertAll();
+  }
+
+  /** The test clients cannot send these values to every broker. */
+  private ProducerRecord<byte[], byte[]> letterOfTypedValues(
+      String queue, String chooser, String key) {
+    byte[] total = "19.90".getBytes(UTF_8);
+    ProducerRecord<byte[], byte[]> letter =
+        new ProducerRecord<>(queue + ".dlq", key.equals("header:total") ? total : BINARY, total);
+    letter
+        .headers()
+        .add("mq_id", BINARY)
+        .add(broker.name().equals("rabbitmq") ? "rabbitmq.routing.key" : "mq_group", BINARY)
+        .add("total", total);
+    Map.of(
+            chooser,
+            "x",
+            "mq_types",
+            "{\"mq_id\":\"bytes\",\"mq_group\":\"bytes\",\"total\":\"decimal\"}",
+            "bq-error-reason",
+            "topic_not_allowed",
+            "bq-error-detail",
+            "The topic chosen.x is not allowed",
+            "bq-error-origin",
+            broker.name() + ":" + queue)
+        .forEach((name, value) -> letter.headers().add(name, value.getBytes(UTF_8)));
+    return letter;
   }
 
   @Test

@@ -92,7 +92,7 @@ public abstract class SourceConfig extends BridgeConfig {
                   + "workers' config.storage.topic, offset.storage.topic and status.storage.topic if "
                   + "no default pattern matches them. Names that begin with __ are always refused.");
 
-  private static final Setting<String> KEY_FALLBACK =
+  public static final Setting<String> KEY_FALLBACK =
       Setting.text("kafka.key.fallback", KeySource.NONE, new KeySource.Validator())
           .low(
               "Fallback key",

@@ -9,6 +9,7 @@ import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.message.MetadataHeaders;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.assignment.QueuePatterns;
+import com.babelqueue.connect.source.mapping.KeySource;
 import com.babelqueue.connect.source.mapping.RecordMapper;
 import java.time.Clock;
 import java.time.ZoneOffset;
@@ -145,6 +146,14 @@ public class SourcePreview {
     }
     if (reading.body.length > config.largestMessage()) {
       reading.tooLarge(reading.body.length);
+    }
+    if (sample.get("key_bytes") instanceof byte[] bytes) {
+      reading.groupBytes(bytes);
+    }
+    for (String name : KeySource.ID_METADATA) {
+      if (metadata.containsKey(name)) {
+        reading.messageId(String.valueOf(metadata.get(name).value()));
+      }
     }
     List<NativeHeader> all = new ArrayList<>(reading.metadata);
     all.replaceAll(own -> Objects.requireNonNullElse(metadata.remove(own.name()), own));

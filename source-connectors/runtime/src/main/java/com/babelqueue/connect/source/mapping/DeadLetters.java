@@ -156,7 +156,7 @@ final class DeadLetters {
    * @return the dead letter, or its parts
    */
   List<SourceRecord> routed(InboundMessage message, String topic, SourceRecord refused) {
-    SourceRecord whole = completed(message.delivery(), topic, refused);
+    SourceRecord whole = completed(message, topic, refused);
     if (fits(whole)) {
       return List.of(whole);
     }
@@ -172,10 +172,10 @@ final class DeadLetters {
     return String.valueOf(HeaderText.of(HeaderText.last(record.headers(), name)));
   }
 
-  private SourceRecord completed(Delivery delivery, String topic, SourceRecord refused) {
-    ConnectHeaders explained = headers.ofRouted(delivery, refused.headers());
+  private SourceRecord completed(InboundMessage message, String topic, SourceRecord refused) {
+    ConnectHeaders explained = headers.ofRouted(message, refused.headers());
     SchemaAndValue value = new SchemaAndValue(refused.valueSchema(), refused.value());
-    byte[] body = delivery.body();
+    byte[] body = message.delivery().body();
     // What earlier transforms made of the body could not pass them again, and StringConverter would
     // write the address of bytes.
     if (values.areLettersTyped()

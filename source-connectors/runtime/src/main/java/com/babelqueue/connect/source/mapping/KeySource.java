@@ -7,6 +7,7 @@ import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.JsonScalars;
 import com.babelqueue.connect.envelope.MemberPath;
 import com.babelqueue.connect.envelope.PayloadReader;
+import java.util.List;
 import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
@@ -20,6 +21,9 @@ public final class KeySource {
 
   /** No record has a key. */
   public static final String NONE = Keys.NO_KEY;
+
+  /** The metadata with the id that a broker assigns, where no property has that id. */
+  public static final List<String> ID_METADATA = List.of("pulsar.message.id", "redis.stream.id");
 
   private static final String HEADER_PREFIX = "header:";
   private static final String PROPERTY_PREFIX = "property:";
@@ -91,6 +95,18 @@ public final class KeySource {
       case Keys.GROUP_AS_KEY -> new KeySource(false, KeySource::group);
       case Keys.QUEUE_AS_KEY -> new KeySource(false, message -> message.delivery().queue());
       default -> throw new ConfigException(setting, text, "must be " + FORM);
+    };
+  }
+
+  /** The names of the headers and metadata from which a setting's key may come. */
+  static List<String> headersOf(String text) {
+    return switch (text) {
+      case "id" -> ID_METADATA;
+      case Keys.GROUP_AS_KEY -> List.of("rabbitmq.routing.key");
+      default ->
+          text.startsWith(HEADER_PREFIX)
+              ? List.of(text.substring(HEADER_PREFIX.length()).strip())
+              : List.of();
     };
   }
 

@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerBinding;
 import com.babelqueue.connect.broker.HeaderFilter;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.NativeText;
+import com.babelqueue.connect.broker.message.CarrierHeaders;
 import com.babelqueue.connect.broker.message.HeaderRenames;
 import com.babelqueue.connect.broker.message.KafkaHeaders;
 import com.babelqueue.connect.broker.message.KafkaHeaders.Bytes;
@@ -59,6 +60,9 @@ final class RecordHeaders {
   /** Metadata that every dead letter has. All but the user id are among its properties too. */
   private final Set<String> aboutBody;
 
+  /** The headers and metadata that choose a topic or key, which every dead letter keeps. */
+  private final Set<String> choosing = new HashSet<>();
+
   /** Names that the source's or Kafka's own projection owns (HDR-3, HDR-6). */
   private final Set<String> owned;
 
@@ -78,6 +82,17 @@ final class RecordHeaders {
         Stream.of("content.type", "content.encoding", "correlation.id", "type", "user.id")
             .map(name -> broker + "." + name)
             .collect(Collectors.toUnmodifiableSet());
+    choosing.addAll(KeySource.headersOf(SourceConfig.KEY.of(config)));
+    choosing.addAll(KeySource.headersOf(SourceConfig.KEY_FALLBACK.of(config)));
+    config
+        .topic()
+        .render(
+            variable -> {
+              if (variable.startsWith(SourceConfig.VARIABLE_HEADER)) {
+                choosing.add(variable.substring(SourceConfig.VARIABLE_HEADER.length()));
+              }
+              return variable;
+            });
     this.owned = new HashSet<>(binding.contractNames());
     owned.addAll(ContractHeaders.PROJECTED);
     owned.add(ContractHeaders.DELAY);
@@ -102,7 +117,8 @@ final class RecordHeaders {
 
   /**
    * All properties and headers of a message, none filtered out, for its dead letter. They are
-   * renamed, since a redrive writes them to the topic as they are.
+   * renamed, since a redrive writes them to the topic as they are. The metadata that chooses its
+   * topic or key follows under its own name, by which a sink knows to leave it out.
    */
   List<NativeHeader> all(InboundMessage message) {
     return all(message, bytes);
@@ -110,10 +126,19 @@ final class RecordHeaders {
 
   private List<NativeHeader> all(InboundMessage message, Bytes written) {
     try {
-      return renames.apply(
-          typedDeadLetters
-              ? KafkaHeaders.write(message.head(), written, typed)
-              : message.delivery().headers());
+      List<NativeHeader> all =
+          new ArrayList<>(
+              renames.apply(
+                  typedDeadLetters
+                      ? KafkaHeaders.write(message.head(), written, typed)
+                      : message.delivery().headers()));
+      for (NativeHeader header : message.delivery().metadata()) {
+        // The message's own header of that name has precedence in a template.
+        if (choosing.contains(header.name()) && CarrierHeaders.last(all, header.name()) == null) {
+          all.add(header);
+        }
+      }
+      return all;
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       // A dead letter is the last resort, and must not fail over a header that is nested too
       // deeply.
@@ -140,8 +165,10 @@ final class RecordHeaders {
     add(headers, DeadLetterHeaders.DETAIL, PrintableText.of(poison.detail() + missing));
     addOrigin(headers, delivery);
     for (NativeHeader header : delivery.metadata()) {
-      if ((metadata && notExcluded.carries(header.name())) || aboutBody.contains(header.name())) {
-        add(headers, header.name(), header.value());
+      String name = header.name();
+      if (!choosing.contains(name)
+          && ((metadata && notExcluded.carries(name)) || aboutBody.contains(name))) {
+        add(headers, name, header.value());
       }
     }
     // Release 1.0.0 named a body's kind in a header that the typed ones leave out.
@@ -163,15 +190,20 @@ final class RecordHeaders {
 
   /**
    * The headers of a record that a transform has refused, with what only the source knows: the
-   * origin, and the type that suits the header converter. Any thread.
+   * origin, what chose its topic or key, and the type that suits the header converter. Any thread.
    */
-  ConnectHeaders ofRouted(Delivery delivery, Headers routed) {
+  ConnectHeaders ofRouted(InboundMessage message, Headers routed) {
     ConnectHeaders headers = new PutAsideHeaders(routed);
+    for (NativeHeader header : all(message)) {
+      if (choosing.contains(header.name()) && routed.lastWithName(header.name()) == null) {
+        add(headers, header.name(), header.value());
+      }
+    }
     for (String name : List.of(DeadLetterHeaders.REASON, DeadLetterHeaders.DETAIL)) {
       set(headers, name, HeaderText.of(HeaderText.last(routed, name)));
     }
     headers.remove(DeadLetterHeaders.ORIGIN).remove(DeadLetterHeaders.MESSAGE_ID);
-    addOrigin(headers, delivery);
+    addOrigin(headers, message.delivery());
     return headers;
   }
 

@@ -128,12 +128,17 @@ final class TopicChoice {
               ? "The message has no value for a variable of " + SourceConfig.TOPIC
               : SourceConfig.TOPIC
                   + " gives no legal topic name for this message; see "
-                  + SourceConfig.TOPIC_SANITIZE);
+                  + SourceConfig.TOPIC_SANITIZE
+                  + ". It gives %.250s".formatted(topic));
     }
     if (!template.isFixed() && !allowed.allow(topic)) {
       return new Poison(
           Poison.TOPIC_NOT_ALLOWED,
-          "The message's topic is not in " + SourceConfig.TOPIC_ALLOWED + ", or is reserved");
+          "The message's topic "
+              + topic
+              + " is not in "
+              + SourceConfig.TOPIC_ALLOWED
+              + ", or is reserved");
     }
     lastAllowed = topic;
     return null;
@@ -160,7 +165,7 @@ final class TopicChoice {
     if (template.isFixed()) {
       return null;
     }
-    return refusal(state, "The topic");
+    return refusal(state, "The topic " + topic);
   }
 
   /** Why Kafka would refuse a dead letter; null when it would not, or nobody knows. */

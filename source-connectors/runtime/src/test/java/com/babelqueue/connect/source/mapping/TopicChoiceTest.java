@@ -7,6 +7,7 @@ import static com.babelqueue.connect.source.mapping.RecordMapperTest.produced;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.envelope.PutAsideHeaders;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.TestEnvelopes;
@@ -16,6 +17,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +83,128 @@ class TopicChoiceTest {
             "transforms.last.type", type);
 
     assertThat(SourceTopicRules.canAsk(new TestSourceConfig(settings))).isEqualTo(asked);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "kafka.topic, shop.${header.rabbitmq.routing.key}, rabbitmq.routing.key=user.gone",
+    "kafka.key, group, rabbitmq.routing.key=user.gone",
+    "kafka.key, header: rabbitmq.exchange, rabbitmq.exchange=events",
+    "kafka.key.fallback, header:rabbitmq.exchange, rabbitmq.exchange=events",
+    "kafka.key, id, pulsar.message.id=7:1:-1",
+    "kafka.key, header:rabbitmq.app.id, rabbitmq.app.id=own"
+  })
+  void aDeadLetterKeepsTheMetadataThatChoseItsTopicOrKey(String key, String value, String kept) {
+    for (String metadata : List.of("false", "true")) {
+      SourceRecord letter =
+          produced(
+              map(
+                  withMetadata(),
+                  "message.format",
+                  "raw",
+                  "kafka.topic",
+                  "shop.${queue}.${body.kind}",
+                  "kafka.topic.allowed",
+                  "shop.order.*",
+                  "kafka.key",
+                  "queue",
+                  "headers.metadata",
+                  metadata,
+                  "headers.exclude",
+                  "*",
+                  key,
+                  value));
+
+      assertThat(headers(letter))
+          .filteredOn(header -> header.matches("(rabbitmq|pulsar)[.].*"))
+          .containsExactlyElementsOf(Stream.of("rabbitmq.app.id=own", kept).distinct().toList());
+    }
+  }
+
+  @Test
+  void anOrdinaryRecordGetsNoMetadataForChoosingItsTopic() {
+    SourceRecord record =
+        produced(
+            map(
+                withMetadata(),
+                "message.format",
+                "raw",
+                "kafka.topic",
+                "shop.${header.rabbitmq.routing.key}",
+                "kafka.topic.allowed",
+                "shop.*",
+                "headers.exclude",
+                "rabbitmq.app.id"));
+
+    assertThat(record.topic()).isEqualTo("shop.user.gone");
+    assertThat(headers(record)).isEmpty();
+  }
+
+  @Test
+  void aRecordThatATransformRefusesKeepsWhatChoseItsTopicAndKey() {
+    RecordMapper mapper =
+        new RecordMapper(
+            new TestSourceConfig(
+                TestSourceConfig.settings(
+                    "message.format", "raw",
+                    "kafka.topic", "shop.${header.rabbitmq.routing.key}",
+                    "kafka.topic.allowed", "shop.*",
+                    "kafka.key", "header:rabbitmq.app.id",
+                    "headers.exclude", "*")),
+            EngineWalk.BINDING,
+            null,
+            Clock.systemUTC());
+    Delivery delivery = withMetadata();
+    SourceRecord record = produced(mapper.map(delivery));
+    SourceRecord refused =
+        new SourceRecord(
+            null,
+            null,
+            "shop.dlq",
+            null,
+            record.keySchema(),
+            record.key(),
+            record.valueSchema(),
+            record.value(),
+            0L,
+            new PutAsideHeaders(record.headers()));
+
+    assertThat(headers(mapper.transformed(delivery, record, refused).get(0)))
+        .filteredOn(header -> !header.startsWith("bq-error-"))
+        .containsExactly("rabbitmq.app.id=own", "rabbitmq.routing.key=user.gone");
+  }
+
+  private static Delivery withMetadata() {
+    return delivery("{\"kind\":\"a\\nb\"}")
+        .headers(List.of(new NativeHeader("rabbitmq.app.id", "own")))
+        .metadata(
+            List.of(
+                new NativeHeader("rabbitmq.exchange", "events"),
+                new NativeHeader("rabbitmq.routing.key", "user.gone"),
+                new NativeHeader("rabbitmq.app.id", "the broker's"),
+                new NativeHeader("pulsar.message.id", "7:1:-1")))
+        .build();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"header.rabbitmq.routing.key, shop.user.gone", "body.kind, shop.a\\u000ab"})
+  void aDeadLetterNamesTheRefusedTopic(String variable, String topic) {
+    SourceRecord letter =
+        produced(
+            map(
+                withMetadata(),
+                "message.format",
+                "raw",
+                "kafka.topic",
+                "shop.${" + variable + "}",
+                "kafka.topic.allowed",
+                "shop.order.*"));
+
+    assertThat(headers(letter))
+        .filteredOn(header -> header.startsWith("bq-error-detail="))
+        .singleElement()
+        .asString()
+        .contains(topic);
   }
 
   private static String queue(String name) {
