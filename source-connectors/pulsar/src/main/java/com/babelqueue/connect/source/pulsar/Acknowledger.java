@@ -99,6 +99,7 @@ final class Acknowledger {
   private CompletableFuture<Void> begin(String topic, List<Delivery> deliveries) {
     List<MessageId> ids =
         deliveries.stream().flatMap(one -> batches.settling(AckHandle.of(one)).stream()).toList();
+    deliveries.forEach(delivery -> batches.bind(AckHandle.of(delivery), session));
     return subscription(deliveries.get(0))
         .map(subscription -> subscription.acknowledge(topic, ids))
         .orElseGet(
@@ -160,6 +161,7 @@ final class Acknowledger {
     } else if (!deliveries.isEmpty()) {
       session.renewSubscriptions();
     }
+    deliveries.forEach(delivery -> batches.bind(AckHandle.of(delivery), session));
   }
 
   private Optional<TopicSubscription> subscription(Delivery delivery) {

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * so a consumer that stays would still get messages. While something is unsettled, a consumer
  * without permits takes the place of the one that leaves, to settle it. The cluster then offers
  * what is unsettled to other consumers too; so it stays with us where the in-flight bound has ended
- * the permits already, as it does when Kafka stands still.
+ * the permits already, as it does when Kafka stands still. The consumer of an Exclusive or Failover
+ * subscription always stays, since a standby would take its place for good.
  *
  * <p><b>Stop.</b> Closing the consumers hands everything back at once and in its old place, which
  * negative acknowledgements, sent after a delay, do not. With no other consumer there, the cluster
@@ -191,7 +192,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
       AckHandle handle = AckHandle.of(delivery);
       credit.received(handle.source(), delivery.size(), delivery.isRedelivered(), now);
       if (!stale.drops(handle.position())
-          && !batches.isSettled(handle.position())
+          && !batches.drops(handle, session())
           && unsettled.add(handle.position())) {
         handle.chunks().forEach(id -> unsettledChunks.add(Position.of(id)));
         deliveries.add(delivery);
@@ -235,8 +236,11 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
 
   @Override
   public synchronized void suspend() throws BrokerException {
-    suspended = true;
     session().pause();
+    if (session().isOnlyReader()) {
+      return;
+    }
+    suspended = true;
     // Before a reconnect, new consumers would only offer what is unsettled to others.
     if (!unsettled.isEmpty() && !needsReconnect() && session().mayGetMore(unsettled.size())) {
       session().renewSubscriptions();

@@ -169,7 +169,10 @@ final class PulsarSession implements PushReceiver.Session {
     return TopicSubscription.begin(client, config, wakeup, topic, queue, overflow);
   }
 
-  /** Only a new consumer gives back the permits of an idle topic. */
+  /**
+   * Changes a topic's window. Only a new consumer gives back the permits of an idle topic. The only
+   * reader of a subscription would lose it to a standby that way, so it keeps them, uncounted.
+   */
   private void apply(Grant<String> grant, long now) {
     String topic = grant.queue();
     if (grant.window() > 0) {
@@ -183,11 +186,15 @@ final class PulsarSession implements PushReceiver.Session {
     subscription(topic)
         .ifPresent(
             idle -> {
+              credit.ended(topic);
+              credit.granted(topic, 1, now);
+              if (isOnlyReader()) {
+                idle.queue().resize(1);
+                return;
+              }
               idle.leave();
               idle.awaitLeft(clients);
               pins.free(clients, client);
-              credit.ended(topic);
-              credit.granted(topic, 1, now);
               subscriptions.set(subscriptions.indexOf(idle), begin(topic));
             });
   }
@@ -378,6 +385,17 @@ final class PulsarSession implements PushReceiver.Session {
     return subscriptions.stream()
         .filter(one -> one.name().equals(source) && one.isSubscribed())
         .findFirst();
+  }
+
+  /** Identifies the present consumer of a topic and its connection, for {@code equals}. */
+  Object connection(String source) {
+    return subscriptions.stream()
+        .filter(one -> one.name().equals(source))
+        .map(
+            one ->
+                List.of(
+                    one, one.isSubscribed() ? one.consumer().getLastDisconnectedTimestamp() : 0L))
+        .toList();
   }
 
   /** Has some entries delivered again; returns false where that takes new consumers. */

@@ -27,6 +27,7 @@ import org.apache.pulsar.client.api.CompressionType;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.Producer;
+import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -197,12 +198,149 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
       reconnect();
     }
 
-    try (var other = broker.consumer(topic).startPaused(true).subscribe()) {
-      other.seek(MessageId.earliest);
-    }
+    resetCursor();
     broker.send(topic, numbers(3, 3));
 
     assertThat(bodies(receive(1))).containsExactly("1");
+  }
+
+  /** With the first half, the batch is completed here; with the last, only at the broker. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aReplayHasAllOfABatchWhoseAcknowledgementTimedOut(boolean firstHalf) throws Exception {
+    sendBatch(numbers(1, 400));
+    try (TcpProxy proxy = TcpProxy.to(broker.address())) {
+      open(proxy.address(), Map.of());
+      List<Delivery> received = receive(400);
+      List<Delivery> first = received.subList(0, 200);
+      List<Delivery> last = received.subList(200, 400);
+      if (!firstHalf) {
+        assertThat(receiver.accept(first)).isEmpty();
+      }
+      proxy.delayAnswers(Duration.ofSeconds(2));
+      assertThat(receiver.accept(firstHalf ? first : last)).hasSize(200);
+      proxy.delayAnswers(Duration.ZERO);
+      if (firstHalf) {
+        List<Delivery> again = receive(200);
+        assertThat(bodies(again)).isEqualTo(numbers(1, 200));
+        assertThat(receiver.accept(again)).isEmpty();
+        assertThat(receiver.accept(last)).isEmpty();
+      }
+      Await.until("the batch is acknowledged", LIMIT, () -> broker.unsettled(topic) == 0);
+
+      resetCursor();
+
+      assertThat(receiveUpToNew("401")).isEqualTo(numbers(1, 401));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aBatchThatWasHalfReadAtAPauseComesWholeOnlyInAReplay(boolean reset) throws Exception {
+    broker.send(topic, numbers(1, 1));
+    sendBatch(numbers(2, 11));
+    open(Map.of());
+    assertThat(receiver.accept(receive(6))).isEmpty();
+    receiver.suspend();
+
+    if (reset) {
+      resetCursor();
+    }
+
+    assertThat(receiveUpToNew("12")).isEqualTo(numbers(reset ? 1 : 7, 12));
+  }
+
+  @Test
+  void aFailedAcknowledgementRepeatsNoOtherPartOfItsBatch() throws Exception {
+    sendBatch(numbers(1, 10));
+    try (TcpProxy proxy = TcpProxy.to(broker.address())) {
+      open(proxy.address(), Map.of());
+      List<Delivery> received = receive(10);
+      assertThat(receiver.accept(received.subList(0, 5))).isEmpty();
+      long connections = proxy.connections();
+      proxy.hangUp();
+      Await.until("the client tries again", LIMIT, () -> proxy.connections() > connections);
+      assertThat(receiver.accept(received.subList(5, 10))).hasSize(5);
+      proxy.accept();
+
+      assertThat(receiveUpToNew("11")).isEqualTo(numbers(6, 11));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Failover", "Exclusive"})
+  void theOnlyReaderKeepsItsConsumerInAPause(String type) throws Exception {
+    broker.send(topic, numbers(1, 2));
+    open(Map.of("pulsar.subscription.type", type));
+    List<Delivery> received = receive(2);
+    List<String> before = consumerNames(topic);
+
+    receiver.suspend();
+    broker.send(topic, numbers(3, 5));
+    assertThat(receiver.accept(received)).isEmpty();
+
+    assertThat(consumerNames(topic)).hasSize(1).isEqualTo(before);
+    assertThat(receiveUpToNew("6")).isEqualTo(numbers(3, 6));
+  }
+
+  @Test
+  void theOnlyReaderKeepsTheConsumerOfAnIdleTopicBesideABusyOne() throws Exception {
+    String idle = topic + "-idle";
+    broker.createQueue(idle);
+    open(
+        Map.of(
+            "pulsar.topics", topic + "," + idle,
+            "pulsar.subscription.type", "Failover",
+            "max.in.flight.messages", "100"));
+    List<String> before = consumerNames(idle);
+
+    for (String busy : List.of(idle, topic)) {
+      broker.send(busy, numbers(1, 400));
+      for (int i = 0; i < 400; i++) {
+        ticker.addAndGet(Duration.ofMillis(12).toNanos());
+        assertThat(receiver.accept(receive(1))).isEmpty();
+      }
+    }
+
+    assertThat(consumerNames(idle)).hasSize(1).isEqualTo(before);
+    broker.send(idle, numbers(1, 80));
+    for (String number : numbers(1, 80)) {
+      List<Delivery> next = receive(1);
+      assertThat(bodies(next)).containsExactly(number);
+      receiver.accept(next);
+    }
+  }
+
+  /** The client gives each new consumer a random name. */
+  private static List<String> consumerNames(String topic) throws Exception {
+    return broker.admin().subscription(topic).path("consumers").findValuesAsText("consumerName");
+  }
+
+  /** A seek can cost its client the connection, and the broker's own client would send twice. */
+  private void resetCursor() throws Exception {
+    String url = "pulsar://" + broker.address().getHostString() + ":" + broker.address().getPort();
+    try (PulsarClient client = PulsarClient.builder().serviceUrl(url).build();
+        Consumer<byte[]> other =
+            client
+                .newConsumer()
+                .topic(topic)
+                .subscriptionName("babelqueue")
+                .subscriptionType(SubscriptionType.Shared)
+                .startPaused(true)
+                .subscribe()) {
+      other.seek(MessageId.earliest);
+    }
+  }
+
+  /** Sends a message, and returns all that is received until it has come. */
+  private List<String> receiveUpToNew(String body) throws Exception {
+    broker.send(topic, List.of(body));
+    List<String> received = new ArrayList<>();
+    Await.until(
+        body + " is received",
+        LIMIT,
+        () -> received.addAll(bodies(receiveOnce(1_000))) && received.contains(body));
+    return received;
   }
 
   private void reconnect() throws BrokerException {
