@@ -82,7 +82,7 @@ final class ArtemisReceiver extends PushReceiver<ArtemisSourceConfig, String, Qu
   /** The client itself gives back what nobody has taken from it. */
   @Override
   public List<Delivery> drain(Duration wait) throws BrokerException {
-    session().suspend();
+    session().drain();
     return List.of();
   }
 

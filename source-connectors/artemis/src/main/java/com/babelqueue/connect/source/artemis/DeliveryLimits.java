@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.artemis;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.artemis.DestinationName;
 import com.babelqueue.connect.broker.artemis.ManagementClient;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,6 +9,7 @@ import jakarta.jms.JMSException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Knows each queue's {@code max-delivery-attempts}, and warns where Artemis drops a message that
@@ -39,7 +41,7 @@ final class DeliveryLimits {
       limits.putAll(
           BrokerManagement.ask(config, management -> ask(management, queues, attachment)));
     } catch (BrokerException e) {
-      queues.forEach(queue -> limits.put(queue, new Limit(DEFAULT_ATTEMPTS, false)));
+      queues.forEach(queue -> limits.put(queue, new Limit(DEFAULT_ATTEMPTS, false, true)));
       LOG.info(
           "Cannot look up max-delivery-attempts of {} through {}, so {} is assumed. Every lost"
               + " connection counts as an attempt; make sure that they have a dead-letter-address"
@@ -65,12 +67,22 @@ final class DeliveryLimits {
       BrokerManagement management, List<String> queues, Attachment attachment) throws JMSException {
     List<JsonNode> settings =
         management.settings(queues.stream().map(attachment::addressOf).toList());
+    List<JsonNode> described =
+        management.queuesNamed(
+            queues.stream()
+                .map(queue -> new DestinationName(null, attachment.nameOf(queue)).queue())
+                .toList());
     Map<String, Limit> found = new HashMap<>();
     for (int i = 0; i < queues.size(); i++) {
       int attempts = settings.get(i).path("maxDeliveryAttempts").asInt(DEFAULT_ATTEMPTS);
       found.put(
           queues.get(i),
-          new Limit(Math.max(0, attempts), management.keepsDeadLetters(settings.get(i))));
+          new Limit(
+              Math.max(0, attempts),
+              management.keepsDeadLetters(settings.get(i)),
+              Stream.of("exclusive", "purgeOnNoConsumers", "autoDelete")
+                  .map(described.get(i)::path)
+                  .anyMatch(JsonNode::asBoolean)));
     }
     return found;
   }
@@ -86,9 +98,11 @@ final class DeliveryLimits {
    *
    * @param attempts 0 for no limit
    * @param kept whether it is known to go to a dead-letter queue then
+   * @param steadyConsumer whether a consumer that leaves could hand the queue to a standby, or have
+   *     it purged or deleted; true where the queue cannot be looked up
    */
-  record Limit(int attempts, boolean kept) {
-    static final Limit NONE = new Limit(0, false);
+  record Limit(int attempts, boolean kept, boolean steadyConsumer) {
+    static final Limit NONE = new Limit(0, false, false);
 
     boolean drops() {
       return attempts > 0 && !kept;

@@ -33,7 +33,9 @@ import org.jspecify.annotations.Nullable;
  * many, they have none and each message is asked for.
  *
  * <p>Closing a consumer is what takes back its credit; the broker then requeues what the client had
- * buffered, without any trace on its delivery count. What was taken can still be settled.
+ * buffered, without any trace on its delivery count. What was taken can still be settled. A queue
+ * that a standby could take over, or that the broker could purge or delete, keeps its consumer in a
+ * pause and while it is idle.
  *
  * <p>Owned by the engine's thread.
  */
@@ -62,6 +64,7 @@ final class QueueConsumers {
   private final SessionSignals signals;
   private final ArtemisPrefetch prefetch;
   private final DeliveryReader reader;
+  private final DeliveryLimits limits;
   private final ArtemisFailures failures;
   private final LongSupplier ticker;
 
@@ -101,6 +104,7 @@ final class QueueConsumers {
       ArtemisPrefetch prefetch,
       CreditAllocator<String> credit,
       DeliveryReader reader,
+      DeliveryLimits limits,
       ArtemisFailures failures,
       LongSupplier ticker) {
     this.queues = queues;
@@ -109,6 +113,7 @@ final class QueueConsumers {
     this.signals = signals;
     this.prefetch = prefetch;
     this.reader = reader;
+    this.limits = limits;
     this.credit = credit;
     this.failures = failures;
     this.ticker = ticker;
@@ -168,16 +173,32 @@ final class QueueConsumers {
       if (link.consumer == null || link.unsettled > 0) {
         return;
       }
-      prefetch.withdraw(attachment.nameOf(link.queue));
-      close(link.consumer);
-      byConsumer.remove(link.consumer);
-      link.consumer = null;
-      link.openFrom = now + PUTTING_BACK.toNanos();
+      // A consumer that stays keeps the credit that it has, which is no longer counted.
+      if (!keepsConsumer(link.queue)) {
+        prefetch.withdraw(attachment.nameOf(link.queue));
+        close(link.consumer);
+        byConsumer.remove(link.consumer);
+        link.consumer = null;
+        link.openFrom = now + PUTTING_BACK.toNanos();
+      }
       credit.ended(link.queue);
     }
     int window = Math.max(1, grant.window());
     prefetch.set(attachment.nameOf(link.queue), window);
     credit.granted(link.queue, window, now);
+  }
+
+  private boolean keepsConsumer(String queue) {
+    return limits.of(queue).steadyConsumer();
+  }
+
+  /**
+   * Closes the consumers, unless one has to stay. They get no new credit while nothing is taken.
+   */
+  void suspend() throws BrokerException {
+    if (queues.stream().noneMatch(this::keepsConsumer)) {
+      close();
+    }
   }
 
   private Link link(String queue) {

@@ -89,6 +89,7 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
             prefetch,
             credit,
             new DeliveryReader(epoch, limits, prefetch),
+            limits,
             failures,
             ticker);
     this.connection = connections.open(factory -> factory.setPrefetchPolicy(prefetch), signals);
@@ -184,8 +185,14 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     return consumers.look(max, maxBytes);
   }
 
-  /** Closes the consumers, which requeues what the client has buffered. */
+  /** See {@link QueueConsumers#suspend}. */
   void suspend() throws BrokerException {
+    signals.signal.check();
+    consumers.suspend();
+  }
+
+  /** Closes the consumers, which requeues what the client has buffered. */
+  void drain() throws BrokerException {
     signals.signal.check();
     consumers.close();
   }

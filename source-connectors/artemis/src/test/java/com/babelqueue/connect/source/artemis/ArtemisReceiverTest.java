@@ -163,6 +163,55 @@ class ArtemisReceiverTest extends ReceiverFixture {
     assertThat(resumed).extracting(Delivery::deliveryCount).containsOnly(1);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"exclusive", "purge-on-no-consumers", "auto-delete"})
+  void aQueueThatWouldMissItsConsumerKeepsItInAPause(String attribute) throws Exception {
+    String special = queue + "-special";
+    broker.createQueue(special, special, "ANYCAST", Map.of(attribute, true));
+    open(Map.of("artemis.queues", special, "max.in.flight.messages", "40"));
+    assertThat(receiver.receive(1, PLENTY, WAIT)).isEmpty();
+    broker.send(special, numbers(1, 30));
+    List<Delivery> received = receive(3);
+
+    receiver.suspend();
+    receiver.accept(received);
+
+    Await.until("they are settled", LIMIT, () -> broker.unsettled(special) <= 27);
+    assertThat(broker.consumers(special)).isOne();
+    assertThat(broker.unsettled(special)).isEqualTo(27);
+    assertThat(bodies(receive(27))).isEqualTo(numbers(4, 30));
+  }
+
+  @Test
+  void anIdleExclusiveQueueKeepsItsConsumerBesideABusyOne() throws Exception {
+    List<String> idle = numbers(1, 7).stream().map(number -> queue + "-" + number).toList();
+    for (String one : idle) {
+      broker.createExclusiveQueue(one);
+    }
+    AtomicLong ticker = new AtomicLong();
+    open(
+        Map.of(
+            "artemis.queues",
+            queue + "," + String.join(",", idle),
+            "max.in.flight.messages",
+            "100"),
+        ticker::get);
+
+    for (String busy : List.of(idle.get(0), queue)) {
+      broker.send(busy, numbers(1, 500));
+      for (int i = 0; i < 500; i++) {
+        ticker.addAndGet(Duration.ofMillis(10).toNanos());
+        receiver.accept(receive(1));
+        if (i % 10 == 0) {
+          assertThat(broker.consumers(idle.get(0))).isOne();
+        }
+      }
+    }
+
+    broker.send(idle.get(0), numbers(1, 30));
+    assertThat(bodies(receive(30))).isEqualTo(numbers(1, 30));
+  }
+
   @Test
   void aWakeupEndsAWait() throws Exception {
     for (String slots : List.of("1", "100")) {
