@@ -127,7 +127,8 @@ final class Backpressure {
       return false;
     }
     silentSince = ticker.getAsLong();
-    return receiver.mayBeStalled();
+    // A reconnect can give a queue to a standby, and an empty queue explains the silence.
+    return metrics.depth() != 0 && receiver.mayBeStalled();
   }
 
   private int messagesToReceive() {

@@ -273,6 +273,21 @@ class SourceEngineSignalsTest {
     }
   }
 
+  /** A reconnect would give the queue to a standby, or have the broker purge or delete it. */
+  @Test
+  void anIdleConnectionStaysWhileItsQueueIsKnownToBeEmpty() throws Exception {
+    EngineWalk walk = EngineWalk.over();
+    walk.metrics.depths(Map.of("orders", 0L));
+    walk.handoff.pollBegins();
+
+    walk.pass(Backpressure.SILENCE.multipliedBy(3), Duration.ofSeconds(1));
+    assertThat(walk.broker.opens).isOne();
+
+    walk.metrics.depths(Map.of());
+    walk.pass(Backpressure.SILENCE, Duration.ofSeconds(1));
+    assertThat(walk.broker.opens).isEqualTo(2);
+  }
+
   @Test
   void aConnectionOverWhichNothingComesAnyMoreIsReplaced() throws Exception {
     EngineWalk walk = EngineWalk.over();
