@@ -51,7 +51,7 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
       if (!ManagementClient.isRefusal(e)) {
         throw connections.failures().inUse("cannot describe the queues", e);
       }
-      survey.unseen("the queues (needs the permissions for " + ManagementClient.ADDRESS + ")");
+      survey.unseen("the queues (" + ManagementClient.explain(e) + ")");
     } finally {
       ArtemisConnections.close(connection);
     }

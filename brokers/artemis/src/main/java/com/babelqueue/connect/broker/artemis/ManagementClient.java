@@ -87,6 +87,17 @@ public final class ManagementClient implements AutoCloseable {
     return meaning != Undelivered.LOST && meaning != Undelivered.TIMED_OUT;
   }
 
+  /**
+   * Describes a failed lookup with the broker's reason, which names a missing permission. The reply
+   * queue's random name is left out, so that a repeated failure gives the same finding.
+   */
+  public static String explain(JMSException failure) {
+    return "a request to "
+        + ADDRESS
+        + " failed: "
+        + String.valueOf(failure.getMessage()).replaceAll("[0-9a-f-]{36}", "<reply queue>");
+  }
+
   /** Only a send that waits for its outcome hears at once that the user may not manage. */
   private void greet(JmsConnection connection) throws JMSException {
     if (connection.getSendTimeout() <= 0) {

@@ -172,10 +172,9 @@ final class Routes {
     findings.accept(
         Finding.warning(
             SETTING,
-            "The user may not ask "
-                + ManagementClient.ADDRESS
-                + ", so the sink cannot check that its queue gets what the broker confirms",
-            "Grant the management permissions. Or write a queue whose address has another name"
+            "The sink cannot check that its queue gets what the broker confirms, since "
+                + ManagementClient.explain(failure),
+            "If a permission is missing, grant it. Or write a queue whose address has another name"
                 + " as address::queue, and set artemis.routing.type to the queue's."));
   }
 

@@ -11,6 +11,7 @@ import com.babelqueue.connect.broker.artemis.ConnectionLoss;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.contract.Envelopes;
+import com.babelqueue.connect.contract.LeastRights;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
 import com.babelqueue.connect.contract.SendProbe.Outcome;
@@ -288,6 +289,36 @@ class NamedQueueTest {
     assertThat(filled()).isEqualTo("@orders @billing.in @prices.app @prices.other");
   }
 
+  @Test
+  void theGuidesPermissionsAreEnoughToFindAQueuesAddress() throws Exception {
+    more.putAll(broker.administrator().login(lookupRights()));
+    assertThat(validate("@billing.in")).isEmpty();
+    List<String> before = broker.inventory("-");
+    open("@billing.in");
+
+    send("@billing.in");
+
+    assertThat(filled()).isEqualTo("@billing.in");
+    assertThat(broker.inventory("-")).as("no reply queue is left").isSubsetOf(before);
+  }
+
+  @Test
+  void withoutCreateAddressTheSinkDeliversAndNamesThatPermission() throws Exception {
+    List<String> rights = lookupRights();
+    rights.remove("createAddress #");
+    more.putAll(broker.administrator().login(rights));
+    open("@orders");
+
+    send("@orders");
+
+    assertThat(filled()).isEqualTo("@orders");
+    assertThat(validate("@orders"))
+        .isEqualTo(validate(TEMPLATE))
+        .singleElement()
+        .asString()
+        .contains("CREATE_ADDRESS");
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {3, 120})
   void oneLookupRenewsAllRoutesThatHaveNotMoved(int count) throws Exception {
@@ -357,6 +388,10 @@ class NamedQueueTest {
 
     assertThat(probes.get(199).outcome(Duration.ofSeconds(30)).kind()).isEqualTo(Kind.SENT);
     assertThat(broker.ready(named("@orders"))).isEqualTo(200);
+  }
+
+  private static List<String> lookupRights() {
+    return new ArrayList<>(LeastRights.of("ActiveMQ Artemis", "artemis.queues=orders-*"));
   }
 
   private String named(String text) {

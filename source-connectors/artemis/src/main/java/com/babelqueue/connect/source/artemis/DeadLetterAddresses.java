@@ -54,10 +54,8 @@ final class DeadLetterAddresses {
           config,
           Finding.warning(
               Keys.POISON_POLICY,
-              "The user may not ask "
-                  + ManagementClient.ADDRESS
-                  + " for the dead-letter addresses of "
-                  + queues,
+              "The dead-letter addresses of %s are unknown, since %s"
+                  .formatted(queues, ManagementClient.explain(e)),
               "where there is none, Artemis throws away what is rejected"));
       LOG.debug("This is what the broker says", e);
     }

@@ -74,8 +74,8 @@ final class Prefixes {
           config,
           Finding.warning(
               SETTING,
-              "The user may not ask %s, so the prefixes of %s stay. Unless its acceptor has them, the broker takes them for a part of the name"
-                  .formatted(ManagementClient.ADDRESS, prefixed),
+              "The prefixes of %s stay, since %s. Unless its acceptor has them, the broker takes them for a part of the name"
+                  .formatted(prefixed, ManagementClient.explain(e)),
               "In that case leave them out, and set "
                   + ArtemisSourceConfig.SUBSCRIPTION
                   + " for topics."));

@@ -90,7 +90,7 @@ final class QueueCheck {
         throw e;
       }
       note(
-          "The user may not ask " + ManagementClient.ADDRESS + " whether the queues exist",
+          "It is unknown whether the queues exist, since " + ManagementClient.explain(e),
           "if the broker lets this user create queues, this check has created any that were"
               + " missing");
       return names;

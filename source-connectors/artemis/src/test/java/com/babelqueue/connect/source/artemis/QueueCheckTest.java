@@ -7,6 +7,8 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.settings.PluginFindings;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
+import com.babelqueue.connect.contract.LeastRights;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
@@ -94,6 +96,33 @@ class QueueCheckTest extends ReceiverFixture {
     // Another task has to leave that queue out.
     assertThatThrownBy(() -> new ArtemisSourceConnector().probeQueues(config(settings)))
         .isInstanceOfSatisfying(BrokerException.class, e -> assertThat(e.isOfPlace()).isTrue());
+  }
+
+  @Test
+  void theGuidesPermissionsAreEnoughForAWildcard() throws Exception {
+    List<String> rights = LeastRights.of("ActiveMQ Artemis", "artemis.queues=orders-*");
+    ArtemisSourceConfig config = config(broker.administrator().login(rights));
+
+    assertThat(new ArtemisQueueListing().list(config, named("@*"))).contains(queue);
+  }
+
+  @Test
+  void withoutCreateAddressANamedQueueIsReadAndFindingsNameThatPermission() throws Exception {
+    Map<String, String> settings = reading("@", null);
+    settings.put("poison.policy", "reject");
+    settings.putAll(
+        broker
+            .administrator()
+            .login(List.of("consume #", "send #", "createNonDurableQueue #", "manage #")));
+    sendNumbers(1);
+    QueueSurvey survey = new QueueSurvey();
+
+    open(settings);
+    new ArtemisSourceConnector().describeQueues(config(settings), survey);
+
+    assertThat(bodies(receive(1))).containsExactly("1");
+    assertThat(validate(settings)).hasSize(2).allMatch(line -> line.contains("CREATE_ADDRESS"));
+    assertThat(survey.result().unseen()).singleElement().asString().contains("CREATE_ADDRESS");
   }
 
   @Test

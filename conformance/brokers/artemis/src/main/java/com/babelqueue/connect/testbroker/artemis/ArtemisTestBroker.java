@@ -65,7 +65,6 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
         "#",
         Map.of(
             "autoCreateQueues", false,
-            "autoCreateAddresses", false,
             "autoDeleteQueues", false,
             "autoDeleteAddresses", false,
             "deadLetterAddress", DEAD_LETTER_QUEUE));
@@ -183,13 +182,12 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
     management.call("createQueue", json(queue), false);
   }
 
-  /** Has the broker create addresses and queues by use, as it does by default. */
+  /** Has the broker create queues by use too, as it does by default. */
   public void createByUse() throws JMSException {
     configure(
         "#",
         Map.of(
             "autoCreateQueues", true,
-            "autoCreateAddresses", true,
             "autoDeleteQueues", false,
             "autoDeleteAddresses", false,
             "deadLetterAddress", DEAD_LETTER_QUEUE));
@@ -373,6 +371,10 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
 
   @Override
   public boolean breakQueue(String name) throws Exception {
+    if (topics) {
+      // A source would create the topic and its subscription again.
+      configure(name, Map.of("autoCreateAddresses", false));
+    }
     management.call("destroyQueue", queue(name), true, true);
     return true;
   }

@@ -8,6 +8,7 @@ import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.BrokerChoice;
 import com.babelqueue.connect.harness.HarnessException;
 import com.babelqueue.connect.harness.NativeMessage;
+import jakarta.jms.InvalidDestinationException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -56,6 +57,19 @@ class ArtemisTestBrokerTest extends BrokerKinds {
     }
     assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), port).close())
         .isInstanceOf(ConnectException.class);
+  }
+
+  @Test
+  void aBrokenTopicIsNotCreatedAgainByUse() throws Exception {
+    choose("embedded");
+    try (ArtemisTestBroker broker = ArtemisTestBroker.startWithTopics()) {
+      broker.createQueue("prices");
+
+      broker.breakQueue("prices");
+
+      assertThatThrownBy(() -> broker.consume(broker.session(), "prices"))
+          .isInstanceOf(InvalidDestinationException.class);
+    }
   }
 
   @Test
