@@ -34,6 +34,9 @@ public final class ManagementClient implements AutoCloseable {
   /** More than a broker holds. */
   private static final int PAGE = 1_000_000;
 
+  /** The filter that matches everything. Before 2.38, Artemis cannot parse an empty one. */
+  private static final String ALL = "{\"field\":\"\",\"operation\":\"\",\"value\":\"\"}";
+
   private static final long ANSWER_MILLIS = 5_000;
 
   /** Artemis has queued its answer before it confirms a request. */
@@ -117,7 +120,7 @@ public final class ManagementClient implements AutoCloseable {
 
   /** All queues, each with its {@code name}, {@code address} and {@code routingType}. */
   public JsonNode queues() throws JMSException {
-    return list("listQueues", "");
+    return list("listQueues", ALL);
   }
 
   /** The queues of an address. */
@@ -207,7 +210,11 @@ public final class ManagementClient implements AutoCloseable {
       throw new JMSException(ADDRESS + " does not answer");
     }
     if (!answer.getBooleanProperty("_AMQ_OperationSucceeded")) {
-      throw new JMSSecurityException(ADDRESS + " refuses: " + answer.getBody(String.class));
+      String reason = "the broker responded " + answer.getBody(String.class);
+      // With management-message-rbac, each operation needs a permission of its own.
+      throw reason.contains("does not have permission")
+          ? new JMSSecurityException(reason)
+          : new InvalidDestinationException(reason);
     }
     // A list of one.
     return parse(answer.getBody(String.class)).path(0);

@@ -75,6 +75,6 @@ public final class QueueDescription {
     return said.path("maxConsumers").asInt(-1) >= 0
         || said.path("groupRebalance").asBoolean()
         || purgesOnNoConsumers()
-        || (unused && said.path("autoDelete").asBoolean());
+        || (unused && said.path("autoDelete").asBoolean(isAutoCreated()));
   }
 }

@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker.artemis;
 
 import com.babelqueue.connect.broker.rules.Finding;
 import com.fasterxml.jackson.databind.JsonNode;
+import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
 import java.net.URI;
 import java.util.ArrayList;
@@ -174,13 +175,26 @@ public final class QueueLookup implements AutoCloseable {
       return whole;
     }
     DestinationName parsed =
-        hasAcceptorPrefix(written)
+        knowsPrefixes() && hasAcceptorPrefix(written)
             ? DestinationName.parse(written, prefixes())
             : DestinationName.parse(written);
     // An empty address that was created by use is only the trace of a mistake.
     boolean declared =
         parsed.type() != null && !address(whole.address()).path("autoCreated").asBoolean(true);
     return declared ? whole : parsed;
+  }
+
+  /**
+   * Whether the broker lists its acceptors, which Artemis does from 2.20 on. If not, a name that
+   * seems to be missing may be that of an existing queue behind an acceptor's prefix.
+   */
+  public boolean knowsPrefixes() throws JMSException {
+    try {
+      prefixes();
+      return true;
+    } catch (InvalidDestinationException e) {
+      return false;
+    }
   }
 
   /** Whether the broker itself takes a prefix off this name. */

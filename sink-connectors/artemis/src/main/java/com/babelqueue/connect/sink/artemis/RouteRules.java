@@ -115,7 +115,7 @@ final class RouteRules {
               SETTING,
               "Queue " + name.name() + " does not exist",
               "the broker creates it when the task starts, if the user may create queues"));
-    } else if (lookup.createsAddress(name.address())) {
+    } else if (lookup.createsAddress(name.address()) && lookup.knowsPrefixes()) {
       // The broker would create the address, and then refuse.
       throw refusal("queue " + name.name() + " does not exist; create it, or correct the name");
     }

@@ -4,6 +4,7 @@ import static com.babelqueue.connect.broker.artemis.DestinationName.QUALIFIER;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.artemis.DestinationName;
+import com.babelqueue.connect.broker.artemis.ManagementClient;
 import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.QueueListing;
@@ -86,7 +87,7 @@ final class ArtemisQueueListing implements QueueListing {
                   .toList();
           Set<String> letters = new HashSet<>();
           for (JsonNode settings : management.settings(addresses)) {
-            letters.add(settings.path("deadLetterAddress").asText());
+            letters.add(BrokerManagement.deadLetterAddress(settings));
             letters.add(settings.path("expiryAddress").asText());
           }
           return found.stream()
@@ -103,7 +104,11 @@ final class ArtemisQueueListing implements QueueListing {
     for (JsonNode queue : management.queues()) {
       String name = queue.path("name").asText();
       String address = queue.path("address").asText();
-      if (queue.path("temporary").asBoolean() || queue.path("internalQueue").asBoolean()) {
+      // Before 2.34, only its name marks an internal queue, such as that of a mirror.
+      // Before 2.29, the first lookup creates a queue for the management address.
+      if (queue.path("temporary").asBoolean()
+          || name.equals(ManagementClient.ADDRESS)
+          || queue.path("internalQueue").asBoolean(name.startsWith("$"))) {
         continue;
       }
       String listed = name.equals(address) ? name : address + QUALIFIER + name;

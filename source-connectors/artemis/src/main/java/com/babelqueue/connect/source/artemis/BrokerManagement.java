@@ -52,9 +52,14 @@ final class BrokerManagement implements AutoCloseable {
 
   /** Whether an address with these settings has a dead-letter address that keeps messages. */
   boolean keepsDeadLetters(JsonNode settings) throws JMSException {
-    String address = settings.path("deadLetterAddress").asText();
+    String address = deadLetterAddress(settings);
     return !address.isEmpty()
         && (settings.path("autoCreateDeadLetterResources").asBoolean() || hasQueue(address));
+  }
+
+  /** The dead-letter address in these settings, or empty. Before 2.32, Artemis calls it DLA. */
+  static String deadLetterAddress(JsonNode settings) {
+    return settings.path(settings.has("DLA") ? "DLA" : "deadLetterAddress").asText();
   }
 
   private boolean hasQueue(String address) throws JMSException {

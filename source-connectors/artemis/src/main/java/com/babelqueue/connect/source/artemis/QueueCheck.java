@@ -175,7 +175,7 @@ final class QueueCheck {
     if (lookup.createsQueue(name.address())) {
       return toBeCreated("Queue", name);
     }
-    if (lookup.createsAddress(name.address())) {
+    if (lookup.createsAddress(name.address()) && lookup.knowsPrefixes()) {
       // The broker would create the address, and then refuse.
       throw BrokerException.unusable(
           SETTING,

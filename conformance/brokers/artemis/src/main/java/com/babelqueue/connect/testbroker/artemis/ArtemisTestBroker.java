@@ -225,6 +225,16 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
     return InetSocketAddress.createUnresolved(server.host(), port);
   }
 
+  /**
+   * Has the management address respond as that of Artemis 2.19 does; see {@link #startEmbedded}.
+   *
+   * @param lacking one more operation that is to fail; empty for none
+   */
+  public void manageAsOldVersion(String lacking) {
+    ActiveMQServer running = server.embedded().orElseThrow().getActiveMQServer();
+    running.registerBrokerPlugin(new OldManagement(lacking));
+  }
+
   /** The broker's own name for a queue. */
   String queue(String name) {
     return topics ? SUBSCRIPTION + "." + name + ":global" : name;
