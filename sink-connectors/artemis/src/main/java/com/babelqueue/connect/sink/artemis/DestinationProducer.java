@@ -10,6 +10,7 @@ import com.babelqueue.connect.sink.Send;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
+import jakarta.jms.JMSSecurityException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.QueueBrowser;
@@ -56,12 +57,21 @@ final class DestinationProducer {
     this.losses = losses;
     this.session = session;
     this.found = found;
-    Route route = found.route();
-    this.producer =
-        session.createProducer(
-            route.type() == RoutingType.MULTICAST
-                ? session.createTopic(route.name())
-                : session.createQueue(route.name()));
+    this.producer = attach(session, found.route());
+  }
+
+  private static MessageProducer attach(Session session, Route route) throws JMSException {
+    try {
+      return session.createProducer(
+          route.type() == RoutingType.MULTICAST
+              ? session.createTopic(route.name())
+              : session.createQueue(route.name()));
+    } catch (JMSSecurityException e) {
+      if (route.fallback() == null) {
+        throw e;
+      }
+      return session.createProducer(session.createQueue(route.fallback()));
+    }
   }
 
   /**

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink.artemis;
 
 import com.babelqueue.connect.broker.artemis.RoutingType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a producer reaches what the user has named.
@@ -8,8 +9,15 @@ import com.babelqueue.connect.broker.artemis.RoutingType;
  * @param name what the producer attaches to
  * @param unchecked whether it is unknown if the address has a queue of that type
  * @param creates whether attaching is known to change the broker's addresses or queues
+ * @param fallback the queue as {@code address::queue}, for a user who may send to it but not to its
+ *     address; null if there is no other way
  */
-record Route(String name, RoutingType type, boolean unchecked, boolean creates) {
+record Route(
+    String name, RoutingType type, boolean unchecked, boolean creates, @Nullable String fallback) {
+  Route(String name, RoutingType type, boolean unchecked, boolean creates) {
+    this(name, type, unchecked, creates, null);
+  }
+
   /** Whether a producer of one serves the other. */
   boolean leadsTo(Route other) {
     return name.equals(other.name) && type == other.type;

@@ -90,7 +90,13 @@ final class RouteRules {
   private Route toQueueWithoutAddress(DestinationName name, @Nullable QueueDescription named)
       throws JMSException, BrokerException {
     if (named != null && named.routingType() == ANYCAST) {
-      return toQueues(named.qualifiedName(), List.of(named));
+      Route direct = toQueues(named.qualifiedName(), List.of(named));
+      // Only a message to the address passes its diverts and reaches the cluster's other nodes.
+      return lookup.queuesOf(named.address()).stream()
+              .allMatch(
+                  queue -> queue.routingType() != ANYCAST || queue.name().equals(named.name()))
+          ? new Route(named.address(), ANYCAST, false, false, direct.name())
+          : direct;
     }
     if (named != null) {
       throw refusal(

@@ -212,6 +212,63 @@ class NamedQueueTest {
 
   @ParameterizedTest
   @CsvSource({
+    "@billing, @billing.in, @orders @billing.in",
+    "@billing, queue://@billing.in, @orders @billing.in",
+    "@both, @both.work, @orders @both.work"
+  })
+  void anAddressesOnlyQueueIsReachedThroughItsDiverts(String address, String name, String queues)
+      throws Exception {
+    broker.copy(named(address), named("@orders"));
+    open(name);
+
+    send(name);
+
+    assertThat(filled()).isEqualTo(queues);
+  }
+
+  /** Before 2.43, a message to {@code address::queue} skips diverts and other nodes. */
+  @Test
+  void theRouteToAnAddressesOnlyQueueIsThatAddress() throws Exception {
+    ArtemisSinkConfig config = new ArtemisSinkConfig(settings(TEMPLATE));
+    try (JmsConnection connection =
+        new ArtemisConnections(config.broker(), "test")
+            .open(factory -> {}, ConnectionLoss.UNHEARD)) {
+      Routes routes = new Routes(config, connection, finding -> {});
+
+      assertThat(routes.find(named("@billing.in"), 0).route().name()).isEqualTo(named("@billing"));
+      assertThat(routes.find(named("@both.work"), 0).route().name()).isEqualTo(named("@both"));
+      routes.endLookups();
+    }
+  }
+
+  @Test
+  void aQueueThatSharesItsAddressGetsEveryMessage() throws Exception {
+    create("@billing", "@billing.eu", "ANYCAST");
+    open("@billing.in");
+
+    send("@billing.in");
+    send("@billing.in");
+
+    assertThat(broker.ready(named("@billing.in"))).isEqualTo(2);
+  }
+
+  @Test
+  void aUserWhoMaySendOnlyToTheQueueNeedsNoPermissionForItsAddress() throws Exception {
+    // The closest match counts alone, so the later user gets nothing on this address from #.
+    broker.administrator().login(List.of(named("send @billing")));
+    List<String> rights = lookupRights();
+    rights.add(named("send @billing::@billing.in"));
+    more.putAll(broker.administrator().login(rights));
+    assertThatThrownBy(() -> open("@billing")).hasMessageContaining("SEND");
+    open("@billing.in");
+
+    send("@billing.in");
+
+    assertThat(filled()).isEqualTo("@billing.in");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "@ordrs, does not exist",
     "@orders::@ordrs, does not exist",
     "topic://@evnts, no subscription"
@@ -348,8 +405,7 @@ class NamedQueueTest {
       for (String name : names) {
         assertThat(routes.find(name, later + 1).at()).as(name).isEqualTo(later);
       }
-      assertThat(routes.find(named("@moving"), later + 1).route().name())
-          .isEqualTo(named("@new::@moving"));
+      assertThat(routes.find(named("@moving"), later + 1).route().name()).isEqualTo(named("@new"));
       routes.endLookups();
     }
   }

@@ -211,6 +211,12 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
     management.call("createDivert", from + "-divert", from, from, to, true, "", null, "ANYCAST");
   }
 
+  /** Copies whatever is sent to an address to the anycast queues of another. */
+  public void copy(String from, String to) throws JMSException {
+    management.call(
+        "createDivert", from + "-copy", from + "-copy", from, to, false, "", null, "ANYCAST");
+  }
+
   /**
    * Opens one more listener; see {@link #startEmbedded}.
    *
