@@ -133,9 +133,14 @@ final class RouteRules {
       throws JMSException, BrokerException {
     boolean isTopic = lookup.routingTypes(name.address()).contains(MULTICAST);
     List<QueueDescription> queues = lookup.queuesOf(name.address());
-    String cause = "Topic " + name.name() + " has no subscription, so the broker discards messages";
+    String cause = "Topic " + name.name() + " has no subscription of its own on this node";
     if (named == null && queues.isEmpty()) {
-      findings.accept(Finding.warning(SETTING, cause, "Subscribe before the sink starts."));
+      findings.accept(
+          Finding.warning(
+              SETTING,
+              cause,
+              "Unless a wildcard subscription, a divert or another node takes its messages,"
+                  + " subscribe before the sink starts, or they are lost."));
     } else {
       String remedy =
           named != null && !named.address().equals(name.address())

@@ -285,6 +285,21 @@ class NamedQueueTest {
   }
 
   @Test
+  void aTopicWithOnlyAWildcardSubscriptionIsNotSaidToDiscard() throws Exception {
+    create("@news.#", "@all-news", "MULTICAST");
+
+    assertThat(validate("topic://@news.eu"))
+        .singleElement()
+        .asString()
+        .contains("has no subscription of its own on this node", "Unless a wildcard subscription")
+        .doesNotContain("discards");
+    open("topic://@news.eu");
+    send("topic://@news.eu");
+
+    assertThat(broker.ready(named("@all-news"))).isOne();
+  }
+
+  @Test
   void validationSaysWhenAQueueMayMissMessages() throws Exception {
     broker.createQueue(named("@eu"), named("@eu"), "ANYCAST", Map.of("filter-string", "eu = 1"));
     broker.createQueue(
