@@ -47,6 +47,10 @@ public final class ArtemisConnections {
     this.failures = new ArtemisFailures(settings);
   }
 
+  ArtemisSettings settings() {
+    return settings;
+  }
+
   /** The failure table for these settings. */
   public ArtemisFailures failures() {
     return failures;

@@ -31,6 +31,7 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
         survey.unseen("the queues (ActiveMQ Classic does not describe them)");
         return;
       }
+      noteOtherNodes(connections.settings(), survey);
       try (QueueLookup lookup = QueueLookup.open(connection)) {
         List<String> plain = names.stream().map(DestinationName::withoutParameters).toList();
         lookup.preload(plain.stream().map(name -> DestinationName.parse(name).queue()).toList());
@@ -54,6 +55,15 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
       survey.unseen("the queues (" + ManagementClient.explain(e) + ")");
     } finally {
       ArtemisConnections.close(connection);
+    }
+  }
+
+  /** Notes that of several hosts only one is described, since each node has its own queues. */
+  public static void noteOtherNodes(ArtemisSettings settings, QueueSurvey survey) {
+    if (settings.addresses().size() > 1) {
+      survey.unseen(
+          "the queues of other active nodes (a connector uses one host of artemis.uri at a time, so"
+              + " a cluster needs redistribution-delay=0)");
     }
   }
 

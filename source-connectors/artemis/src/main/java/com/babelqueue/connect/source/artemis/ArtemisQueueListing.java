@@ -3,9 +3,11 @@ package com.babelqueue.connect.source.artemis;
 import static com.babelqueue.connect.broker.artemis.DestinationName.QUALIFIER;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.artemis.ArtemisSurvey;
 import com.babelqueue.connect.broker.artemis.DestinationName;
 import com.babelqueue.connect.broker.artemis.ManagementClient;
 import com.babelqueue.connect.broker.metrics.SkipReason;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
@@ -55,6 +57,12 @@ final class ArtemisQueueListing implements QueueListing {
       throw topicsHaveNoWildcard();
     }
     return queues.stream().map(spelled).toList();
+  }
+
+  /** A wildcard without matches has no queue whose description would mention the other nodes. */
+  @Override
+  public void explain(SourceConfig config, List<String> patterns, QueueSurvey survey) {
+    ArtemisSurvey.noteOtherNodes(((ArtemisSourceConfig) config).broker(), survey);
   }
 
   private static BrokerException topicsHaveNoWildcard() {

@@ -2,7 +2,9 @@ package com.babelqueue.connect.source.artemis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.contract.ConnectFixture;
+import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
@@ -90,6 +92,26 @@ class ArtemisSourceConnectorTest {
       assertThat(blamed("artemis.uri", "amqp://127.0.0.1:" + proxy.port()))
           .containsExactly("artemis.uri");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'failover:(%s)', 0", "'failover:(%s,%<s)', 1"})
+  void aDescriptionSaysThatItSeesOneOfSeveralHosts(String form, int notes) throws Exception {
+    String uri = form.formatted(broker.connection(broker.address()).get("artemis.uri"));
+    ArtemisSourceConfig config =
+        new ArtemisSourceConfig(
+            ClientTimeouts.generous(
+                ConnectFixture.sourceSettings(broker, "orders", "orders", "artemis.uri", uri)));
+    QueueSurvey named = new QueueSurvey();
+    QueueSurvey withoutMatches = new QueueSurvey();
+
+    new ArtemisSourceConnector().describeQueues(config, named);
+    new ArtemisQueueListing().explain(config, List.of("elsewhere-*"), withoutMatches);
+
+    assertThat(named.result().unseen())
+        .hasSize(notes)
+        .allMatch(line -> line.contains("other active nodes"))
+        .isEqualTo(withoutMatches.result().unseen());
   }
 
   private static List<String> blamed(String... pairs) {
