@@ -33,6 +33,7 @@ record Run(int exit, byte[] bytes, String err) {
     Set<String> fields = new TreeSet<>();
     addFields("", json(), fields);
     golden.assertStillHas(release + " fields of " + what, fields);
+    golden.assertStillHas("1.6.0 fields of " + what, fields);
     return this;
   }
 
@@ -52,6 +53,7 @@ record Run(int exit, byte[] bytes, String err) {
     golden.assertStillHas("1.3.0 fields of " + what, fields);
     golden.assertStillHas("1.4.0 fields of " + what, fields);
     golden.assertStillHas("1.5.0 fields of " + what, fields);
+    golden.assertStillHas("1.6.0 fields of " + what, fields);
     return this;
   }
 
