@@ -319,13 +319,13 @@ public interface Receiver extends AutoCloseable {
   }
 
   /**
-   * Announces that the engine will replace a working connection. Called before {@link #drain}.
+   * Announces that the engine will replace a connection that may still work: of its own accord, and
+   * then before {@link #drain}, or after one queue's failure. Makes no call.
    *
    * @return whether the receiver needs this connection until the next one is open. The engine then
    *     leaves out {@link #close()} before {@link #open()}. False by default
-   * @throws BrokerException on an outage
    */
-  default boolean prepareReconnect() throws BrokerException {
+  default boolean prepareReconnect() {
     return false;
   }
 

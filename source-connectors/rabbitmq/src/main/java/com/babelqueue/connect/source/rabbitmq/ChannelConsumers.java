@@ -152,11 +152,11 @@ final class ChannelConsumers {
     List<Grant<String>> together = new ArrayList<>();
     for (Grant<String> grant : credit.due(orphans, System.nanoTime())) {
       Running old = running.get(grant.queue());
-      boolean hasWindow = old != null && !old.placeholder;
-      if (hasWindow && grant.pressing()) {
-        awaitUsedUp(old);
+      Running active = old == null || old.placeholder ? null : old;
+      if (active != null && grant.pressing()) {
+        awaitUsedUp(active);
       }
-      if (buffer.hasRefused() || (hasWindow ? !isSafeToEnd(old, grant) : !mayStart)) {
+      if (buffer.hasRefused() || (active == null ? !mayStart : !isSafeToEnd(active, grant))) {
         continue;
       }
       if (old == null && !credit.takesTurns()) {

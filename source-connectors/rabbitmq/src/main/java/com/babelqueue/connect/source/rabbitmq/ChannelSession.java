@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.SideBySide;
 import com.babelqueue.connect.broker.rabbitmq.QueueCounts;
 import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
+import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.PushReceiver;
 import com.babelqueue.connect.source.flow.CreditAllocator;
@@ -41,6 +42,8 @@ final class ChannelSession implements PushReceiver.Session {
 
   /** Between two checks whether a queue has requeued. */
   private static final Duration REQUEUE_CHECK = Duration.ofMillis(50);
+
+  private static final EscapingLogger LOG = EscapingLogger.of(ChannelSession.class);
 
   private final List<String> queues;
   private final boolean exactlyOnce;
@@ -351,7 +354,7 @@ final class ChannelSession implements PushReceiver.Session {
 
   /** See {@link com.babelqueue.connect.source.Receiver#prepareReconnect}. */
   boolean prepareReconnect() {
-    overlaps = queues.stream().anyMatch(consumers::mustOverlap);
+    overlaps = connection.isOpen() && queues.stream().anyMatch(consumers::mustOverlap);
     return overlaps;
   }
 
@@ -363,11 +366,12 @@ final class ChannelSession implements PushReceiver.Session {
     if (!overlaps) {
       return;
     }
+    next.consumers.startPlaceholders(next.queues);
     try {
-      next.consumers.startPlaceholders(next.queues);
-      if (connection.isOpen()) {
-        channels.close(failures);
-      }
+      channels.close(failures);
+    } catch (BrokerException e) {
+      // A failure here must not end the next session, which now has the only consumers.
+      LOG.debug("Cannot close the channels of the last connection", e);
     } finally {
       close();
     }

@@ -66,8 +66,30 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
         most < SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config)
             ? new CreditAllocator<>(most, credit.budget(), CreditTerms.refilledOnSettlement())
             : credit;
-    return ChannelSession.open(
-        config, connections.failures(), allowed, inspected, limits, epoch(), connections.open());
+    ChannelSession opened =
+        ChannelSession.open(
+            config,
+            connections.failures(),
+            allowed,
+            inspected,
+            limits,
+            epoch(),
+            connections.open());
+    // Not in check, so that the last session stays open if one queue fails.
+    try {
+      // The inspection finds a missing queue too, and with many queues each check takes seconds.
+      if (!inspected.isEmpty() || config.declaration().declares() || config.queues().size() == 1) {
+        opened.lookForQueues(config);
+      }
+      inspected.update(config, connections.failures(), opened.connection());
+      if (last != null) {
+        last.handOver(opened);
+      }
+      return opened;
+    } catch (BrokerException | RuntimeException e) {
+      opened.close();
+      throw e;
+    }
   }
 
   @Override
@@ -75,14 +97,8 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
     ChannelSession previous = last;
     last = opened;
     if (previous != null) {
-      previous.handOver(opened);
       opened.awaitRequeued(previous.overflowedQueues(), REQUEUE_WAIT);
     }
-    // The inspection finds a missing queue too, and with many queues each check takes seconds.
-    if (!inspected.isEmpty() || config.declaration().declares() || config.queues().size() == 1) {
-      opened.lookForQueues(config);
-    }
-    inspected.update(config, connections.failures(), opened.connection());
     new QueueInspection(config, connections.failures(), opened.connection())
         .awaitResponses(inspected.with(QueueTraits::quorum), REQUEUE_WAIT);
     List<String> singleActive = inspected.with(QueueTraits::singleActiveConsumer);
@@ -105,8 +121,8 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   }
 
   @Override
-  public boolean prepareReconnect() throws BrokerException {
-    return session().prepareReconnect();
+  public boolean prepareReconnect() {
+    return last != null && last.prepareReconnect();
   }
 
   @Override

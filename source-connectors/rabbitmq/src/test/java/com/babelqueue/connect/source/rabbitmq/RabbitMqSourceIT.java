@@ -90,6 +90,43 @@ class RabbitMqSourceIT {
         .isEqualTo(ReceiverFixture.numbers(1, 4_060));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"classic", "quorum"})
+  void anAutoDeleteQueueOutlivesTheLossOfAnotherQueue(String type) throws Exception {
+    String queue = "beside-" + type;
+    String other = "deleted-" + type;
+    broker.addUser("reader", "secret", "^$", "^$", ".*");
+    broker.channel().queueDeclare(queue, true, false, true, null);
+    broker.createQueue(other, Map.of("x-queue-type", type));
+    broker.send(queue, List.of("before"));
+    broker.send(other, List.of("before"));
+    fixture.connectSource(
+        queue,
+        "rabbitmq.queues",
+        queue + "," + other,
+        "message.format",
+        "raw",
+        "rabbitmq.username",
+        "reader",
+        "rabbitmq.password",
+        "secret");
+    fixture.records(queue, 2);
+
+    broker.channel().queueDelete(other);
+    broker.send(queue, ReceiverFixture.numbers(1, 20_000));
+
+    // The reconnect can repeat messages.
+    try (TopicReader reader = fixture.kafka().committedReader(queue)) {
+      List<ConsumerRecord<byte[], byte[]>> records =
+          reader.readUntil(
+              read -> read.stream().anyMatch(record -> text(record.value()).equals("20000")),
+              ConnectFixture.LIMIT);
+
+      assertThat(records.stream().map(record -> text(record.value())).distinct().skip(1))
+          .isEqualTo(ReceiverFixture.numbers(1, 20_000));
+    }
+  }
+
   @Test
   void nativeHeadersOfAnyTypeCrossAndNativePropertiesDoNotDecide() throws Exception {
     broker.createQueue("crossing");

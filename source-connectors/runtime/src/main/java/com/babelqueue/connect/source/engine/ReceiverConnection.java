@@ -145,7 +145,9 @@ final class ReceiverConnection {
       search.unavailable(failure);
     }
     boolean wasOpen = isOpen();
-    receiver.close();
+    if (search == null || !failure.isOfPlace() || !receiver.prepareReconnect()) {
+      receiver.close();
+    }
     BrokerException cause = reconnector.lost(failure, "");
     if (wasOpen && cause.isRetriable()) {
       isolation.lost(cause);
