@@ -31,15 +31,21 @@ public final class PortCheck {
    */
   public static void check(String setting, List<InetSocketAddress> addresses)
       throws BrokerException {
+    firstOpen(setting, addresses);
+  }
+
+  /** The same, and returns the index of the first address that neither refuses nor is silent. */
+  public static int firstOpen(String setting, List<InetSocketAddress> addresses)
+      throws BrokerException {
     IOException refusal = null;
     for (InetSocketAddress address : addresses) {
       try {
         ProtocolProbe.connect(address, LIMIT).close();
-        return;
+        return addresses.indexOf(address);
       } catch (ConnectException | NoRouteToHostException | SocketTimeoutException e) {
         refusal = e;
       } catch (IOException e) {
-        return;
+        return addresses.indexOf(address);
       }
     }
     if (refusal != null) {
@@ -51,5 +57,6 @@ public final class PortCheck {
               + ")",
           refusal);
     }
+    return 0;
   }
 }

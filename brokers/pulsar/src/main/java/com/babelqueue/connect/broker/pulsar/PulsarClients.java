@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker.pulsar;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.pulsar.internal.ExistingTopicsClient;
+import com.babelqueue.connect.broker.pulsar.internal.FailoverLookup;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,11 +77,12 @@ public final class PulsarClients {
    * @throws BrokerException as {@link #open()}
    */
   public PulsarClient open(Building building) throws BrokerException {
-    settings.tryAddresses();
+    List<String> hosts = settings.tryAddresses();
     settings.tryTls();
     try {
       Authentication authentication = settings.authentication();
       PulsarClient client = building.build(settings.builder(authentication));
+      FailoverLookup.install(client, hosts);
       if (authentication != null && settings.usesOAuth2()) {
         fetchToken(client, authentication);
       }

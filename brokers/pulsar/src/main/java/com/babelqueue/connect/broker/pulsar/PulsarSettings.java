@@ -11,6 +11,7 @@ import com.babelqueue.connect.broker.tls.TlsStore;
 import com.babelqueue.connect.broker.validation.PortCheck;
 import com.babelqueue.connect.config.Setting;
 import java.net.InetSocketAddress;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -173,21 +174,27 @@ public final class PulsarSettings {
   /**
    * Looks whether the brokers are there, which the client would ask several times a second.
    *
+   * @return a URL for each listed host, beginning with one that takes connections
    * @throws BrokerException an outage
    */
-  void tryAddresses() throws BrokerException {
+  List<String> tryAddresses() throws BrokerException {
+    String url = SERVICE_URL.of(config).strip();
+    List<InetSocketAddress> addresses = ServiceUrl.addresses(url);
+    // Spreads the clients over the hosts, which may be proxies that carry the messages too.
+    Collections.shuffle(addresses);
     String proxy = proxyUrl();
     if (proxy != null) {
       PortCheck.check(PROXY_URL, ServiceUrl.addresses(proxy));
     } else if (!PassThrough.CLIENT.of(config).containsKey("proxyServiceUrl")) {
-      String url = SERVICE_URL.of(config).strip();
-      List<InetSocketAddress> addresses = ServiceUrl.addresses(url);
-      PortCheck.check(SERVICE_URL.key(), addresses);
+      Collections.rotate(addresses, -PortCheck.firstOpen(SERVICE_URL.key(), addresses));
       // With TLS, the handshake comes first and says more.
       if (!tls.isOn()) {
         tryProtocol(addresses, url.matches("(?i)http.*") ? WireProtocol.HTTP : WireProtocol.PULSAR);
       }
     }
+    return addresses.stream()
+        .map(host -> ServiceUrl.scheme(url) + "://" + host.getHostString() + ":" + host.getPort())
+        .toList();
   }
 
   private void tryProtocol(List<InetSocketAddress> addresses, WireProtocol expected)

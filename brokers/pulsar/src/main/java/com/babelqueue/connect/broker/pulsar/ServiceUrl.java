@@ -91,7 +91,7 @@ final class ServiceUrl {
     return addresses;
   }
 
-  private static String scheme(String url) {
+  static String scheme(String url) {
     return url.substring(0, Math.max(0, url.indexOf("://"))).toLowerCase(Locale.ROOT);
   }
 }

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TcpProxy;
+import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 import java.net.InetSocketAddress;
 import java.time.Clock;
@@ -24,6 +26,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.pulsar.client.api.Message;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The sender where the broker is away, or a topic is not what it should be. */
 @SystemTest
@@ -75,6 +79,64 @@ class PulsarSenderFaultsTest extends SenderFixture {
       deliver(probe(1), probe(2), probe(3));
     }
     assertThat(losses).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pulsar://DOWN,UP", "pulsar://UP,DOWN", "pulsar://DOWN,UP,DOWN"})
+  void sendsWhileAListedHostIsDown(String url) throws Exception {
+    try (TcpProxy up = proxy();
+        TcpProxy down = proxy()) {
+      down.refuse();
+      open(Map.of("pulsar.service.url", url.replace("UP", host(up)).replace("DOWN", host(down))));
+
+      deliver(probes(0, 50));
+    }
+    assertThat(bodies(take(50))).isEqualTo(Envelopes.range(0, 50));
+  }
+
+  @Test
+  void opensTopicsAndRegistersSchemasWhileEachListedHostFailsInTurn() throws Exception {
+    try (TcpProxy first = proxy();
+        TcpProxy last = proxy()) {
+      open(
+          Map.of(
+              "pulsar.service.url", "pulsar://" + host(first) + "," + host(last),
+              "pulsar.topic", ANY_TOPIC,
+              "pulsar.topic.allowed", topic + "*"));
+      for (TcpProxy down : List.of(first, last)) {
+        topic += "-next";
+        broker.createQueue(topic);
+        down.hangUp();
+
+        deliver(
+            SendProbe.of(
+                OutboundMessage.to(topic, bytes(0), "t-0@0")
+                    .raw(null)
+                    .headers(List.of(new NativeHeader("pulsar.schema", "{\"type\":\"STRING\"}")))
+                    .build()));
+
+        assertThat(takeOne().getSchemaVersion()).isNotEmpty();
+        down.heal();
+      }
+    }
+    assertThat(losses).isEmpty();
+  }
+
+  @Test
+  void aListedHostThatIsDownDoesNotHideAMissingTopic() {
+    try (TcpProxy up = proxy();
+        TcpProxy down = proxy()) {
+      down.refuse();
+      topic += "-missing";
+
+      assertThatThrownBy(
+              () -> open(Map.of("pulsar.service.url", "pulsar://" + host(up) + "," + host(down))))
+          .hasMessageContaining("there is no such topic");
+    }
+  }
+
+  private static String host(TcpProxy proxy) {
+    return "127.0.0.1:" + proxy.port();
   }
 
   @Test

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.pulsar.SchemaHeader;
 import com.babelqueue.connect.contract.SystemTest;
+import com.babelqueue.connect.harness.FreePorts;
 import com.babelqueue.connect.source.Delivery;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.Schema;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The schemas of a real broker's messages, in deliveries and in rejected copies. */
 @SystemTest
@@ -47,6 +51,27 @@ class WriterSchemasTest extends ReceiverFixture {
     open(Map.of("pulsar.service.url", broker.admin().url().toString()));
 
     assertThat(schema(receive(1).get(0))).isEqualTo("{\"type\":\"STRING\"}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pulsar://DOWN,UP", "pulsar://UP,DOWN", "http://DOWN,UP"})
+  void findsTopicsAndSchemasWhileAListedHostIsDown(String url) throws Exception {
+    broker.createQueue(topic + "-other");
+    send(topic, Schema.INT32, 7);
+    send(topic + "-other", Schema.INT32, 8);
+    int port = url.startsWith("http") ? broker.admin().url().getPort() : broker.address().getPort();
+    open(
+        Map.of(
+            "pulsar.service.url",
+            url.replace("UP", "127.0.0.1:" + port).replace("DOWN", "127.0.0.1:" + FreePorts.next()),
+            "pulsar.topics",
+            "",
+            "pulsar.topics.pattern",
+            topic + ".*"));
+
+    assertThat(receive(2))
+        .map(Delivery::headers)
+        .isEqualTo(Collections.nCopies(2, List.of(new NativeHeader("pulsar.schema", INT32))));
   }
 
   @Test

@@ -1,0 +1,122 @@
+package com.babelqueue.connect.broker.pulsar.internal;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.pulsar.client.api.PulsarClient;
+import org.apache.pulsar.client.api.PulsarClientException;
+import org.apache.pulsar.client.impl.LookupService;
+import org.apache.pulsar.client.impl.LookupTopicResult;
+import org.apache.pulsar.client.impl.PulsarClientImpl;
+import org.apache.pulsar.common.api.proto.CommandGetTopicsOfNamespace.Mode;
+import org.apache.pulsar.common.lookup.GetTopicsResult;
+import org.apache.pulsar.common.naming.NamespaceName;
+import org.apache.pulsar.common.naming.TopicName;
+import org.apache.pulsar.common.partition.PartitionedTopicMetadata;
+import org.apache.pulsar.common.schema.SchemaInfo;
+import org.apache.pulsar.common.util.FutureUtil;
+
+/**
+ * Sends a client's lookups to one of the listed hosts, and to the next when that one fails.
+ * Pulsar's client takes the hosts in turn, so while one of two is down, no two requests in a row
+ * succeed. Thread-safe.
+ */
+@SuppressWarnings("try") // The interface lets close throw any exception.
+public final class FailoverLookup implements LookupService {
+  private final LookupService replaced;
+
+  /** The client closes these itself. */
+  private final List<LookupService> hosts;
+
+  /** The index of the host that was asked last. Set by any thread. */
+  private volatile int current;
+
+  private FailoverLookup(PulsarClientImpl client, List<String> urls) {
+    replaced = client.getLookup();
+    hosts = urls.stream().map(client::getLookup).toList();
+  }
+
+  /**
+   * Replaces the lookups of a new client that has several hosts.
+   *
+   * @param urls one for each host, in the order in which to try them
+   */
+  public static void install(PulsarClient client, List<String> urls) {
+    if (urls.size() > 1 && client instanceof PulsarClientImpl inner) {
+      inner.setLookup(new FailoverLookup(inner, urls));
+    }
+  }
+
+  private <T> CompletableFuture<T> ask(Function<LookupService, CompletableFuture<T>> request) {
+    int first = current;
+    CompletableFuture<T> response = request.apply(hosts.get(first));
+    for (int i = 1; i < hosts.size(); i++) {
+      int next = (first + i) % hosts.size();
+      response =
+          response.exceptionallyCompose(
+              failure -> {
+                Throwable cause = FutureUtil.unwrapCompletionException(failure);
+                // Another host would refuse too, and one that is down would hide the reason.
+                if (!PulsarClientException.isRetriableError(cause)
+                    || cause instanceof PulsarClientException.AuthenticationException) {
+                  return CompletableFuture.failedFuture(cause);
+                }
+                current = next;
+                return request.apply(hosts.get(next));
+              });
+    }
+    return response;
+  }
+
+  @Override
+  public CompletableFuture<LookupTopicResult> getBroker(
+      TopicName topic, Map<String, String> properties) {
+    return ask(host -> host.getBroker(topic, properties));
+  }
+
+  @Override
+  public CompletableFuture<PartitionedTopicMetadata> getPartitionedTopicMetadata(
+      TopicName topic, boolean creates, boolean fallsBack) {
+    return ask(host -> host.getPartitionedTopicMetadata(topic, creates, fallsBack));
+  }
+
+  @Override
+  public CompletableFuture<Optional<SchemaInfo>> getSchema(TopicName topic, byte[] version) {
+    return ask(host -> host.getSchema(topic, version));
+  }
+
+  @Override
+  public CompletableFuture<GetTopicsResult> getTopicsUnderNamespace(
+      NamespaceName namespace, Mode mode, String pattern, String hash) {
+    return ask(host -> host.getTopicsUnderNamespace(namespace, mode, pattern, hash));
+  }
+
+  @Override
+  public InetSocketAddress resolveHost() {
+    return hosts.get(current).resolveHost();
+  }
+
+  @Override
+  public String getServiceUrl() {
+    return replaced.getServiceUrl();
+  }
+
+  @Override
+  public boolean isBinaryProtoLookupService() {
+    return replaced.isBinaryProtoLookupService();
+  }
+
+  /** Only a URL provider calls this, and no setting gives the client one. */
+  @Override
+  public void updateServiceUrl(String url) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void close() throws Exception {
+    replaced.close();
+  }
+}
