@@ -25,7 +25,8 @@ public final class EntityCounts {
 
   /**
    * Whether the response to the present request lacks the counts, as that of a throttled namespace
-   * does. The SDK reports 0 then. Written by the HTTP client's thread.
+   * does. The SDK reports 0 then. A topic has counts, but the SDK fails on it when asked for a
+   * queue. Written by the HTTP client's thread.
    */
   private volatile boolean uncounted;
 
@@ -116,7 +117,12 @@ public final class EntityCounts {
     return response
         .getBodyAsString()
         .defaultIfEmpty("")
-        .doOnNext(body -> uncounted = allowed && !body.contains("ActiveMessageCount"))
+        .doOnNext(
+            body ->
+                uncounted =
+                    allowed
+                        && (!body.contains("ActiveMessageCount")
+                            || body.contains("<TopicDescription")))
         .thenReturn(response);
   }
 

@@ -6,9 +6,12 @@ import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.settings.PluginFindings;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
+import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusServer;
+import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
 import java.net.InetSocketAddress;
@@ -161,6 +164,33 @@ class ServiceBusSinkConnectorTest {
         .map(Finding::cause)
         .contains(
             "Cannot check whether forgetful has duplicate detection, which delivery.guarantee needs");
+  }
+
+  @Test
+  void describesATopicWithItsSubscriptions() throws Exception {
+    emulator.createTopic("described");
+    assertThat(subscriptions("described")).isEmpty();
+
+    emulator.createSubscription("described", "audit", EntityOptions.standard());
+    emulator.createSubscription("described", "billing", EntityOptions.standard().withSessions());
+    assertThat(subscriptions("described")).containsExactly("billing true", "audit false");
+  }
+
+  /** Each with whether it has sessions. */
+  private List<String> subscriptions(String topic) throws Exception {
+    Map<String, String> props =
+        settings(
+            Map.of("servicebus.management.url", broker.managementUrl()),
+            "servicebus.entity",
+            topic);
+    QueueSurvey survey = new QueueSurvey();
+    connector.describeQueues(
+        new ServiceBusSinkConfig(ClientTimeouts.generous(props)), List.of(topic), survey);
+    SurveyResult result = survey.result();
+    assertThat(result.unseen()).isEmpty();
+    return result.used().findFirst().orElseThrow().subscriptions.stream()
+        .map(subscription -> subscription.name + " " + subscription.sessions)
+        .toList();
   }
 
   private Map<String, List<String>> errors(String... pairs) {

@@ -42,8 +42,10 @@ class ServiceBusQueueListingTest {
   void aDepthThatTheServiceDoesNotGiveIsUnknown() throws Exception {
     emulator.createQueue("deep", EntityOptions.standard());
     emulator.createQueue("empty", EntityOptions.standard());
+    emulator.createTopic("events");
     ServiceBusSourceConfig config =
-        new ServiceBusSourceConfig(ClientTimeouts.generous(settings("missing,deep,empty")));
+        new ServiceBusSourceConfig(
+            ClientTimeouts.generous(settings("missing,deep,empty,events/subscriptions/missing")));
     try (ServiceBusTestBroker broker = ServiceBusTestBroker.on(emulator);
         DepthCheck check = new ServiceBusSourceConnector().depthCheck(config)) {
       broker.send("deep", List.of("a", "b"));

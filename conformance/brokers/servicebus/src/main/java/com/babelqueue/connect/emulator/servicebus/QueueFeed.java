@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -22,44 +22,6 @@ import java.util.stream.Collectors;
  * subscriptions, for keys that may do everything. Any thread.
  */
 final class QueueFeed implements AutoCloseable {
-  private static final String ATOM =
-      """
-      <feed xmlns="http://www.w3.org/2005/Atom"><title type="text">Queues</title>%s%s</feed>""";
-  private static final String NEXT =
-      """
-      <link rel="next" href="http://localhost/$Resources/queues?$skip=%d&amp;$top=%d"/>""";
-  private static final String ENTRY =
-      """
-      <entry xmlns="http://www.w3.org/2005/Atom">
-      <title type="text">%s</title><content type="application/xml">
-        <%7$sDescription
-            xmlns="http://schemas.microsoft.com/netservices/2010/10/servicebus/connect">
-          <RequiresDuplicateDetection>%s</RequiresDuplicateDetection>
-          <RequiresSession>%s</RequiresSession>
-          <MaxDeliveryCount>%s</MaxDeliveryCount>
-          <Status>Active</Status>
-          <SizeInBytes>0</SizeInBytes>
-          <MessageCount>%5$d</MessageCount>
-          <CountDetails xmlns:c="http://schemas.microsoft.com/netservices/2011/06/servicebus">
-            <c:ActiveMessageCount>%5$d</c:ActiveMessageCount>
-            <c:DeadLetterMessageCount>%6$d</c:DeadLetterMessageCount>
-            <c:ScheduledMessageCount>0</c:ScheduledMessageCount>
-            <c:TransferMessageCount>0</c:TransferMessageCount>
-            <c:TransferDeadLetterMessageCount>0</c:TransferDeadLetterMessageCount>
-          </CountDetails>
-        </%7$sDescription>
-      </content></entry>""";
-
-  private static final String TOPIC =
-      """
-      <entry xmlns="http://www.w3.org/2005/Atom">
-      <title type="text">%s</title><content type="application/xml">
-        <TopicDescription
-            xmlns="http://schemas.microsoft.com/netservices/2010/10/servicebus/connect">
-          <Status>Active</Status>
-        </TopicDescription>
-      </content></entry>""";
-
   private final HttpServer server;
   private final Namespace namespace;
   private final Function<Supplier<String>, String> onServerThread;
@@ -89,11 +51,13 @@ final class QueueFeed implements AutoCloseable {
     String text =
         allowed
             ? onServerThread.apply(() -> handle(call, request))
-            : "<Error><Code>401</Code><Detail>Manage,EntityRead claims required</Detail></Error>";
+            : AtomDocuments.error(401, "Manage,EntityRead claims required");
     byte[] body = text.replaceAll("(?s)<(" + omitted + ")[ >].*?</\\1>", "").getBytes(UTF_8);
+    int status = text.startsWith("<Error>") ? Integer.parseInt(element(text, "Code")) : 200;
     try (call) {
-      call.getResponseHeaders().set("Content-Type", "application/atom+xml;charset=utf-8");
-      call.sendResponseHeaders(allowed ? 200 : 401, body.length);
+      String type = status == 200 ? "application/atom+xml" : "application/xml";
+      call.getResponseHeaders().set("Content-Type", type + ";charset=utf-8");
+      call.sendResponseHeaders(status, body.length);
       call.getResponseBody().write(body);
     }
   }
@@ -101,19 +65,19 @@ final class QueueFeed implements AutoCloseable {
   private String handle(HttpExchange call, String request) {
     String name = call.getRequestURI().getPath().substring(1);
     if (name.equals("$Resources/queues")) {
-      return feed(parameter(call, "$skip", 0), parameter(call, "$top", 100));
+      return page(call, "Queues", namespace.queues().values(), AtomDocuments::queue);
     }
     String[] parts = name.split("(?i)/subscriptions/?", -1);
     List<Entity> subscriptions = namespace.subscriptions(parts[0]);
     if (subscriptions != null && parts.length == 1) {
-      return TOPIC.formatted(name);
+      return AtomDocuments.topic(name, subscriptions.size());
+    } else if (subscriptions != null && parts[1].isEmpty()) {
+      return page(call, "Subscriptions", subscriptions, AtomDocuments::subscription);
     } else if (subscriptions != null) {
-      String entries =
-          subscriptions.stream()
-              .filter(one -> parts[1].isEmpty() || one.path().equalsIgnoreCase(name))
-              .map(one -> entry(one.path().replaceFirst(".*/", ""), one, "Subscription"))
-              .collect(Collectors.joining());
-      return parts[1].isEmpty() || entries.isEmpty() ? ATOM.formatted("", entries) : entries;
+      Entity subscription = namespace.entity(name);
+      return subscription == null
+          ? AtomDocuments.error(404, "No entity " + name)
+          : AtomDocuments.subscription(subscription);
     }
     if (call.getRequestMethod().equals("PUT")) {
       namespace.createQueue(
@@ -129,7 +93,7 @@ final class QueueFeed implements AutoCloseable {
       namespace.deleteQueue(name);
     }
     Entity queue = namespace.queues().get(name);
-    return queue == null ? ATOM.formatted("", "") : entry(name, queue, "Queue");
+    return queue == null ? AtomDocuments.noEntity() : AtomDocuments.queue(queue);
   }
 
   private static String element(String xml, String name) {
@@ -137,27 +101,15 @@ final class QueueFeed implements AutoCloseable {
     return element.find() ? element.group(1) : "";
   }
 
-  private static String entry(String name, Entity queue, String kind) {
-    return ENTRY.formatted(
-        name,
-        queue.options().duplicateDetection(),
-        queue.options().sessions(),
-        queue.options().maxDeliveryCount(),
-        queue.readyCount() + queue.lockedCount(),
-        queue.deadLetterCount(),
-        kind);
-  }
-
-  private String feed(int skip, int top) {
-    Map<String, Entity> all = namespace.queues();
-    String entries =
-        all.entrySet().stream()
-            .skip(skip)
-            .limit(top)
-            .map(queue -> entry(queue.getKey(), queue.getValue(), "Queue"))
-            .collect(Collectors.joining());
-    String next = skip + top < all.size() ? NEXT.formatted(skip + top, top) : "";
-    return ATOM.formatted(next, entries);
+  private static String page(
+      HttpExchange call, String title, Collection<Entity> all, Function<Entity, String> entry) {
+    int skip = parameter(call, "$skip", 0);
+    int top = parameter(call, "$top", 100);
+    return AtomDocuments.feed(
+        title,
+        call.getRequestURI().getPath().substring(1),
+        skip + top < all.size() ? "$skip=%d&amp;$top=%d".formatted(skip + top, top) : null,
+        all.stream().skip(skip).limit(top).map(entry).collect(Collectors.joining()));
   }
 
   private static int parameter(HttpExchange call, String name, int otherwise) {
