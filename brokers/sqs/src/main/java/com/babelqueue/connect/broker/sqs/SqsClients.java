@@ -198,10 +198,14 @@ public final class SqsClients implements AutoCloseable {
               () -> {
                 SqsQueue queue = SqsQueue.parse(setting, name);
                 Long depth = depth(queue).orElse(null);
-                QueueFacts facts =
-                    new QueueFacts(
-                        name,
-                        depth != null || find(queue).isPresent() ? State.EXISTS : State.MISSING);
+                QueueFacts facts = new QueueFacts(name, null);
+                if (depth != null || find(queue).isPresent()) {
+                  facts.state = State.EXISTS;
+                } else if (isSurelyMissing(queue)) {
+                  facts.state = State.MISSING;
+                } else {
+                  survey.unseen("whether a queue is missing or forbidden, which SQS reports alike");
+                }
                 facts.waiting = depth;
                 survey.add(facts);
               });

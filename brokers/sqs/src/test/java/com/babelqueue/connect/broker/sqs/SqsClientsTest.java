@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.survey.QueueFacts.State;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.sqs.model.QueueAttributeName;
 
@@ -87,6 +90,27 @@ class SqsClientsTest {
       broker.createQueue("somewhere");
       assertThat(clients.find(SqsQueue.parse(Settings.QUEUES, "somewhere"))).isPresent();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "200, '{\"QueueUrls\":[\"http://sqs/1/orders\"]}',",
+    "400, '{\"__type\":\"com.amazonaws.sqs#AccessDeniedException\"}',",
+    "200, '{}', MISSING"
+  })
+  void describesAQueueAsMissingOnlyIfTheListLacksIt(int status, String list, State expected)
+      throws BrokerException {
+    QueueSurvey survey = new QueueSurvey();
+    try (ScriptedAws aws = ScriptedAws.accepting();
+        SqsClients clients = open(aws.address())) {
+      aws.next(2, 400, "{\"__type\":\"com.amazonaws.sqs#QueueDoesNotExist\"}", Map.of());
+      aws.next(1, status, list, Map.of());
+
+      clients.describe(List.of("orders"), Settings.QUEUES, survey);
+    }
+
+    assertThat(survey.result().used().map(queue -> queue.state)).containsExactly(expected);
+    assertThat(survey.result().unseen()).hasSize(expected == null ? 1 : 0);
   }
 
   @Test
