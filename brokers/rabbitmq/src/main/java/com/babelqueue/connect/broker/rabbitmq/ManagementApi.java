@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ProtocolCheck;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.rabbitmq.client.ConnectionFactory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,12 +14,18 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 
 /**
  * Asks RabbitMQ's management plugin for what AMQP has no words for, such as the names of queues, as
  * the user and over the TLS of the connection's own settings. For one thread.
  */
 public final class ManagementApi {
+  /** The member of a queue that holds what its policy defines. */
+  public static final String POLICY = "effective_policy_definition";
+
   private static final int PAGE = 500;
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -44,8 +51,8 @@ public final class ManagementApi {
    * The queues of the virtual host that the user may see.
    *
    * @param part a text that their names hold; may be empty
-   * @return for each its {@code name}, {@code exclusive}, {@code arguments} and {@code
-   *     effective_policy_definition}
+   * @return for each its {@code name}, {@code exclusive}, {@code arguments} and, since RabbitMQ
+   *     4.2.5, {@link #POLICY}
    * @throws BrokerException an outage, or the setting at fault
    */
   public List<JsonNode> queues(String part) throws BrokerException {
@@ -60,6 +67,50 @@ public final class ManagementApi {
       pages = answer.path("page_count").asInt();
     }
     return queues;
+  }
+
+  /**
+   * Adds a copy of a queue that lacks {@link #POLICY} for each policy that matches it. Statistics
+   * would have that member too, but they lag and may be off. Priorities are ignored, since a broker
+   * passes over a policy with a key that the queue's type does not support.
+   *
+   * @throws BrokerException an outage
+   */
+  public List<JsonNode> withPolicies(List<JsonNode> queues) throws BrokerException {
+    List<JsonNode> all = new ArrayList<>(queues);
+    List<JsonNode> lacking = queues.stream().filter(queue -> !queue.has(POLICY)).toList();
+    for (JsonNode policy : lacking.isEmpty() ? List.<JsonNode>of() : policies()) {
+      Predicate<String> matches = matcher(policy.path("pattern").asText());
+      String types = policy.path("apply-to").asText();
+      for (JsonNode queue : lacking) {
+        if (matches.test(queue.path("name").asText())
+            && types.matches("all|queues|" + queue.path("type").asText() + "_queues")) {
+          all.add(queue.<ObjectNode>deepCopy().set(POLICY, policy.path("definition")));
+        }
+      }
+    }
+    return all;
+  }
+
+  /** None where a service hides them, which must not end the listing. */
+  private JsonNode policies() throws BrokerException {
+    try {
+      return get("/policies/" + encoded(factory.getVirtualHost()));
+    } catch (BrokerException e) {
+      if (e.isRetriable()) {
+        throw e;
+      }
+      return JSON.missingNode();
+    }
+  }
+
+  /** A pattern that only the broker can compile may match any queue. */
+  private static Predicate<String> matcher(String pattern) {
+    try {
+      return Pattern.compile(pattern).asPredicate();
+    } catch (PatternSyntaxException e) {
+      return name -> true;
+    }
   }
 
   /**

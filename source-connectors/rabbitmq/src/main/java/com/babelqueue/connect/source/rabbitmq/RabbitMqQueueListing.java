@@ -112,7 +112,7 @@ final class RabbitMqQueueListing implements QueueListing {
       throws BrokerException {
     Map<String, String> origins = new HashMap<>();
     Set<String> exchanges = new HashSet<>();
-    for (JsonNode queue : all) {
+    for (JsonNode queue : management.withPolicies(all)) {
       String name = queue.path("name").asText();
       String exchange = isOurDelayQueue(queue) ? null : deadLetter(queue, "exchange");
       String key = deadLetter(queue, "routing-key");
@@ -129,7 +129,7 @@ final class RabbitMqQueueListing implements QueueListing {
   private static @Nullable String deadLetter(JsonNode queue, String what) {
     String argument = queue.path("arguments").path("x-dead-letter-" + what).textValue();
     return argument == null
-        ? queue.path("effective_policy_definition").path("dead-letter-" + what).textValue()
+        ? queue.path(ManagementApi.POLICY).path("dead-letter-" + what).textValue()
         : argument;
   }
 

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.rabbitmq;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +11,11 @@ import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
 import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import com.rabbitmq.client.Channel;
+import com.sun.net.httpserver.HttpServer;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URLConnection;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -78,6 +84,77 @@ class RabbitMqQueueListingTest {
 
     assertThat(new RabbitMqQueueListing().withoutDeadLetters(config(), found))
         .containsExactlyInAnyOrder("own-a", "own-b", "own-c", "own-d.wait");
+  }
+
+  @Test
+  void skipsDeadLetterQueuesOfPoliciesOnEveryVersion() throws Exception {
+    broker.channel().exchangeDeclare("ruled", "fanout");
+    broker.setPolicy("^ruled-a$", 1, "{\"dead-letter-exchange\":\"ruled\"}");
+    broker.setPolicy("led-b", 1, toQueue("ruled-b-dead"));
+    broker.setPolicy("^ruled-c$", 1, "{\"dead-letter-routing-key\":\"ruled-c-dead\"}");
+    broker.setPolicy("^ruled-d$", 1, "{\"dead-letter-exchange\":\"missing\"}");
+    broker.setPolicy("^no-such-queue$", 1, toQueue("ruled-a"));
+    // Java cannot compile this one.
+    broker.setPolicy("^(?P<n>ruled-e)$", 1, toQueue("ruled-e-dead"));
+    broker.createQueue("ruled-c", Map.of("x-dead-letter-exchange", ""));
+    for (String queue : List.of("a", "a-dead", "b", "b-dead", "c-dead", "d", "e", "e-dead")) {
+      broker.createQueue("ruled-" + queue);
+    }
+    broker.channel().queueBind("ruled-a-dead", "ruled", "");
+    List<String> ordinary = List.of("ruled-a", "ruled-b", "ruled-c", "ruled-d", "ruled-e");
+
+    assertThat(read(config(), "ruled-*")).isEqualTo(ordinary);
+    assertThat(readFromOlderBroker("ruled-*", true)).isEqualTo(ordinary);
+  }
+
+  @Test
+  void listsQueuesWherePoliciesAreForbidden() throws Exception {
+    broker.createQueue("hidden-dead");
+    broker.createQueue(
+        "hidden-a",
+        Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "hidden-dead"));
+
+    assertThat(readFromOlderBroker("hidden-*", false)).containsExactly("hidden-a");
+  }
+
+  private static String toQueue(String queue) {
+    return "{\"dead-letter-exchange\":\"\",\"dead-letter-routing-key\":\"" + queue + "\"}";
+  }
+
+  private static List<String> read(RabbitMqSourceConfig config, String pattern) throws Exception {
+    RabbitMqQueueListing listing = new RabbitMqQueueListing();
+    return listing.withoutDeadLetters(config, List.copyOf(listing.list(config, pattern)));
+  }
+
+  /** Lists through a relay that hides each queue's policy, as RabbitMQ does before 4.2.5. */
+  private static List<String> readFromOlderBroker(String pattern, boolean showsPolicies)
+      throws Exception {
+    HttpServer relay = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    relay.createContext(
+        "/",
+        call -> {
+          URLConnection real =
+              URI.create(management + call.getRequestURI()).toURL().openConnection();
+          real.setRequestProperty(
+              "Authorization", call.getRequestHeaders().getFirst("Authorization"));
+          try (call;
+              InputStream response = real.getInputStream()) {
+            String body = new String(response.readAllBytes(), UTF_8);
+            boolean allowed =
+                showsPolicies || !call.getRequestURI().getPath().contains("/policies");
+            call.sendResponseHeaders(allowed ? 200 : 401, 0);
+            call.getResponseBody()
+                .write(body.replace("effective_policy_definition", "hidden").getBytes(UTF_8));
+          }
+        });
+    relay.start();
+    try {
+      return read(
+          config("rabbitmq.management.url", "http://127.0.0.1:" + relay.getAddress().getPort()),
+          pattern);
+    } finally {
+      relay.stop(0);
+    }
   }
 
   @Test
