@@ -13,6 +13,7 @@ import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import com.rabbitmq.client.Channel;
 import com.sun.net.httpserver.HttpServer;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URLConnection;
@@ -129,7 +130,8 @@ class RabbitMqQueueListingTest {
   /** Lists through a relay that hides each queue's policy, as RabbitMQ does before 4.2.5. */
   private static List<String> readFromOlderBroker(String pattern, boolean showsPolicies)
       throws Exception {
-    HttpServer relay = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer relay =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     relay.createContext(
         "/",
         call -> {
