@@ -14,7 +14,7 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
  * response on the thread that took its request.
  */
 final class OldManagement implements ActiveMQServerPlugin {
-  private final ThreadLocal<Message> request = new ThreadLocal<>();
+  private static final ThreadLocal<Message> REQUEST = new ThreadLocal<>();
 
   /** One more operation that the broker lacks; empty for none. */
   private final String lacking;
@@ -26,7 +26,7 @@ final class OldManagement implements ActiveMQServerPlugin {
   @Override
   public void beforeSend(
       ServerSession session, Transaction tx, Message message, boolean direct, boolean noCreation) {
-    request.set(message);
+    REQUEST.set(message);
   }
 
   @Override
@@ -34,7 +34,7 @@ final class OldManagement implements ActiveMQServerPlugin {
       Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
     if (ManagementHelper.isOperationResult(message)) {
       try {
-        rewrite(request.get().toCore(), (CoreMessage) message);
+        rewrite(REQUEST.get().toCore(), (CoreMessage) message);
       } catch (Exception e) {
         throw new HarnessException("cannot rewrite a management response", e);
       }
