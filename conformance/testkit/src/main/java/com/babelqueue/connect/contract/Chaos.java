@@ -65,6 +65,7 @@ final class Chaos {
         },
         () -> {
           Runnable thaw = workers.freeze();
+          Deployment.each(deployment.sources, DeployedSource::wentSilent);
           Thread.sleep(random.nextInt(12_000));
           thaw.run();
         });

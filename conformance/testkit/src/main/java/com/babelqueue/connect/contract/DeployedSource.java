@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntFunction;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
@@ -30,6 +32,8 @@ final class DeployedSource extends DeployedConnector {
 
   /** Null where the source has no dead letters. */
   private Ledger deadLetters;
+
+  private final Set<String> unguarded = new HashSet<>();
 
   /** A queue that gets no load; null but for {@link Fault#QUEUE_LOST}. */
   String spare;
@@ -140,6 +144,16 @@ final class DeployedSource extends DeployedConnector {
     }
   }
 
+  /** Its connection has just gone silent; see {@link QueueKind#guardedWhile}. */
+  void wentSilent() throws Exception {
+    for (String queue : queues) {
+      if (!kind.guard.holds(queue)) {
+        System.out.println("[deployment] nothing guards the order of " + queue);
+        unguarded.add(queue);
+      }
+    }
+  }
+
   boolean isRouted() {
     return deadLetters != null;
   }
@@ -220,7 +234,7 @@ final class DeployedSource extends DeployedConnector {
         switch (kind.ordering) {
           case NEVER -> false;
           case UNLESS_HALF_OPEN -> fault.isOrderly() || fault == Fault.KILL;
-          case ALWAYS -> !fault.crashesBroker();
+          case ALWAYS -> !unguarded.contains(queueOf(ledger)) && !fault.crashesBroker();
         };
     // Below 500 messages a second, an offset names no settled ones. So nothing recognizes those
     // whose acknowledgement the broker forgets as the worker dies: "Broker crashes" in
@@ -230,6 +244,10 @@ final class DeployedSource extends DeployedConnector {
     boolean overtaken = fault == Fault.HALF_OPEN && !ordered && !kind.numbered;
     ledger.check(
         ordered && ledger != deadLetters, deployment.exactlyOnce && recognized && !overtaken);
+  }
+
+  private String queueOf(Ledger ledger) {
+    return ledger == deadLetters ? queues.get(0) : ledger.name;
   }
 
   @Override
@@ -242,6 +260,8 @@ final class DeployedSource extends DeployedConnector {
         deployment.stage.printOffsets(name);
       }
       throw e;
+    } finally {
+      unguarded.clear();
     }
     // The metric is the highest of a task's life, which may have begun some faults ago.
     mostInterruptions = Math.max(mostInterruptions, deployment.interruptions);

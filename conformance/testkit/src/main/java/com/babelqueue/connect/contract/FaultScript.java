@@ -233,6 +233,7 @@ final class FaultScript {
       sendUnconfirmed();
     }
     Runnable thaw = workers.freeze();
+    Deployment.each(deployment.sources, DeployedSource::wentSilent);
     deployment.each(connector -> connector.link.delayAnswers(Duration.ZERO));
     Map<DeployedConnector, Runnable> drops = laterDrops();
     awaitNewConnections(() -> workers.scaleTo(1));
@@ -304,6 +305,7 @@ final class FaultScript {
     deployment.load(Load.USUAL);
     deployment.each(connector -> connector.link.stallOpenConnections());
     Map<DeployedConnector, Runnable> drops = laterDrops();
+    Deployment.each(deployment.sources, DeployedSource::wentSilent);
     Deployment.each(deployment.sources, DeployedSource::release);
     awaitNewConnections(() -> deployment.each(connector -> reconfigure(connector, 1)));
     deployment.sinks.forEach(sink -> drops.get(sink).run());

@@ -25,6 +25,11 @@ public final class QueueKind {
     void create(String queue) throws Exception;
   }
 
+  /** Says whether a queue would keep its messages from a new consumer now. */
+  public interface Guard {
+    boolean holds(String queue) throws Exception;
+  }
+
   /** A connector's settings for its queues and the address of their broker. */
   interface Settings extends BiFunction<String, InetSocketAddress, Map<String, String>> {}
 
@@ -39,6 +44,7 @@ public final class QueueKind {
   boolean fencedPerTask;
   boolean noticesOutages = true;
   Predicate<ConsumerRecord<byte[], byte[]>> displaced = record -> false;
+  Guard guard = queue -> true;
   Optional<Settings> source;
   Optional<Settings> sink;
   boolean sinkKeepsOrder;
@@ -69,6 +75,12 @@ public final class QueueKind {
 
   public QueueKind ordered(Ordering when) {
     ordering = when;
+    return this;
+  }
+
+  /** Order is promised over a half-open connection only if this held when it went silent. */
+  public QueueKind guardedWhile(Guard condition) {
+    guard = condition;
     return this;
   }
 
