@@ -273,16 +273,22 @@ abstract class PreviewContract {
     softly.assertAll();
   }
 
+  /** Whether a source can get an id or group that is not text. */
+  boolean deliversBinaryIds() {
+    return true;
+  }
+
   /** The test clients cannot send these values to every broker. */
   private ProducerRecord<byte[], byte[]> letterOfTypedValues(
       String queue, String chooser, String key) {
     byte[] total = "19.90".getBytes(UTF_8);
+    byte[] id = deliversBinaryIds() ? BINARY : "order-9".getBytes(UTF_8);
     ProducerRecord<byte[], byte[]> letter =
-        new ProducerRecord<>(queue + ".dlq", key.equals("header:total") ? total : BINARY, total);
+        new ProducerRecord<>(queue + ".dlq", key.equals("header:total") ? total : id, total);
     letter
         .headers()
-        .add("mq_id", BINARY)
-        .add(broker.name().equals("rabbitmq") ? "rabbitmq.routing.key" : "mq_group", BINARY)
+        .add("mq_id", id)
+        .add(broker.name().equals("rabbitmq") ? "rabbitmq.routing.key" : "mq_group", id)
         .add("total", total);
     Map.of(
             chooser,

@@ -10,4 +10,10 @@ class RedisPreviewIT extends PreviewContract {
   TestBroker startBroker() {
     return RedisTestBroker.start();
   }
+
+  /** A list's element has its properties in a frame, which holds only text. */
+  @Override
+  boolean deliversBinaryIds() {
+    return false;
+  }
 }
