@@ -3,9 +3,11 @@ package com.babelqueue.connect.sink;
 import com.babelqueue.connect.broker.metrics.Loss;
 import com.babelqueue.connect.broker.metrics.Stall;
 import com.babelqueue.connect.broker.metrics.TaskDetails;
+import com.babelqueue.connect.broker.metrics.TaskProgress;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.metrics.TaskState;
 import com.babelqueue.connect.broker.metrics.TopicCounters;
+import com.babelqueue.connect.logging.PrintableText;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -41,8 +43,8 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   /** See {@link StallReports}. */
   volatile Stall blocked = Stall.NONE;
 
-  /** Why a record last had to wait for another attempt. For the task's thread only. */
-  private String obstacle = "";
+  /** Why a record last had to wait for another attempt. */
+  private volatile String obstacle = "";
 
   /** Ticker value. */
   private long obstacleAt;
@@ -141,6 +143,14 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   @Override
   protected Stall ownStall() {
     return blocked;
+  }
+
+  @Override
+  public TaskProgress progress() {
+    return obstacle.isEmpty() || getSent() > 0
+        ? super.progress()
+        : new TaskProgress(
+            TaskProgress.Stage.REFUSED, "has sent no message: " + PrintableText.of(obstacle));
   }
 
   TaskReport report(int task) {

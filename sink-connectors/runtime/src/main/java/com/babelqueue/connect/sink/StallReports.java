@@ -7,6 +7,7 @@ import com.babelqueue.connect.logging.PrintableText;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -43,7 +44,7 @@ final class StallReports {
    */
   void update(String obstacle) {
     offsets.showOpen();
-    Map<TopicPartition, Duration> waits = offsets.stalled(StallReport.INTERVAL);
+    Map<TopicPartition, Duration> waits = stalled();
     metrics.blocked =
         waits.isEmpty() ? Stall.NONE : blocked(Collections.max(waits.values()), obstacle);
     Set<TopicPartition> stalled = waits.keySet();
@@ -62,8 +63,7 @@ final class StallReports {
    * @param obstacle as for {@link #update}
    */
   void addTo(Map<TopicPartition, OffsetAndMetadata> committable, String obstacle) {
-    offsets
-        .stalled(StallReport.INTERVAL)
+    stalled()
         .forEach(
             (partition, lasting) ->
                 committable.computeIfPresent(
@@ -76,6 +76,16 @@ final class StallReports {
                                 + new StallReport(
                                         clock.instant(), lasting, cause(lasting, obstacle))
                                     .word())));
+  }
+
+  /**
+   * Returns the partitions that stall, and for how long. A refusal counts at once while the task
+   * has sent nothing, since a wrong setting is then its likely cause.
+   */
+  private Map<TopicPartition, Duration> stalled() {
+    boolean refused =
+        metrics.getSent() == 0 && metrics.obstacleWithin(StallReport.INTERVAL).isPresent();
+    return offsets.stalled(refused ? Duration.ZERO : StallReport.INTERVAL);
   }
 
   private Stall blocked(Duration lasting, String obstacle) {
@@ -95,7 +105,7 @@ final class StallReports {
       return obstacle;
     }
     return metrics
-        .obstacleWithin(lasting)
+        .obstacleWithin(Collections.max(List.of(lasting, StallReport.INTERVAL)))
         .orElse("no message is confirmed; check whether the broker has a memory or disk alarm");
   }
 }

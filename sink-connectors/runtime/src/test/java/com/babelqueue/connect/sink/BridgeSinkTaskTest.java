@@ -98,10 +98,11 @@ class BridgeSinkTaskTest {
 
       assertThat(log.lines()).singleElement().asString().contains("WARN", "dropped 200;");
       assertThat(report("filtering")).startsWith("2 OK").contains("dropped 200;");
+      assertThat(reports("filtering")).contains("progress FILTERED ");
 
       task.put(Records.of(ORDERS_0, 200, "a"));
       task.put(List.of());
-      assertThat(report("filtering")).isEqualTo("2 OK -1 -1 ");
+      assertThat(reports("filtering")).containsExactly("2 OK -1 -1 ", "progress DELIVERED ");
       task.stop();
     }
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.kafka.StallReport;
+import com.babelqueue.connect.broker.metrics.TaskProgress.Stage;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -59,15 +60,17 @@ class SinkEngineRefusalTest {
   @Test
   void reportsAStallWithItsOffsetUntilItEnds() {
     SinkWalk walk = SinkWalk.reportingTo(this::report).open(ORDERS_0);
+    walk.put(Records.of(ORDERS_0, 0, "sent"));
     walk.sender.reaction = send -> send.refused("queue_full", "redis/2 has no room");
     Supplier<String> metadata =
         () ->
             walk.engine
-                .preCommit(Map.of(ORDERS_0, new OffsetAndMetadata(1)))
+                .preCommit(Map.of(ORDERS_0, new OffsetAndMetadata(2)))
                 .get(ORDERS_0)
                 .metadata();
 
-    walk.put(Records.of(ORDERS_0, 0, "a"));
+    walk.put(Records.of(ORDERS_0, 1, "a"));
+    pass(walk, Duration.ofSeconds(10));
     assertThat(StallReport.in(metadata.get())).isEmpty();
     assertThat(walk.context.commitRequests).isZero();
     pass(walk, Duration.ofMinutes(1));
@@ -83,6 +86,25 @@ class SinkEngineRefusalTest {
 
     assertThat(walk.context.commitRequests).isPositive();
     assertThat(StallReport.in(metadata.get())).isEmpty();
+  }
+
+  @Test
+  void reportsTheRefusalOfItsFirstMessageAtOnceAndUntilItEnds() {
+    SinkWalk walk = SinkWalk.reportingTo(this::report).open(ORDERS_0);
+    walk.sender.reaction = send -> send.unroutable("no_route", "no binding");
+
+    walk.put(Records.of(ORDERS_0, 0, "a"));
+    walk.put(List.of());
+
+    assertThat(walk.metrics.stall().text()).contains("no_route (no binding)");
+    assertThat(walk.metrics.progress().stage()).isEqualTo(Stage.REFUSED);
+    assertThat(walk.context.commitRequests).isOne();
+
+    walk.sender.reaction = walk.sender::confirm;
+    pass(walk, Duration.ofSeconds(5));
+
+    assertThat(walk.sender.holds).containsExactly("orders:a");
+    assertThat(walk.metrics.stall().text()).isEmpty();
   }
 
   @Test

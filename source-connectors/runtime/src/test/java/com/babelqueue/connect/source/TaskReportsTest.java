@@ -3,6 +3,7 @@ package com.babelqueue.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.metrics.TaskProgress;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.LogCapture;
@@ -99,14 +100,14 @@ class TaskReportsTest {
     task.start(TestSourceConfig.settings(pairs));
   }
 
-  /** The lines that a command line before 1.6.0 ignores. */
+  /** The lines of losses and skipped matches. */
   private List<String> details() {
     Map<String, String> question = Map.of(CheckKey.REPORTS.key(), "bridge");
     return CheckKey.REPORTS
         .answerIn(task.connector.validate(question).configValues())
         .orElseThrow()
         .stream()
-        .filter(line -> TaskReport.parse(line).isEmpty())
+        .filter(line -> TaskReport.parse(line).isEmpty() && TaskProgress.parse(line).isEmpty())
         .toList();
   }
 }

@@ -20,10 +20,14 @@ final class FilterWatch {
 
   private volatile String warning = "";
 
+  /** Whether the transforms have dropped a message, and passed none. */
+  volatile boolean droppedAll;
+
   /**
    * @param oldest the ticker's value when the oldest message in flight came; null without one
    */
   void update(long dropped, boolean passedAny, long now, @Nullable Long oldest) {
+    droppedAll = !passedAny && dropped > 0;
     if (passedAny || dropped < MANY) {
       warning = "";
       return;

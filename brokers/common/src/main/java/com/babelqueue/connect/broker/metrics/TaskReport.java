@@ -62,6 +62,7 @@ public record TaskReport(int task, Code code, long depth, long age, String text)
               // A failed task stays in the metrics, and may be running on another worker by now.
               if (!state.hasFailed()) {
                 reports.add(reporter.apply(task, state).line());
+                reports.add(state.progress().line());
               }
               reports.addAll(state.details().lines(task));
             });

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker.metrics;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.metrics.TaskProgress.Stage;
 import com.babelqueue.connect.broker.metrics.TaskReport.Code;
 import com.babelqueue.connect.logging.PrintableText;
 import java.time.Duration;
@@ -59,8 +60,8 @@ public class TaskState implements TaskStateMXBean {
   /** Only ever grows, by one thread. */
   private volatile long settledAfterNanos;
 
-  // The totals when a message was last delivered. For the writing thread only.
-  private long deliveredBefore;
+  // The totals when a message was last delivered.
+  private volatile long deliveredBefore;
   private long undeliveredBefore;
 
   private volatile long undeliveredInARow;
@@ -235,6 +236,24 @@ public class TaskState implements TaskStateMXBean {
   /** Its losses and skipped matches. Any thread. */
   public TaskDetails details() {
     return TaskDetails.NONE;
+  }
+
+  /** Returns what has become of the task's messages since it started. Any thread. */
+  public TaskProgress progress() {
+    long undelivered = undeliveredInARow;
+    if (deliveredBefore > 0) {
+      return new TaskProgress(Stage.DELIVERED, "");
+    }
+    if (undelivered > 0) {
+      return new TaskProgress(
+          Stage.DEAD_LETTERED,
+          "has delivered no message, and has dead-lettered or skipped "
+              + undelivered
+              + "; "
+              + causeOfUndelivered());
+    }
+    Stage stage = starting || oldestAt != null ? Stage.PENDING : Stage.NO_MESSAGE;
+    return new TaskProgress(filter.droppedAll ? Stage.FILTERED : stage, "");
   }
 
   /** The most urgent reason for which messages do not move. */

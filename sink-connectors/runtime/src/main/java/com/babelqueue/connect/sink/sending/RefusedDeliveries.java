@@ -110,6 +110,7 @@ final class RefusedDeliveries {
       PendingMessage pending, RecordError error, boolean mayBlame, boolean toTier) {
     metrics.refused.increment();
     if (toTier) {
+      noteRefusal(error);
       queues.cameBack(pending);
       errant.addRefused(settle.apply(pending, error), pending.entry);
     } else {
@@ -126,8 +127,7 @@ final class RefusedDeliveries {
   private void resendOrGiveUp(PendingMessage pending, RecordError error, boolean mayBlame) {
     long now = ticker.getAsLong();
     if (!hasTimedOut(pending, now) || !mayBlame) {
-      metrics.obstacle(
-          "the broker refuses messages: " + error + "; check the destination and its consumers");
+      noteRefusal(error);
       queues.failed(pending, now, error);
       return;
     }
@@ -138,6 +138,11 @@ final class RefusedDeliveries {
     } else {
       errant.add(record, pending.entry);
     }
+  }
+
+  private void noteRefusal(RecordError error) {
+    metrics.obstacle(
+        "the broker refuses messages: " + error + "; check the destination and its consumers");
   }
 
   private boolean hasTimedOut(PendingMessage pending, long now) {

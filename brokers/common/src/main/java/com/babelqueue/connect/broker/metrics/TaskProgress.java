@@ -1,0 +1,40 @@
+package com.babelqueue.connect.broker.metrics;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What has become of a task's messages since it started. {@code apply} waits for this, since a task
+ * that runs may still deliver nothing. Its line is no {@link TaskReport}, so command lines before
+ * 1.7.0 ignore it.
+ *
+ * @param text why nothing was delivered, or empty; it follows "its task" in a sentence
+ */
+public record TaskProgress(Stage stage, String text) {
+
+  /** The stages of a task. Of a connector's tasks, the one that is listed first decides. */
+  public enum Stage {
+    DELIVERED,
+    /** The broker has refused a message, and accepted none. */
+    REFUSED,
+    /** Messages were dead-lettered or skipped after an error, and none was delivered. */
+    DEAD_LETTERED,
+    /** The transforms have dropped messages, and passed none. */
+    FILTERED,
+    /** The task is still connecting, or its first messages are in flight. */
+    PENDING,
+    NO_MESSAGE
+  }
+
+  String line() {
+    return "progress " + stage + " " + text;
+  }
+
+  /** Parses a line of a task's response. The result is empty for any other kind of line. */
+  public static Optional<TaskProgress> parse(String line) {
+    return Stream.of(Stage.values())
+        .filter(stage -> line.startsWith("progress " + stage + " "))
+        .findFirst()
+        .map(stage -> new TaskProgress(stage, line.split(" ", 3)[2]));
+  }
+}
