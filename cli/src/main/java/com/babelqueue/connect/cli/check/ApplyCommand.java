@@ -32,7 +32,8 @@ import picocli.CommandLine.Parameters;
     description = "Check files, create or update their connectors, and wait for them.",
     footer = {
       "",
-      "Exits with 1 if a file has a problem, or a connector does not get healthy.",
+      "Exits with 1 if a file has a problem, a connector does not get healthy,",
+      "or a new one writes only dead letters.",
       "",
       "Examples:",
       "  babelqueue-connect apply orders.json",
@@ -126,19 +127,7 @@ public final class ApplyCommand implements Callable<Integer> {
         throw e;
       }
     }
-    int exit = 0;
-    if (!dryRun) {
-      for (Map.Entry<String, String> done : changes.entrySet()) {
-        exit |=
-            health.report(
-                terminal,
-                inspection,
-                done.getKey(),
-                done.getValue(),
-                servers.json() ? plans.get(done.getKey()) : null);
-      }
-    }
-    return exit;
+    return dryRun ? 0 : health.report(terminal, inspection, changes, servers.json() ? plans : null);
   }
 
   /**

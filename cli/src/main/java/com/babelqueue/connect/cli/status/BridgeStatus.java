@@ -2,6 +2,7 @@ package com.babelqueue.connect.cli.status;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.TaskDetails;
+import com.babelqueue.connect.broker.metrics.TaskProgress;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.Keys;
@@ -19,6 +20,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -50,6 +52,9 @@ public final class BridgeStatus {
   /** The sinks with records in a partition that no task reads. */
   private final Set<String> unread = new HashSet<>();
 
+  /** The sinks that are known to have no record to read. */
+  private final Set<String> caughtUp = new HashSet<>();
+
   /** The sources whose topics the worker does not track. */
   private final Set<String> untracked = new HashSet<>();
 
@@ -62,7 +67,7 @@ public final class BridgeStatus {
 
   private final Map<String, List<Finding>> topicProblems = new HashMap<>();
   private final Map<String, Flow> flows = new HashMap<>();
-  private final Map<String, TaskDetails> details = new HashMap<>();
+  private final Map<String, TaskReports.Said> reports = new HashMap<>();
 
   private final Map<String, ProducerTip> tips = new HashMap<>();
   private boolean kafkaUnreachable;
@@ -98,6 +103,12 @@ public final class BridgeStatus {
           "The worker at %s has no connector %s. %s".formatted(worker.address(), name, advice));
     }
     return new BridgeStatus(List.of(named), all.values());
+  }
+
+  /** Returns a new status with only those of its connectors that have one of the names. */
+  BridgeStatus only(Set<String> names) {
+    return new BridgeStatus(
+        connectors.stream().filter(connector -> names.contains(connector.name())).toList(), all);
   }
 
   /**
@@ -179,8 +190,11 @@ public final class BridgeStatus {
                 connector.group(), after.behind(connector.group(), entry.getValue()))) {
           unread.add(name);
         }
-        boolean reports = reporting.contains(pluginName(connector.setting(Keys.CLASS)));
-        movements.put(name, movement.ofSink(connector, entry.getValue(), reports));
+        if (movement.isCaughtUp(connector, entry.getValue())) {
+          caughtUp.add(name);
+        }
+        boolean stalls = reporting.contains(pluginName(connector.setting(Keys.CLASS)));
+        movements.put(name, movement.ofSink(connector, entry.getValue(), stalls));
       } else if (connector.isSource()) {
         movements.put(name, movement.ofSource(connector, entry.getValue()));
       } else {
@@ -234,7 +248,7 @@ public final class BridgeStatus {
 
   /** Puts together what the worker, its validation and Kafka say of a connector. */
   void judge(ConnectorState connector, Validations.Result finding, TaskReports.Said tasks) {
-    details.put(connector.name(), tasks.details());
+    reports.put(connector.name(), tasks);
     if (connector.isSource()) {
       addLag(connector, finding.depth(), tasks.reports());
     }
@@ -288,7 +302,25 @@ public final class BridgeStatus {
 
   /** The losses and skipped matches of all its tasks. Only after {@link #judge}. */
   TaskDetails details(ConnectorState connector) {
-    return details.getOrDefault(connector.name(), TaskDetails.NONE);
+    return reports.getOrDefault(connector.name(), TaskReports.Said.NOTHING).details();
+  }
+
+  /** Returns the progress of the task that decides for the connector, if its plugin reports any. */
+  Optional<TaskProgress> progress(ConnectorState connector) {
+    return reports.getOrDefault(connector.name(), TaskReports.Said.NOTHING).progress().stream()
+        .min(Comparator.comparing(TaskProgress::stage));
+  }
+
+  /** Whether messages may be waiting. A source with an unknown depth receives them at once. */
+  boolean mayHaveBacklog(ConnectorState connector) {
+    return connector.isSource()
+        ? lags.getOrDefault(connector.name(), 0L) > 0
+        : !caughtUp.contains(connector.name());
+  }
+
+  /** Whether a sink has records in a partition that none of its tasks has been assigned yet. */
+  boolean isUnassigned(ConnectorState sink) {
+    return unread.contains(sink.name());
   }
 
   /** Only after {@link #judge}. */

@@ -49,11 +49,8 @@ public final class Inspection implements AutoCloseable {
     return kafka;
   }
 
-  /**
-   * @param name null for all connectors
-   */
-  BridgeStatus status(@Nullable String name) throws InterruptedException {
-    BridgeStatus status = BridgeStatus.of(worker, name);
+  /** Adds what Kafka, the validations and the tasks say to the worker's status, and returns it. */
+  BridgeStatus complete(BridgeStatus status) throws InterruptedException {
     List<ConnectorState> connectors = status.connectors();
     connectors.forEach(connector -> context.terminal().secrets().addSettings(connector.config()));
     CompletableFuture<Boolean> stuck = worker.failsHealthCheck();

@@ -86,6 +86,17 @@ record Movement(OffsetSnapshot before, OffsetSnapshot after, Clock clock) {
             waiting + ", and has not committed just now. See with --watch whether the lag falls.");
   }
 
+  /**
+   * Whether a sink has no record to read. One that starts at the topics' end skips the old ones.
+   */
+  boolean isCaughtUp(ConnectorState sink, Set<String> topics) {
+    return after.unread(sink.group(), topics).keySet().stream()
+        .allMatch(
+            partition ->
+                sink.view().is(Keys.OFFSET_RESET, "latest")
+                    && !after.hasOffsets(sink.group(), partition.topic()));
+  }
+
   /** For a sink that has read all that is committed. */
   private Flow caughtUp(ConnectorState sink, Set<String> topics) {
     if (Stream.of(Keys.TOPICS, Keys.TOPICS_REGEX).anyMatch(sink.view()::isUnknown)) {

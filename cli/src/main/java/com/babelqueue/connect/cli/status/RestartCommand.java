@@ -5,6 +5,7 @@ import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.worker.Worker;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,9 +50,8 @@ public final class RestartCommand implements Callable<Integer> {
       return health.report(
           context.terminal(),
           inspection,
-          name,
-          "restarted",
-          servers.json() ? JsonNodeFactory.instance.objectNode() : null);
+          Map.of(name, "restarted"),
+          servers.json() ? Map.of(name, JsonNodeFactory.instance.objectNode()) : null);
     }
   }
 }

@@ -90,7 +90,7 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private boolean show(Inspection inspection) throws InterruptedException {
-    BridgeStatus status = inspection.status(name);
+    BridgeStatus status = inspection.complete(BridgeStatus.of(inspection.worker(), name));
     if (servers.json()) {
       terminal.json(json(status), watch);
     } else {

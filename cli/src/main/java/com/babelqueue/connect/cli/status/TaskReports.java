@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.CallPool;
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.metrics.TaskDetails;
+import com.babelqueue.connect.broker.metrics.TaskProgress;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.connector.ConnectorState;
@@ -11,6 +12,7 @@ import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.worker.Worker;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,9 +44,15 @@ final class TaskReports implements AutoCloseable {
    * @param details of all tasks together, also of failed ones
    * @param silent the workers of running tasks that could not be asked
    * @param late whether time ran out before all were asked
+   * @param progress one for each running task; empty with a plugin before 1.7.0
    */
-  record Said(List<TaskReport> reports, TaskDetails details, Set<String> silent, boolean late) {
-    static final Said NOTHING = new Said(List.of(), TaskDetails.NONE, Set.of(), false);
+  record Said(
+      List<TaskReport> reports,
+      TaskDetails details,
+      Set<String> silent,
+      boolean late,
+      List<TaskProgress> progress) {
+    static final Said NOTHING = new Said(List.of(), TaskDetails.NONE, Set.of(), false, List.of());
 
     Optional<TaskReport> worst() {
       return reports.stream()
@@ -77,15 +85,16 @@ final class TaskReports implements AutoCloseable {
           ? Said.NOTHING
           : said.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      return new Said(List.of(), TaskDetails.NONE, Set.of(), true);
+      return new Said(List.of(), TaskDetails.NONE, Set.of(), true, List.of());
     }
   }
 
   private Said ask(ConnectorState connector) throws InterruptedException {
     Map<Integer, TaskReport> reports = new TreeMap<>();
     Map<Integer, TaskDetails> details = new TreeMap<>();
+    List<TaskProgress> progress = new ArrayList<>();
     // First the given one, whose id may be no address from here.
-    if (!ask(given, connector, reports, details)) {
+    if (!ask(given, connector, reports, details, progress)) {
       return Said.NOTHING;
     }
     Set<String> silent = new TreeSet<>();
@@ -100,7 +109,8 @@ final class TaskReports implements AutoCloseable {
           : ConnectorState.stateOf(task).equals("FAILED") && askedForFailed.add(id)) {
         boolean unanswered;
         try {
-          unanswered = ask(peer(id), connector, reports, details) && !reports.containsKey(number);
+          unanswered =
+              ask(peer(id), connector, reports, details, progress) && !reports.containsKey(number);
         } catch (ExecutionException | TimeoutException | CommandFailure e) {
           unanswered = true;
         }
@@ -110,7 +120,7 @@ final class TaskReports implements AutoCloseable {
       }
     }
     TaskDetails sum = details.values().stream().reduce(TaskDetails.NONE, TaskDetails::plus);
-    return new Said(List.copyOf(reports.values()), sum, silent, false);
+    return new Said(List.copyOf(reports.values()), sum, silent, false, progress);
   }
 
   /** False if the worker's plugin is older than these reports. */
@@ -118,7 +128,8 @@ final class TaskReports implements AutoCloseable {
       Worker worker,
       ConnectorState connector,
       Map<Integer, TaskReport> reports,
-      Map<Integer, TaskDetails> details)
+      Map<Integer, TaskDetails> details,
+      List<TaskProgress> progress)
       throws InterruptedException {
     String type = connector.setting(Keys.CLASS);
     Map<String, String> question =
@@ -144,6 +155,7 @@ final class TaskReports implements AutoCloseable {
     // A worker may still have a failed task that now runs at another, whose details replace them.
     own.forEach(details::putIfAbsent);
     for (String line : lines.orElse(List.of())) {
+      TaskProgress.parse(line).ifPresent(progress::add);
       TaskReport.parse(line)
           .ifPresent(
               one -> {

@@ -1,0 +1,75 @@
+package com.babelqueue.connect.cli.status;
+
+import com.babelqueue.connect.broker.metrics.TaskProgress;
+import com.babelqueue.connect.broker.metrics.TaskProgress.Stage;
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.console.Secrets;
+
+/**
+ * The health of one connector after {@code apply} or {@code restart}, judged poll by poll. Tasks
+ * that run prove nothing, so it also waits for the outcome of the first message. For one thread.
+ */
+final class Rollout {
+  /** The healthy polls in a row that end the wait. The first may still show the earlier tasks. */
+  private static final int HEALTHY_POLLS = 2;
+
+  /**
+   * The same number if messages may wait, but no task has one. That need not change: they may be
+   * delayed, or belong to another consumer.
+   */
+  private static final int BACKLOG_POLLS = 5;
+
+  /** The polls in a row with a failed task that end the wait. */
+  private static final int FAILED_POLLS = 4;
+
+  /** What the command did, such as "created". */
+  final String change;
+
+  Flow flow = Flow.unknown("no worker has started it. See the worker's log.");
+  boolean healthy;
+
+  private final Secrets secrets;
+  private int healthyPolls;
+  private int failedPolls;
+
+  Rollout(String change, Secrets secrets) {
+    this.change = change;
+    this.secrets = secrets;
+  }
+
+  /** Judges the connector by a new status, and returns whether its wait has ended. */
+  boolean update(BridgeStatus status, ConnectorState connector) {
+    boolean unchanged = change.equals("unchanged");
+    // A plugin before 1.7.0 reports no progress, and an unchanged connector's may be days old.
+    TaskProgress progress =
+        status
+            .progress(connector)
+            .filter(ignored -> !unchanged && connector.isActive())
+            .orElse(new TaskProgress(Stage.DELIVERED, ""));
+    Stage stage = progress.stage();
+    Flow seen = status.flow(connector);
+    if (seen.kind() != Flow.Kind.STALLED
+        && (stage == Stage.REFUSED || (stage == Stage.DEAD_LETTERED && change.equals("created")))) {
+      seen = Flow.stalled(Remedy.after("its task " + progress.text()));
+    }
+    flow =
+        new Flow(
+            seen.kind(),
+            connector
+                .trace()
+                .map(trace -> ConnectorState.cause(trace, secrets))
+                .orElse(secrets.mask(seen.detail())));
+    // An unknown flow is printed, and is no reason to wait once the tasks run.
+    healthy =
+        flow.kind() == Flow.Kind.PAUSED
+            || (connector.isRunning() && flow.kind() != Flow.Kind.STALLED);
+    boolean backlog = stage == Stage.NO_MESSAGE && status.mayHaveBacklog(connector);
+    healthyPolls = healthy && !(backlog && status.isUnassigned(connector)) ? healthyPolls + 1 : 0;
+    failedPolls = connector.hasFailed() ? failedPolls + 1 : 0;
+    // Under exactly-once, a message that a filter has dropped stays in flight (CONNECT-15).
+    boolean pending =
+        stage == Stage.PENDING && !(connector.isSource() && connector.mayAwaitTransaction());
+    int needed = unchanged ? 1 : backlog ? BACKLOG_POLLS : HEALTHY_POLLS;
+    return failedPolls >= FAILED_POLLS || (healthyPolls >= needed && !pending);
+  }
+}
