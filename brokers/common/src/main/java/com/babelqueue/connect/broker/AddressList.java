@@ -16,23 +16,25 @@ public abstract class AddressList<A> implements ConfigDef.Validator {
   private final String scheme;
 
   /**
-   * @param scheme of the broker's URIs, which people put into the list by mistake
+   * Creates a validator.
+   *
+   * @param scheme the scheme of the broker's URIs, which users put into the list by mistake
    */
   protected AddressList(String scheme) {
     this.scheme = scheme;
   }
 
   /**
-   * Reads one entry, and has {@link #check} look at its parts.
+   * Parses one entry, and passes its host and port to {@link #check}.
    *
-   * @throws RuntimeException when it is malformed
+   * @throws RuntimeException if the entry is malformed
    */
   protected abstract A read(String entry);
 
   /** The setting that takes a URI in place of this list. */
   protected abstract String uriSetting(String setting);
 
-  /** Refuses a blank host, and a port that is zero or too high. A negative one means none. */
+  /** Rejects a blank host, and a port that is zero or too high. A negative port means none. */
   protected static void check(String host, int port) {
     if (host.isBlank() || port == 0 || port > MAX_PORT) {
       throw new IllegalArgumentException("no host and port");
@@ -50,7 +52,7 @@ public abstract class AddressList<A> implements ConfigDef.Validator {
   }
 
   private A parseOne(String setting, String entry) {
-    // A client may log what it cannot parse, and what stands before an at sign may be a password.
+    // A client may log an entry that it cannot parse, and the text before an @ may be a password.
     if (entry.contains("@") || entry.contains("/")) {
       throw new ConfigException(
           setting

@@ -14,12 +14,12 @@ public final class BoundedMap<K, V> extends LinkedHashMap<K, V> {
     this.limit = limit;
   }
 
-  /** Drops the entry that was added first. */
+  /** Returns a map that drops the entry that was added first. */
   public static <K, V> Map<K, V> byInsertion(int limit) {
     return new BoundedMap<>(limit, false);
   }
 
-  /** Drops the least recently used entry. */
+  /** Returns a map that drops the least recently used entry. */
   public static <K, V> Map<K, V> byUse(int limit) {
     return new BoundedMap<>(limit, true);
   }

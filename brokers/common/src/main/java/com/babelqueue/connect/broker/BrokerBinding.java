@@ -6,17 +6,15 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * What a broker's binding of the contract looks like to the runtimes: which native names it
- * projects itself, how its delivery count feeds {@code attempts}, and whether it has a version
- * gate.
+ * Describes to the runtimes how a broker maps the envelope contract to its native messages.
  *
  * @param broker the broker's name as settings and metadata headers spell it, such as {@code sqs}
- * @param contractNames native header names that the binding projects from the body; a bridge takes
- *     them off before it copies headers to another system (HDR-6)
- * @param attemptsRule how the native count is reconciled with the body's counter (ATT, KFK-4, SQS-5
- *     and their siblings)
+ * @param contractNames native header names that the binding projects from the body; a bridge
+ *     removes them before it copies headers to another system (HDR-6)
+ * @param attemptsRule how the native delivery count is reconciled with the body's {@code attempts}
+ *     (ATT, KFK-4, SQS-5 and their siblings)
  * @param gated whether the version gate applies to this binding (GATE-1)
- * @param fields what the broker holds of an ordinary message's properties and header types
+ * @param fields the message properties and header types that the broker supports natively
  */
 public record BrokerBinding(
     String broker,

@@ -25,8 +25,8 @@ public final class BrokerUri {
   /**
    * Parses the URI of one host.
    *
-   * @param form what it should look like, for messages
-   * @param schemes in lower case
+   * @param form the expected form, for error messages
+   * @param schemes the allowed schemes, in lower case
    * @throws ConfigException with the cause and the remedy
    */
   public static URI parse(String setting, String text, String form, Set<String> schemes) {
@@ -44,7 +44,7 @@ public final class BrokerUri {
     try {
       uri = new URI(text);
     } catch (URISyntaxException e) {
-      // Without its cause, which quotes the text.
+      // The cause is dropped, since it quotes the URI.
       throw refused(setting, form, ENCODE);
     }
     if (uri.getHost() == null) {
@@ -81,16 +81,16 @@ public final class BrokerUri {
   }
 
   /**
-   * Refuses the parts of a URI that its client would ignore.
+   * Rejects the parts of a URI that its client would ignore.
    *
    * @param understood whether the client reads the query parameter of this name
-   * @param remedy what to do about one that it does not read
+   * @param remedy gives the advice for a parameter that the client ignores
    * @throws ConfigException naming the parameter
    */
   public static void refuseIgnoredParts(
       String setting, URI uri, Predicate<String> understood, UnaryOperator<String> remedy) {
     String query = Objects.toString(uri.getRawQuery(), "");
-    // An @ there means that a password was cut in two, so no name may be shown.
+    // Such an @ means that a ? split the password, so no parameter name may be shown.
     if (uri.getRawFragment() != null || (uri.getRawUserInfo() == null && query.contains("@"))) {
       throw new ConfigException(setting + " is cut short by a # or ?; " + ENCODE);
     }

@@ -16,18 +16,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Threads for calls to a broker, each of which waits for its answer. Stateless. */
+/** Creates thread pools for broker calls, and waits for their results. Stateless. */
 public final class CallPool {
   private static final long IDLE_SECONDS = 30;
 
   private CallPool() {}
 
   /**
-   * A pool of daemon threads: as many as calls are under way at once. They end when there is
-   * nothing to do for a while.
+   * Returns a pool of daemon threads that grows with the calls in flight. Idle threads end.
    *
-   * @param threads how many calls run at once
-   * @param name what the threads' names begin with
+   * @param threads the maximum number of concurrent calls
+   * @param name the prefix of the thread names
    */
   public static ExecutorService of(int threads, String name) {
     AtomicInteger number = new AtomicInteger();
@@ -50,11 +49,11 @@ public final class CallPool {
   }
 
   /**
-   * Waits for the answer to a call, which its client's timeouts or whoever cancels it must bound.
-   * An interrupt is restored.
+   * Waits for the result of a call. The client's timeouts or a cancellation must bound the wait.
+   * Restores the interrupt flag.
    *
-   * @param what what the call does, as an error begins: "settlement"
-   * @throws BrokerException the call's own failure, or an outage when it was cancelled or this
+   * @param what the subject of error messages, such as "settlement"
+   * @throws BrokerException the call's failure, or an outage if the call was cancelled or this
    *     thread interrupted
    */
   public static <R> R answer(Future<R> call, String what) throws BrokerException {
@@ -73,13 +72,13 @@ public final class CallPool {
   }
 
   /**
-   * The JDK's bounded pool begins a thread for each call until it is full, however many are idle,
-   * and then keeps them all in use by turns.
+   * A bounded pool that reuses idle threads first. The JDK's bounded pool starts a thread for each
+   * call until it is full, however many are idle, and then keeps them all alive by rotation.
    */
   private static final class Growing extends ThreadPoolExecutor {
     private final int most;
 
-    /** Guarded by itself. */
+    /** The calls that wait for a thread. Guarded by itself. */
     private final Queue<Runnable> waiting = new ArrayDeque<>();
 
     /** How many threads take calls; guarded by {@link #waiting}. */
@@ -116,7 +115,7 @@ public final class CallPool {
 
     private @Nullable Runnable next() {
       synchronized (waiting) {
-        // An interrupt was meant for the last call.
+        // Clears an interrupt that was meant for the previous call.
         Thread.interrupted();
         Runnable call = waiting.poll();
         if (call == null) {

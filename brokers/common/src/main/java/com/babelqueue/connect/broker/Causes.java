@@ -11,18 +11,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client's exception consists of: itself, its causes, and what was suppressed for them, such
- * as why each address of a host failed. What a failed close suppresses may have the first failure
- * for its cause, so nothing is looked at twice. Stateless.
+ * Walks an exception, its causes and their suppressed exceptions, such as why each address of a
+ * host failed. Each is visited once, since the suppressed exception of a failed close may have the
+ * first failure as its cause. Stateless.
  */
 public final class Causes {
   private Causes() {}
 
-  /**
-   * Lists them, causes before what was suppressed.
-   *
-   * @param failure null has none
-   */
+  /** Lists the exception, then its causes, then the suppressed exceptions; empty for null. */
   public static List<Throwable> of(@Nullable Throwable failure) {
     Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     List<Throwable> all = new ArrayList<>();
@@ -39,13 +35,13 @@ public final class Causes {
     return all;
   }
 
-  /** The last in the order of {@link #of}, which is the root cause if nothing was suppressed. */
+  /** Returns the last entry of {@link #of}, which is the root cause if nothing was suppressed. */
   public static Throwable last(Throwable failure) {
     List<Throwable> all = of(failure);
     return all.get(all.size() - 1);
   }
 
-  /** The first of a type. */
+  /** Returns the first entry of {@link #of} that has the given type. */
   public static <T extends Throwable> Optional<T> find(@Nullable Throwable failure, Class<T> type) {
     return of(failure).stream().filter(type::isInstance).map(type::cast).findFirst();
   }

@@ -10,48 +10,52 @@ import java.util.Optional;
 import org.apache.kafka.common.config.ConfigValue;
 
 /**
- * The hidden keys with which the command line asks a plugin for more than a validation. That is the
- * only request that a worker without extensions passes to a plugin. None is a setting, and a plugin
- * ignores those that are newer than itself. Released command lines and plugins rely on each key and
- * on the form of its answer.
+ * The hidden keys with which the command line asks a plugin for more than a validation. A
+ * validation is the only request that a worker without extensions passes to a plugin. No key is a
+ * setting, and a plugin ignores keys that are newer than itself. Released command lines and plugins
+ * rely on each key and on the form of its response.
  */
 public enum CheckKey {
-  /** Asks to refuse also the topics that would stall the connector only later. No answer. */
+  /** Asks to refuse also the topics that would stall the connector only later. Has no response. */
   TOPICS(false),
-  /** Answer: the warning for a source on a worker without JMX metrics. */
+  /** Asks for the warning for a source on a worker without JMX metrics. */
   JMX(true),
-  /** Answers: a warning for each unknown key, in an entry whose name ends with that key. */
+  /** Asks for a warning for each unknown key, in an entry whose name ends with that key. */
   UNKNOWN(false),
-  /** Answer: all other findings that a validation does not refuse, one a line. Since 1.5.0. */
+  /** Asks for all other findings that a validation does not refuse, one per line. Since 1.5.0. */
   WARNINGS(false),
-  /** Beside {@link #WARNINGS}. Answer: the {@code SurveyResult} as JSON. Since 1.6.0. */
+  /** Asks, together with {@link #WARNINGS}, for the {@code SurveyResult} as JSON. Since 1.6.0. */
   QUEUES(false),
 
-  /** Never asked. Answers to {@link #WARNINGS} alone: the consumers of a source's queues. */
+  /** Reports the consumers of a source's queues. Only a response, to {@link #WARNINGS} alone. */
   CONSUMERS(false),
 
-  /** Never asked. An answer to {@link #WARNINGS} alone: a sink's destination has sessions. */
+  /**
+   * Reports that a sink's destination has sessions. Only a response, to {@link #WARNINGS} alone.
+   */
   SESSIONS(false),
 
   /** Gives the id of the worker's Kafka cluster, which a plugin cannot see. Since 1.4.0. */
   CLUSTER(false),
-  /** Never asked. An answer to {@link #CLUSTER}: {@code kafka.bootstrap.servers} is another one. */
+  /** Responds to {@link #CLUSTER} if {@code kafka.bootstrap.servers} names another cluster. */
   CLUSTER_MISMATCH(false),
-  /** Answer: the {@code ConnectionCheck.Code} of a connection that failed. Since 1.3.0. */
+  /** Asks for the {@code ConnectionCheck.Code} of a failed connection. Since 1.3.0. */
   CONNECTION(false),
-  /** Answer, if a source's validation passes: the depth of its queues. */
+  /** Asks for the depth of a source's queues, if its validation passes. */
   DEPTH(true),
-  /** Gives a running connector's name. Answer, unless {@link #DEPTH} is asked: why it stalls. */
+  /**
+   * Gives a running connector's name and asks why it stalls, unless {@link #DEPTH} is asked for.
+   */
   TASKS(true),
   /**
-   * Gives a connector's name. Answer, in place of a validation: each {@code TaskReport}, and since
-   * 1.6.0 the {@code TaskDetails}.
+   * Gives a connector's name and asks, in place of a validation, for each {@code TaskReport}, and
+   * since 1.6.0 the {@code TaskDetails}.
    */
   REPORTS(true);
 
   private static final String PREFIX = "cli.check.";
 
-  /** Whether the lines of the answer are the entry's errors; otherwise they are its value. */
+  /** Whether the response's lines are the entry's errors; otherwise they are its value. */
   private final boolean asErrors;
 
   CheckKey(boolean asErrors) {
@@ -62,7 +66,7 @@ public enum CheckKey {
     return PREFIX + name().toLowerCase(Locale.ROOT).replace('_', '.');
   }
 
-  /** Whether a key is one of these, or one of a later release. */
+  /** Whether a key is a check key, of this release or a later one. */
   public static boolean isOne(String key) {
     return key.startsWith(PREFIX);
   }
@@ -71,18 +75,18 @@ public enum CheckKey {
     return settings.containsKey(key());
   }
 
-  /** The entry for a validation's result. */
+  /** Returns the entry that carries this key's response in a validation result. */
   public ConfigValue answer(List<String> lines) {
     String value = asErrors ? null : String.join("\n", lines);
     return new ConfigValue(key(), value, List.of(), new ArrayList<>(asErrors ? lines : List.of()));
   }
 
-  /** One of several entries, as for {@link #UNKNOWN}. */
+  /** Returns the entry for one subject of a response that has several, as for {@link #UNKNOWN}. */
   public ConfigValue answerOn(String subject, String text) {
     return new ConfigValue(key() + "." + subject, text, List.of(), new ArrayList<>());
   }
 
-  /** Empty if the plugin has not answered. */
+  /** Returns this key's response in a validation result; empty if the plugin gave none. */
   public Optional<List<String>> answerIn(List<ConfigValue> result) {
     return result.stream()
         .filter(entry -> entry.name().equals(key()))

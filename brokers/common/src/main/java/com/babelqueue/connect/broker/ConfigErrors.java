@@ -6,28 +6,26 @@ import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigValue;
 
 /**
- * Collects messages under the keys at fault, in the form the worker's REST interface shows, as
- * {@link PrintableText}: they repeat values and what a broker said. For one thread.
+ * Collects validation errors under the keys at fault, as the worker's REST API shows them. Each is
+ * escaped as {@link PrintableText}, since it may repeat a value or a broker's response. Not
+ * thread-safe.
  */
 public final class ConfigErrors {
   private final Config config;
 
-  /**
-   * @param config what every key's own validator found; receives the messages
-   */
+  /** Wraps the result of the keys' validators, and adds further errors to that result. */
   public ConfigErrors(Config config) {
     this.config = config;
     config.configValues().forEach(value -> value.errorMessages().replaceAll(PrintableText::of));
   }
 
   /**
-   * Blames a key; one the definition does not know is added.
+   * Adds an error to a key, even one that the definition lacks.
    *
-   * @param key the setting's name
    * @param message what is wrong, without any secret value
    */
   public void add(String key, String message) {
-    // Whoever posts a connector gets the messages only, without their keys.
+    // A client that posts a connector gets only the messages, without their keys.
     String named = PrintableText.of(message.contains(key) ? message : key + ": " + message);
     for (ConfigValue value : config.configValues()) {
       if (value.name().equals(key)) {
@@ -41,7 +39,7 @@ public final class ConfigErrors {
     config.configValues().add(added);
   }
 
-  /** Whether any key has been blamed, by whomever. */
+  /** Whether any key has an error, from this collector or a validator. */
   public boolean any() {
     return !in(config).isEmpty();
   }

@@ -27,32 +27,34 @@ public final class ConfigSection {
   private int order;
 
   /**
+   * Creates a section.
+   *
    * @param def receives the settings
-   * @param group the heading a user interface shows them under
+   * @param group the heading that a user interface shows them under
    */
   public ConfigSection(ConfigDef def, String group) {
     this.def = Objects.requireNonNull(def, "def");
     this.group = Objects.requireNonNull(group, "group");
   }
 
-  /** Adds settings that always count. */
+  /** Adds settings that always take effect. */
   public ConfigSection add(Setting<?>... settings) {
     return addWith(Map.of(), settings);
   }
 
   /**
-   * Adds settings that user interfaces may hide while they have no effect. One that is set is
-   * always shown, since it may be what is refused.
+   * Adds settings that user interfaces may hide while they have no effect. A setting that is set is
+   * always shown, since it may have an error.
    *
-   * @param others settings or their keys, each with a regular expression for a part of its value;
-   *     one that fits is enough for an effect
+   * @param others the settings or keys that these depend on, each with a regular expression; these
+   *     take effect if any expression is found in its setting's value
    */
   public ConfigSection addWith(Map<?, String> others, Setting<?>... settings) {
     return embed(others, Setting.define(new ConfigDef(), settings));
   }
 
   /**
-   * Adds the settings of a part, whose headings then follow this section's.
+   * Adds the settings of another definition, with its groups nested under this section's.
    *
    * @param others as for {@link #addWith}
    */
@@ -74,10 +76,7 @@ public final class ConfigSection {
     return this;
   }
 
-  /**
-   * Adds the list that bounds what messages may choose, behind the template that takes part of a
-   * name from them.
-   */
+  /** Adds the allow-list for a destination template that may use dynamic routing. */
   public ConfigSection allowedNames(Setting<?> template) {
     return addWith(
         Map.of(template, "\\$\\{"),
@@ -89,7 +88,7 @@ public final class ConfigSection {
                     + " takes part of the name from a message. Other names make dead letters."));
   }
 
-  /** One sentence for each setting that differs from its default while others switch it off. */
+  /** Returns a warning for each setting that differs from its default while others disable it. */
   public static List<String> ignored(ConfigDef def, Map<String, String> props) {
     Map<String, Object> values = new HashMap<>();
     def.validate(props).forEach(value -> values.put(value.name(), value.value()));
@@ -127,7 +126,7 @@ public final class ConfigSection {
     return value instanceof Password secret ? secret.value() : Objects.toString(value, "");
   }
 
-  /** Says whether a key is shown, and offers the values that its check knows. */
+  /** Decides whether a key is visible, and recommends the values that its validator knows. */
   private static final class Relevance implements Recommender {
     private final @Nullable Object fallback;
     private final @Nullable Recommender values;

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
-/** The settings of how any connector reaches its broker again and tries it. Stateless. */
+/** The reconnect and connection validation settings that all connectors share. Stateless. */
 public final class ConnectionKeys {
   /** The default of {@link #VALIDATE_TIMEOUT}. */
   public static final long DEFAULT_VALIDATE_TIMEOUT_MS = 5_000;
@@ -64,7 +64,10 @@ public final class ConnectionKeys {
         .addWith(Map.of(VALIDATE_CONNECTION, "true"), VALIDATE_TIMEOUT);
   }
 
-  /** Whether {@code status} validates these settings, whose tasks have made their own checks. */
+  /**
+   * Whether {@code status} is validating these settings, so the running tasks have made their
+   * checks.
+   */
   public static boolean isStatusCheck(AbstractConfig config) {
     return CheckKey.TASKS.isAskedIn(config.originals());
   }

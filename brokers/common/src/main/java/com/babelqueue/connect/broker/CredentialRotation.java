@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The credentials that a task's config providers have replaced since it started.
  *
- * <p>Nothing else is taken over, the address in a URI included: unsettled messages, offsets and
+ * <p>No other change is applied, not even the address in a URI: unsettled messages, offsets and
  * deduplication keys belong to the broker and the queues that the task started with. Shared by all
  * threads of a task.
  */
@@ -25,16 +25,16 @@ final class CredentialRotation {
 
   private static final EscapingLogger LOG = EscapingLogger.of(CredentialRotation.class);
 
-  /** Many writes are refused together, and a config provider may be a remote service. */
+  /** The minimum time between reads: many writes fail together, and a provider may be remote. */
   private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** Settings of ours that belong to a login, besides those of type password. */
+  /** Matches the connector's authentication settings, besides those of type password. */
   private static final Pattern OWN =
       Pattern.compile(
           ".*\\.(username|access\\.key\\.id|(oauth2|servicebus)\\.client\\.id"
               + "|(truststore|keystore|certificate)\\.location)");
 
-  /** The same among those that are passed to a client. */
+  /** Matches the authentication settings that are passed through to a client. */
   private static final Pattern PASSED =
       Pattern.compile("kafka\\.client\\.(sasl|ssl)\\..*|\\w+\\.client\\..*(?i:password)");
 
@@ -44,7 +44,7 @@ final class CredentialRotation {
   private static final Pattern EMBEDDED =
       Pattern.compile("(?<=://)[^/@]*@|(?i:;?\\s*SharedAccess\\w+\\s*=[^;]*)");
 
-  /** What Connect leaves of a placeholder whose provider has no value for it. */
+  /** Matches a placeholder that Connect left unresolved, since its provider has no value for it. */
   private static final Pattern UNRESOLVED = Pattern.compile("\\$\\{[\\w.-]+:[^}]*}");
 
   private final ConfigDef definition;
@@ -75,7 +75,9 @@ final class CredentialRotation {
     this.readAt = ticker.getAsLong() - PAUSE_NANOS;
   }
 
-  /** By key: parsed where the setting is defined, else as text. */
+  /**
+   * Returns the replaced credentials by key: parsed if the setting is defined, otherwise as text.
+   */
   Map<String, Object> values() {
     return values;
   }
@@ -84,7 +86,10 @@ final class CredentialRotation {
     return version;
   }
 
-  /** Never throws: without new credentials the old ones stay in use. */
+  /**
+   * Reads the credentials again and returns their version. A failure keeps the old ones, and is not
+   * thrown.
+   */
   synchronized int reread() {
     if (ticker.getAsLong() - readAt < PAUSE_NANOS) {
       return version;
@@ -94,7 +99,7 @@ final class CredentialRotation {
       unreadable = false;
     } catch (RuntimeException e) {
       if (!unreadable) {
-        // A provider's own text may quote what it has read.
+        // The provider's message is left out, since it may quote a secret.
         LOG.warn(
             "Cannot read the configuration again ({}), so the task keeps its credentials; check the"
                 + " worker's config providers",
@@ -138,7 +143,10 @@ final class CredentialRotation {
     ignored = left;
   }
 
-  /** Null for what is no credential, or cannot be one, as in a file that is half written. */
+  /**
+   * Parses a credential; null if the key is none or the value is invalid, as in a half-written
+   * file.
+   */
   private @Nullable Object credential(String key, String text) {
     if (text.isBlank() || UNRESOLVED.matcher(text).find()) {
       return null;

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a reason code of a dead letter means, for the reference and the command line. The texts are
+ * The meaning of a dead letter's reason code, for the reference and the command line. The texts are
  * in {@code dead-letter-reasons.txt} beside this class.
  *
- * @param code as in the header {@code bq-error-reason}
- * @param origin who gives it: sources, sinks or transforms
+ * @param code the value of the header {@code bq-error-reason}
+ * @param origin what sets the code: sources, sinks or transforms
  * @param cause what happened, in sentences
  * @param remedy what to do, in sentences
  */
@@ -22,12 +22,12 @@ public record DeadLetterReason(String code, String origin, String cause, String 
 
   private static final List<DeadLetterReason> ALL = read();
 
-  /** Every reason, by code. */
+  /** Returns all reasons, sorted by code. */
   public static List<DeadLetterReason> all() {
     return ALL;
   }
 
-  /** Empty for a code that is not ours, such as an error code of SQS. */
+  /** Looks up a reason; empty for an unknown code, such as an error code of SQS. */
   public static Optional<DeadLetterReason> of(String code) {
     return ALL.stream().filter(reason -> reason.code.equals(code)).findFirst();
   }

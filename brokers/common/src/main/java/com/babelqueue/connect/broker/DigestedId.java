@@ -5,9 +5,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * Stands in for an id that a broker does not take, since it is too long or holds a character that
- * the broker refuses. Equal ids stay equal, so what goes by them, such as order or deduplication,
- * is the same as with the id itself. Stateless.
+ * Replaces an id that is too long for a broker, or has a character that it refuses, with a digest.
+ * Equal ids stay equal, so ordering and deduplication work as with the id itself. Stateless.
  */
 public final class DigestedId {
   private DigestedId() {}

@@ -25,7 +25,7 @@ public final class EnvironmentFault {
       return Optional.of(
           "the JVM has no file descriptor left (" + NO_DESCRIPTORS + "); raise ulimit -n");
     }
-    // A full heap is left out, since a large message may well be its cause.
+    // A full heap is not reported here, since a large message may be its cause.
     if (cause instanceof OutOfMemoryError && text.contains("native thread")) {
       return Optional.of(
           "the JVM cannot start a thread; raise the process or memory limit of its container or user");
@@ -38,7 +38,7 @@ public final class EnvironmentFault {
       return Optional.empty();
     }
     String root = Causes.last(cause).toString().lines().findFirst().orElse("");
-    // By text, since after a failed initializer the JVM keeps only the text of the first error.
+    // Matches the text, since after a failed initializer the JVM keeps only the first error's text.
     return Optional.of(
         snappy || root.matches(".*(UnsatisfiedLinkError|Cannot unpack).*")
             ? "the JVM cannot load a native library ("

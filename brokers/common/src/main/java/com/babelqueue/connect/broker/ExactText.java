@@ -11,7 +11,7 @@ import java.io.ByteArrayOutputStream;
 public final class ExactText {
   private ExactText() {}
 
-  /** Whether it has no unpaired surrogate, so that UTF-8 holds it. */
+  /** Whether the text has no unpaired surrogate, so that UTF-8 can encode it. */
   public static boolean isWellFormed(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (Character.isSurrogate(text.charAt(i))) {
@@ -26,7 +26,7 @@ public final class ExactText {
     return codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE;
   }
 
-  /** Its UTF-8, in which an unpaired surrogate takes three bytes like its neighbours (WTF-8). */
+  /** Encodes text as UTF-8, with three bytes for an unpaired surrogate (WTF-8). */
   public static byte[] bytes(String text) {
     if (isWellFormed(text)) {
       return text.getBytes(UTF_8);

@@ -4,30 +4,27 @@ import com.babelqueue.connect.config.WildcardPattern;
 import java.util.List;
 
 /**
- * Says which headers travel between a broker and Kafka, from names in which {@code *} stands for
- * any text. Immutable; any thread may use it.
+ * Decides which headers are copied between a broker and Kafka, by name patterns in which {@code *}
+ * matches any text. Immutable.
  */
 public final class HeaderFilter {
-  /** Without this header a body may be misread, so it travels unless it is excluded. */
+  /** The header that is copied unless it is excluded, since a body may be misread without it. */
   public static final String PULSAR_SCHEMA = "pulsar.schema";
 
   private final List<WildcardPattern> include;
   private final List<WildcardPattern> exclude;
 
-  /** As by default; asked for each header of each message. */
+  /** Whether all headers are copied, as by default. Saves matching each header of each message. */
   private final boolean carriesAll;
 
-  /**
-   * @param include names that travel
-   * @param exclude names that do not, stronger than {@code include}
-   */
+  /** Creates a filter from name patterns, of which {@code exclude} overrides {@code include}. */
   public HeaderFilter(List<String> include, List<String> exclude) {
     this.carriesAll = include.contains("*") && exclude.isEmpty();
     this.include = include.stream().map(WildcardPattern::new).toList();
     this.exclude = exclude.stream().map(WildcardPattern::new).toList();
   }
 
-  /** Whether a header of this name travels. */
+  /** Whether a header of this name is copied. */
   public boolean carries(String name) {
     return carriesAll
         || ((name.equals(PULSAR_SCHEMA) || anyMatches(include, name))

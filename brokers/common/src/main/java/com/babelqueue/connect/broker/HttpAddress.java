@@ -24,9 +24,9 @@ public final class HttpAddress implements ConfigDef.Validator {
   }
 
   /**
-   * Reads an http or https URL, with or without a path.
+   * Parses an http or https URL, with or without a path.
    *
-   * @throws ConfigException when it is none, or holds user information
+   * @throws ConfigException if the text is no such URL, or has user information
    */
   public static URI parse(String setting, String text) {
     URI uri;

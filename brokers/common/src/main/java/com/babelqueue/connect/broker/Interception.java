@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces some methods of a client's object, by name. A plain proxy would silently stop
- * intercepting a method that an upgrade renames; this one refuses to be made. Stateless.
+ * intercepting a method that an upgrade renames; this class throws instead. Stateless.
  */
 public final class Interception {
   private static final Object[] NO_ARGUMENTS = {};
 
   private Interception() {}
 
-  /** What runs in place of a method. */
+  /** The code that runs in place of a method. */
   @FunctionalInterface
   public interface Replacement {
     /**

@@ -4,28 +4,25 @@ import java.util.Map;
 import org.slf4j.MDC;
 
 /**
- * Gives threads of one's own the log context of the thread that makes them, so that their lines
- * begin with Connect's {@code [connector|task]} like all others (CONNECT-19). For any thread.
+ * Passes the calling thread's log context to the threads that it creates, so that their log lines
+ * begin with Connect's {@code [connector|task]} (CONNECT-19). Thread-safe.
  */
 public final class LogContext {
   private LogContext() {}
 
-  /**
-   * A daemon thread, not started, in the log context and with the class loader that the calling
-   * thread has now.
-   */
+  /** Returns an unstarted daemon thread with the caller's current log context and class loader. */
   public static Thread thread(Runnable work, String name) {
     return sharedThread(carriedInto(work), name);
   }
 
-  /** The same without a log context, for a thread that serves many connectors. */
+  /** Returns an unstarted daemon thread without a log context, to serve many connectors. */
   static Thread sharedThread(Runnable work, String name) {
     Thread thread = new Thread(work, name);
     thread.setDaemon(true);
     return thread;
   }
 
-  /** The same work, in the log context that the calling thread has now. */
+  /** Wraps a task so that it runs in the caller's current log context. */
   public static Runnable carriedInto(Runnable work) {
     Map<String, String> context = MDC.getCopyOfContextMap();
     if (context == null) {

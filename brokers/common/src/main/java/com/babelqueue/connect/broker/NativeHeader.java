@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * One header, attribute or property of a broker's message in the type that the broker gave it.
  *
- * <p>Values are plain Java: {@code String}, {@code Boolean}, the integral and floating boxes,
- * {@code BigInteger}, {@code BigDecimal}, {@code byte[]}, {@code java.time.Instant}, {@code
- * java.util.UUID}, and {@code List} and {@code Map<String, ?>} of these. A client's own types are
- * converted by the broker's room, so that no runtime meets them.
+ * <p>Values are plain Java: {@code String}, {@code Boolean}, boxed numbers, {@code BigInteger},
+ * {@code BigDecimal}, {@code byte[]}, {@code java.time.Instant}, {@code java.util.UUID}, and {@code
+ * List} and {@code Map<String, ?>} of these. The broker's module converts its client's types, so
+ * that no runtime sees them.
  *
  * @param name the native name
  * @param value the typed value; null where the broker carries a header without a value
  */
 public record NativeHeader(String name, @Nullable Object value) {
-  /** Roughly what the Java objects around one value take. */
+  /** The approximate heap overhead of one value. */
   private static final int OBJECT_BYTES = 32;
 
   /** Refuses a header without a name. */
@@ -27,7 +27,10 @@ public record NativeHeader(String name, @Nullable Object value) {
     Objects.requireNonNull(name, "name");
   }
 
-  /** Whether it has no value or a blank text, and so is no header beside an envelope (HDR-2). */
+  /**
+   * Whether the value is null or blank, in which case an envelope's header counts as absent
+   * (HDR-2).
+   */
   public boolean isBlank() {
     return value == null || (value instanceof String text && AsciiWhitespace.isBlank(text));
   }
@@ -42,7 +45,7 @@ public record NativeHeader(String name, @Nullable Object value) {
     return null;
   }
 
-  /** About how many bytes headers take in memory, however deeply their values are nested. */
+  /** Estimates the heap size of headers in bytes, including nested values. */
   public static int sizeOf(List<NativeHeader> headers) {
     int bytes = 0;
     List<@Nullable Object> values = new ArrayList<>(headers.size());

@@ -17,11 +17,11 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a native header value as text, the form in which the contract surfaces headers (HDR-6).
+ * Formats a native header value as text, the form in which the contract exposes headers (HDR-6).
  *
- * <p>Text stays as it is; numbers and booleans take their plain form; times are ISO 8601 instants;
- * bytes are their UTF-8 text, or Base64 where they are not UTF-8; lists and tables become compact
- * JSON with bytes in Base64. Stateless.
+ * <p>Text is unchanged; numbers and booleans take their plain form; times are ISO 8601 instants;
+ * bytes are their UTF-8 text, or Base64 if they are not UTF-8; lists and maps become compact JSON
+ * with bytes in Base64. Stateless.
  */
 public final class NativeText {
   private NativeText() {}
@@ -44,7 +44,7 @@ public final class NativeText {
     return scalar(value);
   }
 
-  /** Any value as JSON; text is quoted. */
+  /** Formats any value as JSON, so text is quoted. */
   public static String json(Object value) {
     StringBuilder json = new StringBuilder();
     appendJson(json, value);
@@ -94,7 +94,7 @@ public final class NativeText {
     }
   }
 
-  /** As in a body; but a header or key also takes a number that is not finite, as text. */
+  /** Appends a struct as in a body, except that NaN and infinities are allowed, as text. */
   private static void appendStruct(StringBuilder json, Struct struct) {
     try {
       json.append(PayloadText.of(struct));

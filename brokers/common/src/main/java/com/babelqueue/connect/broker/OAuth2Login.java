@@ -22,22 +22,24 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets tokens for a client of an identity provider by its id and secret (RFC 6749, section 4.4).
+ * Gets OAuth 2 tokens from an identity provider with the client credentials grant (RFC 6749,
+ * section 4.4).
  *
- * <p>It keeps one for all connections, and over the provider's outages for as long as it is good.
- * The clients' own providers cannot tell an outage from a refusal. For any thread.
+ * <p>One token serves all connections, also during a provider's outage until it expires. The broker
+ * clients' token providers are not used, since they cannot distinguish an outage from a refusal.
+ * Thread-safe.
  */
 public final class OAuth2Login {
-  /** How long a token lasts, in seconds, where nobody says. */
+  /** A token's lifetime in seconds if the provider states none. */
   private static final long USUAL_LIFE = 300;
 
-  /** One that lasts for longer, or for ever, is renewed after as many seconds all the same. */
+  /** The time in seconds at which a longer or unlimited token lifetime is capped. */
   private static final long LONGEST_LIFE = 86_400;
 
-  /** An error is a short JSON object. */
+  /** The number of bytes read of an error response, which is a short JSON object. */
   private static final int ERROR_BYTES = 1_000;
 
-  /** The response code of what is not HTTP. */
+  /** The response code for a response that is not HTTP. */
   private static final int NO_STATUS = -1;
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -52,14 +54,14 @@ public final class OAuth2Login {
   private long received;
   private long life;
 
-  /** Whether id and secret were form-encoded when the provider last took them. */
+  /** Whether id and secret were form-encoded when the provider last accepted them. */
   private boolean formEncoded;
 
   /**
-   * Asks nobody yet.
+   * Creates a token source without contacting the provider.
    *
-   * @param tls whom to trust over https
-   * @param timeout in ms, to connect and again for the answer
+   * @param tls the TLS settings for an https endpoint
+   * @param timeout in ms, to connect and again for the response
    */
   public OAuth2Login(OAuth2Settings keys, AbstractConfig config, TlsClient tls, int timeout) {
     this.keys = keys;
@@ -69,9 +71,9 @@ public final class OAuth2Login {
   }
 
   /**
-   * Reports what no single key shows.
+   * Reports required OAuth 2 settings that are missing, or are set without effect.
    *
-   * @param inUse whether tokens log in
+   * @param inUse whether the connector authenticates with OAuth 2
    */
   public void check(boolean inUse, BiConsumer<String, String> problems) {
     for (Setting<?> setting : List.of(keys.endpoint, keys.clientId, keys.clientSecret)) {
@@ -85,9 +87,9 @@ public final class OAuth2Login {
   }
 
   /**
-   * A token that is good for now; a new one when four fifths of the last one's time are over.
+   * Returns a valid token, which is renewed after four fifths of its lifetime.
    *
-   * @throws BrokerException an outage, or the setting that the provider refuses
+   * @throws BrokerException an outage, or naming the setting that the provider refuses
    */
   public synchronized String token() throws BrokerException {
     long age = System.nanoTime() - received;
@@ -109,8 +111,9 @@ public final class OAuth2Login {
   }
 
   /**
-   * RFC 6749, section 2.3.1, wants id and secret form-encoded, and Keycloak decodes them. Other
-   * providers compare them as they are, and none says which it does.
+   * Requests a new token, trying both encodings of id and secret if needed. RFC 6749, section
+   * 2.3.1, requires form-encoding, and Keycloak decodes it. Other providers compare the raw values,
+   * and none says which it does.
    */
   private void renew() throws BrokerException {
     try {
@@ -137,7 +140,7 @@ public final class OAuth2Login {
     try {
 
       HttpURLConnection call = tls.call(text(keys.endpoint), timeout);
-      // A task that stops waits for it.
+      // Reads need a timeout, since a stopping task waits for this call.
       call.setReadTimeout(timeout);
       call.setInstanceFollowRedirects(false);
       call.setRequestProperty("Authorization", authorization);
@@ -167,7 +170,7 @@ public final class OAuth2Login {
                 + "; check "
                 + tls.keyOf(fault.get()));
       }
-      // Its text may hold a part of the answer.
+      // The exception's message is left out, since it may quote the response.
       throw explained(outage("gave no valid response (" + e.getClass().getSimpleName() + ")"));
     }
   }
@@ -197,7 +200,7 @@ public final class OAuth2Login {
         null);
   }
 
-  /** Only an endpoint that has never given a token may be another server. */
+  /** Checks whether the endpoint speaks another protocol, unless it has ever issued a token. */
   private BrokerException explained(BrokerException failure) {
     return token.isEmpty()
         ? ProtocolCheck.ofUrl(keys.endpoint.key(), text(keys.endpoint)).explain(failure)
@@ -212,7 +215,7 @@ public final class OAuth2Login {
     return value.isEmpty() ? "" : "&" + name + "=" + URLEncoder.encode(value, UTF_8);
   }
 
-  /** Who calls by HTTP, as a name and a password say. */
+  /** Returns the {@code Authorization} header value for HTTP Basic authentication. */
   public static String basic(String name, String password) {
     return "Basic " + Base64.getEncoder().encodeToString((name + ":" + password).getBytes(UTF_8));
   }

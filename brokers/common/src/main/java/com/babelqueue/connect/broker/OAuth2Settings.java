@@ -6,24 +6,20 @@ import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.types.Password;
 
-/** The settings of an {@link OAuth2Login}, behind a broker's prefix. Immutable; for any thread. */
+/** The settings of an {@link OAuth2Login}, under a broker's prefix. Immutable. */
 public final class OAuth2Settings {
-  /** Where tokens come from. */
   public final Setting<String> endpoint;
 
-  /** Whose they are. */
   public final Setting<String> clientId;
 
   final Setting<Password> clientSecret;
   final Setting<String> scope;
   final Setting<String> audience;
 
-  /** The broker's own setting that is oauth2 where tokens log in. */
+  /** The key of the broker's setting whose value {@code oauth2} turns these settings on. */
   final String login;
 
-  /**
-   * @param prefix with its dot
-   */
+  /** Creates the settings under a prefix, which includes its trailing dot. */
   public OAuth2Settings(String prefix) {
     login = prefix + "login";
     endpoint =
@@ -46,7 +42,6 @@ public final class OAuth2Settings {
             .medium("Audience", "The audience to request, if the provider needs one.");
   }
 
-  /** Adds the keys. */
   public void define(ConfigDef def) {
     new ConfigSection(def, "OAuth 2")
         .addWith(Map.of(login, "oauth2"), endpoint, clientId, clientSecret, scope, audience);

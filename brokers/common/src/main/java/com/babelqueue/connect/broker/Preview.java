@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the command line's {@code preview} and a plugin agree on. They have separate class loaders
- * and may be of different releases, so they exchange only maps, and types of the JDK and of
+ * The data that the command line's {@code preview} and a plugin exchange. They have separate class
+ * loaders and may be of different releases, so they use only maps, and types of the JDK and of
  * Connect. An outcome is a map with the fields of docs/preview.md. Its values are text, numbers,
  * booleans, bytes, maps and lists; headers are lists of {@link Map.Entry}. A later release may add
  * fields. Stateless.

@@ -15,28 +15,28 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether another server is at a broker's address, which its client reports as a timeout
- * or a closed connection. Only a response in another protocol counts: a silent port may be a busy
- * broker. Immutable; a check takes up to two seconds for each address as a rule.
+ * Detects a server of another protocol at a broker's address, which the client would report as a
+ * timeout or a closed connection. Only a response in another protocol counts: a silent port may be
+ * a busy broker. Immutable; a check usually takes up to two seconds for each address.
  *
  * @param setting the key that holds the addresses, which may be a secret and so are not shown
- * @param expected what the client speaks first, so {@code TLS} where it uses that
+ * @param expected the protocol that the client speaks first, which is {@code TLS} if it uses TLS
  */
 public record ProtocolCheck(
     String setting, List<InetSocketAddress> addresses, WireProtocol expected) {
   /** How long a server has to accept a connection, and to respond. */
   private static final Duration RESPONSE_LIMIT = Duration.ofMillis(1_400);
 
-  /** A broker that responds by then gets no request in another protocol. */
+  /** The time that a server has to respond to the expected protocol before others are tried. */
   private static final Duration HEAD_START = Duration.ofMillis(400);
 
   /**
-   * Each request keeps its own time, so that a busy worker does not use that up before it has
-   * asked. This bounds what a socket's timeout does not, such as a name lookup.
+   * The limit for delays that socket timeouts do not cover, such as a name lookup. Each request has
+   * a separate timeout, so that a busy worker cannot use it up before sending.
    */
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
 
-  /** For an http or https URL with a host. */
+  /** Returns a check for an http or https URL with a host. */
   public static ProtocolCheck ofUrl(String setting, String url) {
     URI uri = URI.create(url.strip());
     boolean tls = "https".equalsIgnoreCase(uri.getScheme());
@@ -50,10 +50,11 @@ public record ProtocolCheck(
   }
 
   /**
-   * Comes before a client that would keep trying, and log each attempt.
+   * Runs the check before connecting with a client that would keep retrying and log each attempt.
    *
    * @return whether the expected protocol was found, which makes further checks needless
-   * @throws BrokerException an outage, since a load balancer may respond for a broker that is down
+   * @throws BrokerException if another protocol was found; an outage, since a load balancer may
+   *     respond for a broker that is down
    */
   public boolean run() throws BrokerException {
     WireProtocol found = found();
@@ -63,7 +64,7 @@ public record ProtocolCheck(
     return found != null;
   }
 
-  /** Comes after a client's failure, and returns that unless another server is its cause. */
+  /** Returns a client's failure, or a clearer outage if a server of another protocol caused it. */
   public BrokerException explain(BrokerException failure) {
     WireProtocol found = failure.isRetriable() ? found() : null;
     return found == null || found == expected
@@ -71,7 +72,10 @@ public record ProtocolCheck(
         : BrokerException.outage(describe(found), failure);
   }
 
-  /** Another protocol only if every address has one; null if one of them does not tell. */
+  /**
+   * Probes the addresses in order, until one speaks the expected protocol or no known one (null).
+   * So another protocol is returned only if every address speaks one.
+   */
   private @Nullable WireProtocol found() {
     WireProtocol found = null;
     try {
@@ -99,7 +103,7 @@ public record ProtocolCheck(
         .formatted(setting, found.title(), expected.title(), remedy);
   }
 
-  /** Null if nothing responds in a known protocol. */
+  /** Returns the protocol at an address; null if nothing responds in a known one. */
   private @Nullable WireProtocol protocolAt(InetSocketAddress address) throws InterruptedException {
     BlockingQueue<Optional<WireProtocol>> responses = new LinkedBlockingQueue<>();
     ask(address, expected, responses);

@@ -17,15 +17,15 @@ public final class ProtocolProbe {
   /**
    * The beginning of a response.
    *
-   * @param head the bytes that were read, one in each character; the socket has the rest
-   * @param protocol empty if no known protocol begins so
+   * @param head the bytes that were read, one per character; the socket has the rest
+   * @param protocol empty if the bytes match no known protocol
    */
   public record Response(String head, Optional<WireProtocol> protocol) {}
 
   /**
-   * Tries each address of the host and uses no proxy, as the clients do.
+   * Connects as the clients do: to each address of the host in turn, without a proxy.
    *
-   * @param limit for connecting, and for each read
+   * @param limit the timeout for connecting, and for each read
    */
   public static Socket connect(InetSocketAddress address, Duration limit) throws IOException {
     InetAddress[] hosts = InetAddress.getAllByName(address.getHostString());
@@ -63,7 +63,7 @@ public final class ProtocolProbe {
     return new Response(head.toString(), spoken);
   }
 
-  /** To a socket 0 means for ever. */
+  /** Converts to a socket timeout of at least 1 ms, since 0 would mean no timeout. */
   private static int millis(Duration time) {
     return (int) Math.max(1, Math.min(time.toMillis(), Integer.MAX_VALUE));
   }

@@ -8,20 +8,16 @@ import java.util.Set;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Checks a list of queues by name: at least one, none without a name, none twice. Immutable. */
+/** Validates a list of queue names: at least one, none empty, none twice. Immutable. */
 public final class QueueNames implements ConfigDef.Validator {
   private final int maxBytes;
 
-  /**
-   * Names of any length up to a broker's limit.
-   *
-   * @param maxBytes the longest name the broker takes, in UTF-8 bytes
-   */
+  /** Creates a validator for a broker that limits names to {@code maxBytes} of UTF-8. */
   public QueueNames(int maxBytes) {
     this.maxBytes = maxBytes;
   }
 
-  /** Names of any length. */
+  /** Creates a validator for names of any length. */
   public QueueNames() {
     this(Integer.MAX_VALUE);
   }

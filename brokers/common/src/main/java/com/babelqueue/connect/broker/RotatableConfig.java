@@ -24,17 +24,17 @@ public abstract class RotatableConfig extends AbstractConfig {
   }
 
   /**
-   * Makes these a task's settings.
+   * Turns on credential rotation for a task's settings.
    *
-   * @param started what the task was started with
-   * @param resolved the same with config providers resolved again: {@code context.configs()}
+   * @param started the settings that the task was started with
+   * @param resolved supplies them with config providers resolved again: {@code context.configs()}
    */
   public final void rotateCredentialsFrom(
       Map<String, String> started, Supplier<Map<String, String>> resolved) {
     rotation = new CredentialRotation(definition, started, resolved, System::nanoTime);
   }
 
-  /** Gives these settings the credentials that other settings of the same task have at any time. */
+  /** Shares the rotated credentials of another config of the same task. */
   public final void rotateCredentialsWith(RotatableConfig task) {
     rotation = task.rotation;
   }

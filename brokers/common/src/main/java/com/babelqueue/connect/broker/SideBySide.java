@@ -7,24 +7,25 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks a broker about many queues side by side, since each answer takes a round trip. Stateless.
+ * Makes a broker call for each of many queues in parallel, since each takes a round trip.
+ * Stateless.
  */
 public final class SideBySide {
-  /** Asks about a thousand queues at 20 ms a call within the time that a validation has. */
+  /** The default concurrency: enough for a thousand 20 ms calls within a validation's timeout. */
   private static final int THREADS = 64;
 
-  /** For questions under way when one of them has failed. */
+  /** The time to wait for the calls in flight after one has failed. */
   private static final long END_SECONDS = 2;
 
   private SideBySide() {}
 
   /**
-   * Asks one question about each, and returns when nobody asks any more.
+   * Makes one call for each item, and returns when all calls have ended.
    *
-   * @param all at least one
-   * @param name what the threads' names begin with
-   * @return the answers, in the same order
-   * @throws BrokerException the failure of the first that has one
+   * @param all at least one item
+   * @param name the prefix of the thread names
+   * @return the results, in the order of the items
+   * @throws BrokerException the failure of the first item that has one
    */
   public static <T, R> List<R> ask(List<T> all, String name, Question<T, R> question)
       throws BrokerException {
@@ -32,9 +33,9 @@ public final class SideBySide {
   }
 
   /**
-   * The same, for a broker that allows only so many questions at a time.
+   * Makes one call for each item, for a broker that limits concurrent calls.
    *
-   * @param most at least 1
+   * @param most the limit, at least 1
    */
   public static <T, R> List<R> ask(List<T> all, int most, String name, Question<T, R> question)
       throws BrokerException {
@@ -65,11 +66,11 @@ public final class SideBySide {
     }
   }
 
-  /** What is asked about one queue. */
+  /** The broker call for one queue. */
   @FunctionalInterface
   public interface Question<T, R> {
     /**
-     * Asks. Any thread.
+     * Makes the call, on any thread.
      *
      * @throws BrokerException when the queue does not exist, may not be used, or the broker cannot
      *     be reached

@@ -14,9 +14,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
 /**
- * The protocols whose ports get mixed up, each with a request that changes nothing and needs no
- * authentication, and with the beginning of its responses. A port that speaks several is named
- * after the first.
+ * The protocols whose ports users mix up. Each has a request that changes nothing and needs no
+ * authentication, and a pattern for the start of its response. A port that speaks several is
+ * reported as the first of them.
  */
 public enum WireProtocol {
   TLS("TLS", "", "[\\x15\\x16]\\x03"),
@@ -24,12 +24,12 @@ public enum WireProtocol {
   AMQP_0_9_1("AMQP 0-9-1", "AMQP\0\0\11\1", "\\x01\\x00\\x00\\x00|AMQP\\x00\\x00\\x09\\x01"),
   REDIS("Redis", "PING\r\n", "\\+PONG|-[A-Z]{3}"),
   /**
-   * ApiVersions 2, the last without a body and the first that MSK Serverless lists. The response is
-   * below 1 MiB and repeats the correlation id: an empty line, so that a server that reads lines
-   * responds too.
+   * Sends ApiVersions 2, the last version without a body and the first that MSK Serverless lists.
+   * The response is below 1 MiB and repeats the correlation id. That id is an empty line, so that a
+   * line-based server responds too.
    */
   KAFKA("Kafka", "\0\0\0\12\0\22\0\2\r\n\r\n\0\0", "\\x00[\\x00-\\x0f]..\r\n\r\n"),
-  /** PING; a frame begins with its size and that of its command. */
+  /** Sends PING. A frame begins with its size and that of its command. */
   PULSAR("Pulsar", "\0\0\0\11\0\0\0\5\10\22\222\1\0", "\\x00\\x00\\x00.\\x00\\x00\\x00"),
   HTTP("HTTP", "OPTIONS / HTTP/1.0\r\n\r\n", "HTTP/");
 
@@ -43,7 +43,7 @@ public enum WireProtocol {
     this.response = Pattern.compile(response, Pattern.DOTALL);
   }
 
-  /** Its name in messages. */
+  /** The protocol's name in error messages. */
   public String title() {
     return title;
   }
@@ -52,7 +52,7 @@ public enum WireProtocol {
     return Stream.of(values()).filter(one -> one.response.matcher(head).lookingAt()).findFirst();
   }
 
-  /** Whether more bytes could make it the response of a known protocol. */
+  /** Whether more bytes could turn these into the response of a known protocol. */
   static boolean isIncomplete(CharSequence head) {
     return Stream.of(values())
         .map(one -> one.response.matcher(head))

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes AMQP's decimals, which are IEEE 754-2008 decimals in the binary integer
- * encoding; the AMQP library hands out their bits only. Stateless.
+ * encoding. The AMQP library exposes only their bits. Stateless.
  */
 final class AmqpDecimals {
-  /** The label of the widest one. */
+  /** The label of the widest decimal type. */
   static final String WIDEST = "decimal128";
 
   private static final Format DECIMAL32 = new Format("decimal32", 32, 8, 101, 7);
@@ -23,10 +23,10 @@ final class AmqpDecimals {
   private static final Format DECIMAL128 = new Format(WIDEST, 128, 14, 6_176, 34);
   private static final List<Format> FORMATS = List.of(DECIMAL32, DECIMAL64, DECIMAL128);
 
-  /** The two bits behind the sign that announce the long form of a coefficient. */
+  /** The two bits after the sign that mark the long form of a coefficient. */
   private static final int LONG_FORM = 0b11;
 
-  /** The five bits behind the sign that announce an infinity, and no number at all. */
+  /** The five bits after the sign that mark an infinity, and those that mark NaN. */
   private static final int INFINITY = 0b11110;
 
   private static final int NO_NUMBER = 0b11111;
@@ -51,10 +51,10 @@ final class AmqpDecimals {
   }
 
   /**
-   * The inverse of {@link #read}. It also takes a decimal's bits as bytes, which is how records of
-   * earlier releases hold it.
+   * The inverse of {@link #read}. It also accepts a decimal's bits as bytes, as in records of
+   * earlier releases.
    *
-   * @return null where the label is no decimal's, or that width cannot hold the value exactly
+   * @return null if the label names no decimal type, or that type cannot hold the value exactly
    */
   static @Nullable Object write(LabeledValue value) {
     for (Format format : FORMATS) {
@@ -71,12 +71,12 @@ final class AmqpDecimals {
   }
 
   /**
-   * One width.
+   * The layout of one decimal type.
    *
-   * @param bits all of them
-   * @param exponentBits of the exponent field
-   * @param bias what the field is above the exponent
-   * @param digits of the coefficient, at most
+   * @param bits the total width
+   * @param exponentBits the width of the exponent field
+   * @param bias the amount added to the exponent in that field
+   * @param digits the maximum digits of the coefficient
    */
   private record Format(String label, int bits, int exponentBits, int bias, int digits) {
     LabeledValue read(BigInteger encoded) {
@@ -100,7 +100,7 @@ final class AmqpDecimals {
         coefficient = coefficient.setBit(coefficientBits + 2);
       }
       BigDecimal value = new BigDecimal(coefficient, -exponent);
-      // To IEEE 754, a coefficient with more digits than its width has is zero.
+      // IEEE 754 treats a coefficient with too many digits as zero.
       return value.precision() > digits ? BigDecimal.valueOf(0, -exponent) : value;
     }
 
@@ -125,7 +125,7 @@ final class AmqpDecimals {
       if (number.scale() < bias - exponents) {
         return null;
       }
-      // Its text spells out a positive exponent as zeros, for which the coefficient may lack room.
+      // A number's text spells out a positive exponent as zeros, which may not fit the coefficient.
       BigDecimal rounded = number.round(new MathContext(digits));
       long exponent = (long) bias - rounded.scale();
       if (rounded.compareTo(number) != 0 || exponent < 0 || exponent >= exponents) {
@@ -140,7 +140,7 @@ final class AmqpDecimals {
               .or(coefficient.clearBit(coefficientBits));
     }
 
-    /** So many bits below a position. */
+    /** Extracts the {@code width} bits below a bit position. */
     private static BigInteger field(BigInteger encoded, int below, int width) {
       return encoded
           .shiftRight(below - width)

@@ -39,24 +39,24 @@ import org.jspecify.annotations.Nullable;
  * Converts between AMQP 1.0's values, as Proton-J decodes them, and those of {@link NativeHeader}.
  *
  * <p>Numbers stay numbers (ASB-1): unsigned integers become wider signed ones, so that the version
- * gate sees integral numbers (GATE-5), and decimals {@code BigDecimal}. For ordinary messages a
- * {@link LabeledValue} keeps each type that Java lacks. Arrays become lists, and the keys of maps
- * text. Stateless; for any thread.
+ * gate sees integral numbers (GATE-5), and decimals become {@code BigDecimal}. For ordinary
+ * messages a {@link LabeledValue} keeps each type that Java lacks. Arrays become lists, and map
+ * keys become text. Stateless.
  */
 public enum AmqpValues {
   /**
-   * AMQP's own types. Only what was an AMQP decimal is written as one, since ActiveMQ's brokers
-   * turn it into zero for their Core and OpenWire consumers.
+   * The standard AMQP types. Only a value that was an AMQP decimal is written as one, since
+   * ActiveMQ's brokers turn decimals into zero for Core and OpenWire consumers.
    */
   STANDARD,
 
   /**
-   * As Service Bus and its SDKs use them: with .NET's described types and range of times, and
-   * {@code decimal128} as the ordinary decimal.
+   * The types of Service Bus and its SDKs: .NET's described types and range of times, and {@code
+   * decimal128} as the ordinary decimal.
    */
   DOT_NET;
 
-  /** A value in its plain type; null for null. */
+  /** Converts an AMQP value to a plain Java value without labels; null for null. */
   public static @Nullable Object plain(@Nullable Object value) {
     return unlabeled(STANDARD.typed(value));
   }
@@ -67,7 +67,7 @@ public enum AmqpValues {
         : each(value, AmqpValues::unlabeled);
   }
 
-  /** The same with a label on each value whose type Java lacks. */
+  /** Converts an AMQP value to a Java value, labeling each part whose type Java lacks. */
   public @Nullable Object typed(@Nullable Object value) {
     if (value == null
         || isOfJms(value)
@@ -87,7 +87,7 @@ public enum AmqpValues {
       return time.toInstant();
     }
     if (value instanceof OffsetDateTime time) {
-      // Azure's SDK gives the timestamps of fields and annotations so.
+      // Azure's SDK uses this type for the timestamps of fields and annotations.
       return time.toInstant();
     }
     if (value instanceof Symbol || value instanceof Character) {
@@ -126,7 +126,7 @@ public enum AmqpValues {
     return ordinary ? decimal.value() : decimal;
   }
 
-  /** A list of key and value pairs where the keys cannot be the names of a table. */
+  /** Converts a map; to a list of key-value pairs if its keys cannot serve as names. */
   private Object table(Map<?, ?> map) {
     if (!hasNames(map)) {
       List<Object> pairs = new ArrayList<>(map.size());
@@ -139,7 +139,7 @@ public enum AmqpValues {
     return table;
   }
 
-  /** Whether all keys are single values, and no two have the same text as 1 and "1" do. */
+  /** Whether all keys are scalars, and no two have the same text, as 1 and "1" do. */
   private boolean hasNames(Map<?, ?> map) {
     Set<String> names = new HashSet<>();
     for (Object key : map.keySet()) {
@@ -157,7 +157,7 @@ public enum AmqpValues {
     return typed == null ? "null" : NativeText.of(typed);
   }
 
-  /** Null for what is neither a list nor an array. */
+  /** Returns the items of a list or array; null for any other value. */
   private static @Nullable List<?> items(Object value) {
     if (value.getClass().isArray()) {
       return IntStream.range(0, Array.getLength(value)).mapToObj(i -> Array.get(value, i)).toList();
@@ -166,7 +166,8 @@ public enum AmqpValues {
   }
 
   /**
-   * The library decodes the protocol's own described types, such as a section, into its classes.
+   * Encodes a described type of the protocol, such as a section, which the library has decoded into
+   * one of its classes.
    */
   private static byte[] encoded(Object value) {
     DecoderImpl decoder = new DecoderImpl();
@@ -175,14 +176,14 @@ public enum AmqpValues {
     DroppingWritableBuffer size = new DroppingWritableBuffer();
     encoder.setByteBuffer(size);
     encoder.writeObject(value);
-    // The library asks for more room than a list or map then takes.
+    // The library demands a larger buffer than a list or map finally uses.
     ByteBuffer bytes = ByteBuffer.allocate(2 * size.position() + Long.SIZE);
     encoder.setByteBuffer(bytes);
     encoder.writeObject(value);
     return Arrays.copyOf(bytes.array(), bytes.position());
   }
 
-  /** Whether a value has no described type, and no map that {@link #typed} makes a list of. */
+  /** Whether a value has no described type, and no map that {@link #typed} turns into a list. */
   public boolean keepsShape(@Nullable Object value) {
     if (value == null || value instanceof Binary) {
       return true;
@@ -218,7 +219,10 @@ public enum AmqpValues {
     return each(value, this::amqp);
   }
 
-  /** Null where the label is not AMQP's, or the value is not of that type. */
+  /**
+   * Converts to the AMQP type that the label names; null if there is none, or the value does not
+   * fit.
+   */
   private @Nullable Object labeled(LabeledValue value) {
     if (value.label().startsWith("decimal")) {
       return AmqpDecimals.write(value);
@@ -239,7 +243,7 @@ public enum AmqpValues {
     }
   }
 
-  /** Converts the items of a list or table; any other value stays. */
+  /** Converts the items of a list or the values of a map; returns any other value unchanged. */
   private static @Nullable Object each(
       @Nullable Object value, Function<@Nullable Object, @Nullable Object> convert) {
     if (value instanceof List<?> list) {
@@ -279,8 +283,9 @@ public enum AmqpValues {
   }
 
   /**
-   * Whether AMQP, whose text is UTF-8, can hold all text in a value. JSON may name half a character
-   * ({@code \\ud800}); the library would write it all the same, and the broker end the connection.
+   * Whether all text in a value can be encoded as UTF-8, as AMQP requires. JSON can hold an
+   * unpaired surrogate ({@code \\ud800}); the library would write it, and the broker would close
+   * the connection.
    */
   public static boolean isWellFormed(@Nullable Object value) {
     if (value instanceof Map<?, ?> map) {
@@ -295,7 +300,7 @@ public enum AmqpValues {
         : !(value instanceof String text) || ExactText.isWellFormed(text);
   }
 
-  /** In whole milliseconds; null for a time beyond the range. */
+  /** Converts a time to whole milliseconds; null if it is out of range. */
   public @Nullable Date date(Instant time) {
     boolean inRange =
         this == DOT_NET
@@ -309,7 +314,7 @@ public enum AmqpValues {
     return text.chars().allMatch(unit -> unit < 0x80);
   }
 
-  /** Whether JMS takes it as the value of a property. */
+  /** Whether JMS accepts the value as a message property. */
   public static boolean isOfJms(@Nullable Object value) {
     return value instanceof String
         || value instanceof Boolean

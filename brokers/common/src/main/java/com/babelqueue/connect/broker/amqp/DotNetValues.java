@@ -27,12 +27,14 @@ final class DotNetValues {
 
   private DotNetValues() {}
 
-  /** Whether .NET has such a time. */
+  /** Whether a time is within .NET's range. */
   static boolean isTime(Instant time) {
     return !time.isBefore(FIRST_TIME) && !time.isAfter(LAST_TIME);
   }
 
-  /** Null where the type is another one, or the value is not of it. */
+  /**
+   * Reads a .NET described type; null for any other type, or a value that does not match its type.
+   */
   static @Nullable LabeledValue read(DescribedType value) {
     Object described = value.getDescribed();
     if (is(value, TIME_SPAN) && described instanceof Long ticks) {
@@ -46,7 +48,9 @@ final class DotNetValues {
         : null;
   }
 
-  /** Null where the label is another one, or the type cannot hold the value exactly. */
+  /**
+   * Writes a .NET described type; null for any other label, or a value that does not fit exactly.
+   */
   static @Nullable DescribedType write(LabeledValue value) {
     String text = NativeText.of(value);
     try {
@@ -54,7 +58,7 @@ final class DotNetValues {
           switch (value.label()) {
             case TIME_SPAN -> ticks(Duration.parse(text));
             case DATE_TIME_OFFSET -> ticks(Instant.parse(text));
-            // .NET fails over a message with a malformed one.
+            // .NET cannot read a message with a malformed URI.
             case ADDRESS -> URI.create(text).toString();
             default -> null;
           };

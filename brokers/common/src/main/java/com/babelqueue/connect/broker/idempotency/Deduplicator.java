@@ -15,30 +15,30 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides for each message of a task whether it is to have its effect, and remembers the ids of
- * those that had it (IDM-1 to IDM-5).
+ * Decides whether each message of a task is delivered, and remembers the ids of those that were
+ * (IDM-1 to IDM-5).
  *
- * <p>A second message of an id whose first one is still under way waits for it: success makes it a
- * duplicate, failure makes it the next to run. Across tasks there is no such claim, so two tasks
- * that meet an id at the same moment may both run it (IDM-5). A null or blank id is none: its
- * message always runs, and nothing is remembered of it (IDM-2). Owned by one thread.
+ * <p>A message waits while another with the same id is in flight: that one's success makes it a
+ * duplicate, and a failure makes it the next to run. Tasks do not coordinate this, so two that get
+ * an id at the same moment may both deliver it (IDM-5). A message with a null or blank id always
+ * runs, and is not remembered (IDM-2). Owned by one thread.
  *
- * @param <T> what waits behind a message of the same id
+ * @param <T> the type of the waiting messages
  */
 public final class Deduplicator<T> implements AutoCloseable {
-  /** What is to happen to a message. */
+  /** The decision for one message. */
   public enum Verdict {
-    /** It is to have its effect; {@link #succeeded} or {@link #failed} must follow. */
+    /** Deliver the message; {@link #succeeded} or {@link #failed} must follow. */
     RUN,
-    /** It had its effect already: settle it and go on. */
+    /** The message was already delivered: settle it. */
     DUPLICATE,
-    /** A message of the same id is under way; this one was kept and comes out again with it. */
+    /** A message with the same id is in flight; this one is kept until that one ends. */
     WAIT
   }
 
   /**
-   * With so many successes that the store has not taken, nothing new is admitted. None is dropped,
-   * so what is in flight then comes on top.
+   * The number of unstored ids at which no new message is admitted. No id is dropped, so the
+   * messages in flight may exceed it.
    */
   static final int MAX_UNWRITTEN = 10_000;
 
@@ -46,31 +46,31 @@ public final class Deduplicator<T> implements AutoCloseable {
 
   private final IdempotencyStore store;
 
-  /** Ids of the last look that the store remembers, or has been told since. */
+  /** The ids that the last lookup found in the store, and those stored since. */
   private Set<String> known = new HashSet<>();
 
-  /** Ids that succeeded and that the store was not told yet, the oldest first. */
+  /** The ids that succeeded and are not stored yet, oldest first. */
   private final Set<String> unwritten = new LinkedHashSet<>();
 
-  /** What waits behind each id under way, in the order in which it came. */
+  /** The messages that wait behind each id in flight, in arrival order. */
   private final Map<String, Deque<T>> underWay = new HashMap<>();
 
   private int waiting;
 
   /**
-   * @param store not shared with another deduplicator; closed with this one
+   * Creates a deduplicator that owns the store: it must not be shared, and is closed with this one.
    */
   public Deduplicator(IdempotencyStore store) {
     this.store = store;
   }
 
   /**
-   * Asks the store about the messages that come next, all at once; {@link #admit} is called for
-   * them before the next look.
+   * Looks up the ids of the next messages in one request. Call {@link #admit} for them before the
+   * next lookup.
    *
-   * @param ids may hold nulls and blank ones, which are left out
-   * @throws BrokerException when the store cannot be asked, or does not take the successes that
-   *     have piled up: try again later, admit nothing before (IDM-4)
+   * @param ids may hold null and blank ids, which are skipped
+   * @throws BrokerException when the store cannot be read, or does not accept the unstored ids: try
+   *     again later, and admit nothing until then (IDM-4)
    */
   public void lookUp(Collection<String> ids) throws BrokerException {
     if (unwritten.size() >= MAX_UNWRITTEN) {
@@ -102,10 +102,10 @@ public final class Deduplicator<T> implements AutoCloseable {
   }
 
   /**
-   * Lets a message run whatever is remembered of it, for a replay (HDR-10). What is remembered
-   * stays so should it fail; its success is remembered like any other.
+   * Admits a replay, even if its id is remembered (HDR-10). A failure leaves the store unchanged,
+   * and a success is remembered as usual.
    *
-   * @return {@link Verdict#RUN}, or {@link Verdict#WAIT} behind one that is under way
+   * @return {@link Verdict#RUN}, or {@link Verdict#WAIT} if the id is in flight
    */
   public Verdict admitAnyway(@Nullable String id, T message) {
     return isId(id) ? runOrWait(id, message) : Verdict.RUN;
@@ -123,10 +123,10 @@ public final class Deduplicator<T> implements AutoCloseable {
   }
 
   /**
-   * The message had its effect.
+   * Records that a message was delivered.
    *
-   * @return those that waited behind it, in the order in which they came, to be admitted anew:
-   *     replays among them run, the others are duplicates now
+   * @return the messages that waited behind it, in arrival order, to be admitted again: replays
+   *     run, and the others are now duplicates
    */
   public List<T> succeeded(@Nullable String id) {
     Deque<T> followers = isId(id) ? underWay.remove(id) : null;
@@ -139,10 +139,9 @@ public final class Deduplicator<T> implements AutoCloseable {
   }
 
   /**
-   * The message did not have its effect and will not be tried again by this task; its id is not
-   * marked.
+   * Records that a message failed and this task will not retry it. Its id is not remembered.
    *
-   * @return the next one of that id, which is to run now; null when none waits
+   * @return the next message with that id, which must run now; null if none waits
    */
   public @Nullable T failed(@Nullable String id) {
     Deque<T> followers = isId(id) ? underWay.get(id) : null;
@@ -158,7 +157,7 @@ public final class Deduplicator<T> implements AutoCloseable {
     return next;
   }
 
-  /** Forgets what waits and is another task's now. */
+  /** Removes waiting messages that now belong to another task. */
   public void removeWaiting(Predicate<T> condition) {
     for (Deque<T> followers : underWay.values()) {
       int before = followers.size();
@@ -173,10 +172,10 @@ public final class Deduplicator<T> implements AutoCloseable {
   }
 
   /**
-   * Forgets that an id's message had its effect, so that the next one of it runs (IDM-2).
+   * Forgets an id, so that the next message with it runs (IDM-2).
    *
-   * @param id nothing is done when it is null or blank
-   * @throws BrokerException when the store could not be told; it may remember the id still
+   * @param id ignored if null or blank
+   * @throws BrokerException when the store fails; it may still remember the id
    */
   public void forget(@Nullable String id) throws BrokerException {
     if (id != null && isId(id)) {
@@ -187,23 +186,22 @@ public final class Deduplicator<T> implements AutoCloseable {
   }
 
   /**
-   * Tells the store what succeeded and it was not told yet.
+   * Writes the unstored ids to the store.
    *
-   * @throws BrokerException when it could not be told. That is no reason to run anything again
-   *     (IDM-4): the ids are kept, count as remembered here, and are told with a later call, which
-   *     is better not made at once
+   * @throws BrokerException when the write fails. Nothing must be delivered again (IDM-4): the ids
+   *     still count as remembered here, and the next call writes them. Back off before that call
    */
   public void flush() throws BrokerException {
     if (unwritten.isEmpty()) {
       return;
     }
     store.remember(List.copyOf(unwritten));
-    // Messages of the last look may still be admitted, and what it found is older.
+    // Messages of the last lookup may still be admitted, and its result lacks these ids.
     known.addAll(unwritten);
     unwritten.clear();
   }
 
-  /** How many ids the store has dropped for lack of capacity before their time was over. */
+  /** How many ids the store has evicted for lack of capacity before they expired. */
   public long evicted() {
     return store.evicted();
   }
@@ -212,7 +210,7 @@ public final class Deduplicator<T> implements AutoCloseable {
     return id != null && !id.isBlank();
   }
 
-  /** Closes the store, which is told nothing more; {@link #flush} comes before. */
+  /** Closes the store without writing to it; call {@link #flush} first. */
   @Override
   public void close() {
     if (!unwritten.isEmpty()) {

@@ -12,13 +12,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store knows a message by. Different ids, and equal ids of different queues, never share a
- * key. Redis keeps these keys, so they are a stored format. Stateless.
+ * Builds the keys under which an idempotency store keeps messages. Different ids, and equal ids of
+ * different queues, never share a key. Redis keeps these keys, so they are a stored format.
+ * Stateless.
  *
  * <p>An envelope's id without a space is its own key. Any other key is {@code #2}, the queue and
- * route if there are any, the id's type and its text, with a space between them and none in them:
- * {@code #2 orders string order%00201}. In version 1 such a key was the plain text {@code orders
- * order 1}, which other queues and ids could give too; it is still read, and never written.
+ * route if there are any, the id's type and its text, separated by spaces and with their own spaces
+ * escaped: {@code #2 orders string order%00201}. In version 1 such a key was the plain text {@code
+ * orders order 1}, which other queues and ids could give too; it is still read, and never written.
  */
 public final class IdempotencyKeys {
   private static final String VERSION = "#2 ";
@@ -81,7 +82,7 @@ public final class IdempotencyKeys {
   /**
    * The key under which version 1 stored the same message.
    *
-   * @return null if that is this key, or is no evidence of this message
+   * @return null if that is the same key, or could belong to another message
    */
   public static @Nullable String inVersion1(String key) {
     if (!key.startsWith(VERSION)) {

@@ -19,8 +19,8 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether and where it is remembered which messages had their effect: the settings of sources and
- * sinks to every broker (IDM-1 to IDM-5). Immutable; for any thread.
+ * The deduplication settings of all sources and sinks: whether and where the ids of delivered
+ * messages are stored (IDM-1 to IDM-5). Immutable.
  */
 public final class IdempotencySettings {
   public static final Setting<StoreKind> STORE =
@@ -63,7 +63,9 @@ public final class IdempotencySettings {
   private static final String PREFIX = "idempotency.";
   private static final String REDIS_PREFIX = PREFIX + "redis.";
 
-  /** Empty where the plugin was packed without {@code brokers/redis}. */
+  /**
+   * The factory of Redis stores; empty if the plugin was packaged without {@code brokers/redis}.
+   */
   private static final Optional<SharedStores> REDIS =
       ServiceLoader.load(SharedStores.class, SharedStores.class.getClassLoader()).findFirst();
 
@@ -71,8 +73,10 @@ public final class IdempotencySettings {
   private final String connectorName;
 
   /**
+   * Reads the settings.
+   *
    * @param config parsed with a definition that {@link #define} added the keys to
-   * @param connectorName the namespace where none is set, and part of the connections' name
+   * @param connectorName the default namespace, and part of the connections' name
    * @throws ConfigException naming the setting at fault
    */
   public IdempotencySettings(AbstractConfig config, String connectorName) {
@@ -107,7 +111,7 @@ public final class IdempotencySettings {
     return STORE.of(config);
   }
 
-  /** Whether anything is remembered. */
+  /** Whether deduplication is on. */
   public boolean enabled() {
     return store() != StoreKind.NONE;
   }
@@ -130,8 +134,8 @@ public final class IdempotencySettings {
   }
 
   /**
-   * Reaches the store and runs each of its commands once, with an id that is no message's; does
-   * nothing unless it is in Redis.
+   * Tests a Redis store by running each of its commands with an id that no message has. Does
+   * nothing for other stores.
    *
    * @throws BrokerException naming the setting at fault; {@link #STORE} for an outage too
    */
@@ -151,10 +155,10 @@ public final class IdempotencySettings {
   }
 
   /**
-   * A new deduplicator with a store of its own, which connects when it is first asked.
+   * Creates a deduplicator with a new store, which connects on first use.
    *
    * @param ticker nanoseconds from an arbitrary origin, such as {@link System#nanoTime}
-   * @return null when nothing is to be remembered
+   * @return null if deduplication is off
    */
   public <T> @Nullable Deduplicator<T> deduplicator(LongSupplier ticker) {
     return switch (store()) {

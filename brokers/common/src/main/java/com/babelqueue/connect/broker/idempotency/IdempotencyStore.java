@@ -5,17 +5,16 @@ import java.util.Collection;
 import java.util.Set;
 
 /**
- * Remembers for a while which messages had their effect, by their {@link IdempotencyKeys}.
+ * Stores the {@link IdempotencyKeys} of delivered messages for a limited time.
  *
- * <p>A store only answers what it was told; that an id is remembered after success and not before
- * is {@link Deduplicator}'s part. For one thread, the one that owns the deduplicator; a store that
- * several processes share is shared at the server.
+ * <p>{@link Deduplicator} ensures that an id is stored only after success. Used only by the thread
+ * that owns the deduplicator; processes share a store through its server.
  */
 public interface IdempotencyStore extends AutoCloseable {
   /**
-   * Which of these ids are remembered, in one round trip.
+   * Returns those of the ids that are stored, in one round trip.
    *
-   * @throws BrokerException when the store cannot be asked; nothing is known then (IDM-4)
+   * @throws BrokerException when the store cannot be read; nothing is known then (IDM-4)
    */
   Set<String> seen(Collection<String> ids) throws BrokerException;
 
@@ -27,25 +26,25 @@ public interface IdempotencyStore extends AutoCloseable {
   void remember(Collection<String> ids) throws BrokerException;
 
   /**
-   * Forgets an id, so that its message has its effect once more (IDM-2).
+   * Removes an id, so that its message is delivered again (IDM-2).
    *
    * @throws BrokerException when the store cannot be reached
    */
   void forget(String id) throws BrokerException;
 
   /**
-   * Logs a warning if its server may drop ids before their time. Called by validation.
+   * Logs a warning if the server may evict ids before they expire. Called by validation.
    *
    * @throws BrokerException when the store cannot be reached
    */
   default void warnOfEviction() throws BrokerException {}
 
-  /** How many ids it has dropped for lack of capacity, as far as it knows. */
+  /** How many ids the store is known to have evicted for lack of capacity. */
   default long evicted() {
     return 0;
   }
 
-  /** Lets go of connections; what is remembered stays where it outlives the process. */
+  /** Closes the connections. An external store keeps its ids. */
   @Override
   void close();
 }

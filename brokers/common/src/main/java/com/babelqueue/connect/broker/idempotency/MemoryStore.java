@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Remembers in the task's own memory, up to a number of ids, the oldest being forgotten first.
- * Never fails; for the one thread that owns its deduplicator.
+ * Stores a limited number of ids in the task's memory, evicting the oldest first. Never fails. Used
+ * only by the thread that owns its deduplicator.
  */
 final class MemoryStore implements IdempotencyStore {
   private static final EscapingLogger LOG = EscapingLogger.of(MemoryStore.class);
@@ -21,7 +21,7 @@ final class MemoryStore implements IdempotencyStore {
   private final int maxEntries;
   private final LongSupplier ticker;
 
-  /** When each id was told, in ns; the one told longest ago is the first. */
+  /** The time in ns at which each id was stored, oldest first. */
   private final Map<String, Long> told = new LinkedHashMap<>();
 
   private long evicted;

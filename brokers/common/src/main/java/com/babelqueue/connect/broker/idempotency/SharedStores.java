@@ -6,9 +6,9 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
- * Makes stores that all tasks share, in a server whose client belongs to another module: found as a
- * service, since that module uses this one. The server's settings stand behind a prefix that ends
- * with a dot. Stateless; for any thread.
+ * Creates idempotency stores that all tasks share on a server. It is loaded as a service, since the
+ * module with the server's client depends on this one. The server's settings have a prefix that
+ * ends with a dot. Stateless.
  */
 public interface SharedStores {
   /** Adds the server's settings to a definition. */
@@ -22,10 +22,10 @@ public interface SharedStores {
   void check(AbstractConfig config, String prefix, BiConsumer<String, String> problems);
 
   /**
-   * A new store, which connects when it is first asked.
+   * Creates a store, which connects on first use.
    *
    * @param client the connections' name at the server unless the settings give one
-   * @param namespace whoever shares it shares what is remembered
+   * @param namespace stores with the same namespace share their ids
    * @param life how long an id is remembered, at least 1 ms
    */
   IdempotencyStore open(

@@ -1,11 +1,11 @@
 package com.babelqueue.connect.broker.idempotency;
 
-/** Where it is remembered which messages had their effect. */
+/** The place where the ids of delivered messages are stored. */
 enum StoreKind {
-  /** Nowhere: every message has its effect. */
+  /** Deduplication is off. */
   NONE,
-  /** In the task, for as long as it runs. */
+  /** Each task keeps the ids in memory while it runs. */
   MEMORY,
-  /** In Redis, for all who share the namespace. */
+  /** Redis keeps the ids for all tasks that share the namespace. */
   REDIS
 }

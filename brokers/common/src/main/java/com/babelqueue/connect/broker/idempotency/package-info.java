@@ -1,8 +1,7 @@
 /**
- * Keeps a message that comes twice from having its effect twice (IDM-1 to IDM-5): begin with {@link
- * com.babelqueue.connect.broker.idempotency.Deduplicator}, which decides; {@link
- * com.babelqueue.connect.broker.idempotency.IdempotencySettings} says how one is made and where it
- * remembers.
+ * Deduplication of messages by id (IDM-1 to IDM-5). Begin with {@link
+ * com.babelqueue.connect.broker.idempotency.Deduplicator}, which decides about each message; {@link
+ * com.babelqueue.connect.broker.idempotency.IdempotencySettings} creates one with its store.
  */
 @NullMarked
 package com.babelqueue.connect.broker.idempotency;

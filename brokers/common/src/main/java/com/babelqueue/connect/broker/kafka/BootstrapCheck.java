@@ -27,12 +27,12 @@ import org.apache.kafka.clients.CommonClientConfigs;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether Kafka is at the bootstrap addresses, before one of Kafka's clients goes there.
- * Those allocate as many bytes as the first four of a response say: 352 MB for a TLS alert, and 1.2
- * GB for "HTTP". No setting limits that.
+ * Checks that the bootstrap addresses are Kafka's, before a Kafka client connects. Those clients
+ * allocate as many bytes as the first four of a response say: 352 MB for a TLS alert, and 1.2 GB
+ * for "HTTP". No setting limits that.
  *
- * <p>Only a response that cannot be Kafka's is refused as another protocol. Silence and a closed
- * connection are outages. For one thread, and one use.
+ * <p>Only a response that cannot be Kafka's counts as another protocol. Silence and a closed
+ * connection are outages. Used once, by one thread.
  */
 final class BootstrapCheck {
   private static final String PROTOCOL =
@@ -42,7 +42,7 @@ final class BootstrapCheck {
 
   private static final short METADATA = 3;
 
-  /** The first that can ask for no topics and create none. */
+  /** The first Metadata version that can request no topics and create none. */
   private static final short METADATA_VERSION = 4;
 
   /** How long the other addresses may take once one is known to be Kafka. */
@@ -53,12 +53,10 @@ final class BootstrapCheck {
   private final Duration limit;
   private final @Nullable KafkaTls tls;
 
-  /** Filled by one thread for each address. */
+  /** The probe results, added by one thread for each address. */
   private final BlockingQueue<Result> results = new LinkedBlockingQueue<>();
 
-  /**
-   * @param failure null for Kafka
-   */
+  /** The result of probing one address; {@code failure} is null if it is Kafka. */
   private record Result(String address, @Nullable BrokerException failure) {}
 
   /**
@@ -158,7 +156,7 @@ final class BootstrapCheck {
       }
       ByteBuffer versions = versions(address, socket);
       if (!usesSasl() && takesOurMetadataRequest(versions)) {
-        // A listener with SASL tells anybody its versions, and hangs up at any other request.
+        // A SASL listener answers ApiVersions for anybody, and disconnects at any other request.
         advice =
             "if it demands authentication, set %s=SASL_%s, %ssasl.mechanism and %ssasl.jaas.config"
                 .formatted(
@@ -181,7 +179,7 @@ final class BootstrapCheck {
         : host(address);
   }
 
-  /** Whether Kafka's clients take it: host:port, perhaps after a listener's name. */
+  /** Whether Kafka's clients accept an address: host:port, optionally after a listener name. */
   static boolean isAddress(String address) {
     return ADDRESS.matcher(address).matches() && port(address) <= 65_535;
   }
@@ -198,7 +196,7 @@ final class BootstrapCheck {
     return InetSocketAddress.createUnresolved(host(address), port(address));
   }
 
-  /** The body of the response to ApiVersions. */
+  /** Sends ApiVersions, and returns the body of the response. */
   private ByteBuffer versions(String address, Socket socket) throws IOException, BrokerException {
     ProtocolProbe.Response response =
         ProtocolProbe.ask(socket, socketAddress(address), WireProtocol.KAFKA);
@@ -220,7 +218,10 @@ final class BootstrapCheck {
     return ByteBuffer.wrap(socket.getInputStream().readNBytes(Math.max(0, size - 4)));
   }
 
-  /** Its zeros are the correlation id, an empty client id, no topics and no topic creation. */
+  /**
+   * Sends a Metadata request and skips the response. The request's zeros are the correlation id, an
+   * empty client id, no topics and no topic creation.
+   */
   private static void requestMetadata(Socket socket) throws IOException {
     ByteBuffer request = ByteBuffer.allocate(19);
     request.putInt(request.capacity() - 4).putShort(METADATA).putShort(METADATA_VERSION);
@@ -229,7 +230,10 @@ final class BootstrapCheck {
     in.skipNBytes(in.readInt());
   }
 
-  /** After an error code and a count, the response has the key and versions of each request. */
+  /**
+   * Whether an ApiVersions response includes our Metadata version. After an error code and a count,
+   * it lists the key and version range of each request.
+   */
   private static boolean takesOurMetadataRequest(ByteBuffer versions) {
     for (int at = 6; at + 6 <= versions.limit(); at += 6) {
       if (versions.getShort(at) == METADATA) {

@@ -33,11 +33,11 @@ public final class CarriedRecord {
   }
 
   /**
-   * Takes a record as its converters gave it: bytes as they are, text as UTF-8. A header of another
-   * type was added by a transform, such as InsertHeader, and is carried as text.
+   * Copies a record as its converters produced it: bytes unchanged, text as UTF-8. A header of
+   * another type was added by a transform, such as InsertHeader, and is carried as text.
    *
-   * @throws DataException when a converter made something else of key or value, which names the
-   *     record and the converter's setting
+   * @throws DataException naming the record and the converter's setting, if the key or value has
+   *     another type
    */
   public static CarriedRecord of(SinkRecord record) {
     List<Header> headers = new ArrayList<>();
@@ -55,7 +55,7 @@ public final class CarriedRecord {
         headers);
   }
 
-  /** Takes a record as Kafka's consumer gave it. */
+  /** Copies a record as Kafka's consumer returned it. */
   public static CarriedRecord of(
       byte @Nullable [] key, byte @Nullable [] value, Iterable<Header> headers) {
     List<Header> copy = new ArrayList<>();
@@ -92,7 +92,6 @@ public final class CarriedRecord {
     return value;
   }
 
-  /** The headers in their order. */
   public List<Header> headers() {
     return List.copyOf(headers);
   }
@@ -112,19 +111,19 @@ public final class CarriedRecord {
     return last == null ? null : new String(last, UTF_8);
   }
 
-  /** A header to be written; the value may be null. */
+  /** Creates a header, whose value may be null. */
   public static Header header(String name, byte @Nullable [] value) {
     return new Carried(name, value);
   }
 
-  /** Replaces every header of a name by one, at the end. */
+  /** Replaces all headers of a name with one at the end. */
   public CarriedRecord set(String name, String text) {
     drop(name);
     headers.add(new Carried(name, text.getBytes(UTF_8)));
     return this;
   }
 
-  /** Takes every header of a name away. */
+  /** Removes all headers of a name. */
   public CarriedRecord drop(String name) {
     headers.removeIf(header -> header.key().equals(name));
     return this;

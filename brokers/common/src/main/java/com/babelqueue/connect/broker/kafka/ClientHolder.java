@@ -8,26 +8,26 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds one of Kafka's clients, and replaces it after a timeout or a refused login. The new one
- * starts from the bootstrap addresses and the current credentials, so it finds brokers that have
- * moved. Kafka's own rebootstrap skips the {@link BootstrapCheck}, floods the log, and is missing
- * in 3.7. For one thread.
+ * Holds one of Kafka's clients, and replaces it after a timeout or failed authentication. The new
+ * one starts from the bootstrap addresses and the current credentials, so it finds brokers that
+ * have moved. Kafka's own rebootstrap skips the {@link BootstrapCheck}, floods the log, and is
+ * missing in 3.7. Not thread-safe.
  */
 final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable {
   /**
-   * How long a refused client is trusted, since its login module may hold credentials that we do
-   * not see. Shorter than the default of {@code fatal.after.ms}.
+   * The age at which a failing client is replaced, since its login module may hold credentials
+   * whose rotation is invisible here. Shorter than the default of {@code fatal.after.ms}.
    */
   static final Duration RENEWAL = Duration.ofMinutes(4);
 
-  /** A class, so that these methods stay out of the API of public clients. */
+  /** A held client. It is not an interface, so that its methods stay out of the public API. */
   abstract static class Client {
     /** Whether it must be replaced for a reason that no request has reported. */
     boolean isStale() {
       return false;
     }
 
-    /** Whether it logs less while its login is refused than a new client does at its start. */
+    /** Whether this client logs less while authentication fails than a new one does at startup. */
     boolean isQuietWhenRefused() {
       return false;
     }
@@ -55,20 +55,18 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
   /** Whether a quiet client is kept after a failure, and so due for {@link #RENEWAL}. */
   private boolean failing;
 
-  /** Why no client could be made. It is repeated until {@link #retryAt}. */
+  /** The last failure to create a client, which is rethrown until {@link #retryAt}. */
   private @Nullable BrokerException unreachable;
 
   private long retryAt;
 
-  /**
-   * @param ticker nanoseconds that only grow
-   */
+  /** Creates a holder without a client. The ticker gives monotonic nanoseconds. */
   ClientHolder(Factory<C> factory, LongSupplier ticker) {
     this.factory = factory;
     this.ticker = ticker;
   }
 
-  /** Makes a client unless there is a usable one, which may take a few seconds. */
+  /** Returns the client, creating one if none is usable. That may take a few seconds. */
   C get() throws BrokerException {
     long start = ticker.getAsLong();
     if (client != null
@@ -82,7 +80,8 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
       try {
         client = factory.open();
       } catch (BrokerException e) {
-        // A silent Kafka holds up one request, and not each request of a batch.
+        // Rethrow for as long as the attempt took, so a silent Kafka delays only one request of a
+        // batch.
         long now = ticker.getAsLong();
         retryAt = now + (now - start);
         unreachable = e;
@@ -123,13 +122,13 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
     } else if (!(cause instanceof AuthenticationException)) {
       authenticated = true;
     } else if (authenticated || !quiet) {
-      // A client that has had metadata may not try another login until that expires.
+      // A client that has metadata may not authenticate again until that expires.
       close();
     }
     return failure;
   }
 
-  /** The next request makes a new client. */
+  /** Closes the client; the next request creates a new one. */
   @Override
   public void close() {
     if (client != null) {

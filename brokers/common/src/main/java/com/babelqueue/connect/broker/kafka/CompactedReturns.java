@@ -14,8 +14,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 
 /**
- * Removes the sink's name from a record that returns to a compacted topic (RTY-7). It replaces the
- * original there, so a slower sink that skipped it would get neither. For one thread.
+ * Removes the sink-name header from a record that returns to a compacted topic (RTY-7). The record
+ * replaces the original there, so a slower sink that skipped it would get neither. Not thread-safe.
  */
 final class CompactedReturns {
   private static final EscapingLogger LOG = EscapingLogger.of(CompactedReturns.class);
@@ -34,7 +34,7 @@ final class CompactedReturns {
     this.ticker = ticker;
   }
 
-  /** The record to write. A dead letter keeps the name until it is redriven. */
+  /** Returns the record to write. A dead letter keeps the header until it is redriven. */
   ProducerRecord<byte[], byte[]> prepare(ProducerRecord<byte[], byte[]> record) {
     Header name = record.headers().lastHeader(ContractHeaders.SINK);
     if (record.key() == null || name == null || name.value() == null) {

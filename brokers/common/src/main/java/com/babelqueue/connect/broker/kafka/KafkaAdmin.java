@@ -51,8 +51,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * All requests of Kafka's admin client, for validation, tasks and the command line, and consumers
- * that belong to no group. For one thread.
+ * Makes all Kafka admin requests of validation, tasks and the command line, and creates consumers
+ * without a group. Not thread-safe.
  *
  * <p>Each request ends within the timeout. If Kafka refuses it or does not respond, the {@link
  * BrokerException} has the client's exception as its cause.
@@ -63,25 +63,33 @@ public final class KafkaAdmin implements AutoCloseable {
   private static final int TASK_BACKOFF_MS = 30_000;
   private static final int MAX_POLL_RECORDS = 1_000;
 
-  /** The default of 50 MiB does not fit a small heap. A larger record is still fetched. */
+  /**
+   * The fetch size, since the default of 50 MiB overflows a small heap. A larger record is still
+   * fetched.
+   */
   private static final int MAX_FETCH_BYTES = 4 * 1024 * 1024;
 
-  /** The fetch behind the end of one partition holds up the first of the next. */
+  /**
+   * The fetch wait, kept short since a fetch at the end of one partition delays that of the next.
+   */
   private static final int MAX_FETCH_WAIT_MS = 25;
 
   private final KafkaSettings settings;
   private final Duration timeout;
   private final ClientHolder<Connection> clients;
 
-  /** Kafka's clients register their id over JMX, so each needs its own. */
+  /** The number of consumers created, which makes their ids unique for JMX. */
   private int consumers;
 
-  /** Of a request that has been sent, so that several can run in parallel. */
+  /** The pending response to a request that has been sent, so that several can run in parallel. */
   @FunctionalInterface
   public interface Response<T> {
     T get() throws BrokerException, InterruptedException;
 
-    /** The fallback if Kafka refuses the request, as for a missing permission. Throws an outage. */
+    /**
+     * Returns the result, or the fallback if Kafka refuses, as for a missing permission. Throws an
+     * outage.
+     */
     default T orElse(T fallback) throws BrokerException, InterruptedException {
       try {
         return get();
@@ -151,10 +159,10 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /**
-   * Connects.
+   * Connects to Kafka.
    *
-   * @param clientId tells the connector apart in Kafka's logs
-   * @throws BrokerException when Kafka is not there, or the client rejects its settings
+   * @param clientId identifies the connector in Kafka's logs
+   * @throws BrokerException when Kafka is unavailable, or the client rejects its settings
    */
   public static KafkaAdmin open(KafkaSettings settings, String clientId, Duration timeout)
       throws BrokerException {
@@ -164,9 +172,9 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /**
-   * One that a task keeps. It connects at the next request, also after {@link #close}, and repeats
-   * no request: the task does. Otherwise each refused login would leave another request for
-   * metadata behind, which logs its timeout.
+   * Creates an admin for a task to keep. It connects at the next request, also after {@link
+   * #close}, and leaves retries to the task. Otherwise each failed authentication would leave
+   * another metadata request behind, which logs its timeout.
    */
   public static KafkaAdmin forTask(KafkaSettings settings, String clientId, LongSupplier ticker) {
     return new KafkaAdmin(settings, clientId, KafkaClients.LIMIT, true, ticker);
@@ -182,7 +190,7 @@ public final class KafkaAdmin implements AutoCloseable {
     return settings.isEventHubs();
   }
 
-  /** Needs no ACL. Empty where a service has no id, or withholds it. */
+  /** Returns the cluster's id, which needs no ACL; empty if a service has none, or withholds it. */
   public String clusterId() throws BrokerException, InterruptedException {
     return await(
         "describing the cluster",
@@ -190,18 +198,19 @@ public final class KafkaAdmin implements AutoCloseable {
         e -> instead(e, isWithheld(e), ""));
   }
 
-  /** Whether the brokers create a topic on first use; empty if they do not tell this user. */
+  /** Whether the brokers create a topic on first use; empty if this user cannot read that. */
   public Optional<Boolean> createsTopics() throws BrokerException, InterruptedException {
     return Optional.ofNullable(brokerSettings().get(AUTO_CREATE)).map(Boolean::valueOf);
   }
 
-  /** Empty if the brokers do not tell this user. */
+  /** Returns the settings of one broker; empty if this user cannot read them. */
   public Map<String, String> brokerSettings() throws BrokerException, InterruptedException {
     return brokerSettings(Map.of());
   }
 
   /**
-   * @param ifHidden for brokers that tell their settings to nobody, as those of MSK Serverless
+   * Returns one broker's settings, or {@code ifHidden} if nobody can read them, as on MSK
+   * Serverless.
    */
   private Map<String, String> brokerSettings(Map<String, String> ifHidden)
       throws BrokerException, InterruptedException {
@@ -220,7 +229,9 @@ public final class KafkaAdmin implements AutoCloseable {
                 : instead(e, isWithheld(e), Map.of()));
   }
 
-  /** Leaves out missing topics. A topic's settings are empty without {@code DescribeConfigs}. */
+  /**
+   * Returns the settings of each existing topic, which are empty without {@code DescribeConfigs}.
+   */
   public Map<String, Map<String, String>> topicSettings(Collection<String> topics)
       throws BrokerException, InterruptedException {
     Map<String, Map<String, String>> found = new TreeMap<>();
@@ -244,7 +255,7 @@ public final class KafkaAdmin implements AutoCloseable {
     return await("listing topics", admin().listTopics().names());
   }
 
-  /** Those that are not among the {@link #topics}, in alphabetical order. */
+  /** Returns the given topics that are not among {@link #topics}, sorted. */
   public Set<String> missing(Collection<String> topics)
       throws BrokerException, InterruptedException {
     Set<String> missing = new TreeSet<>(topics);
@@ -273,12 +284,15 @@ public final class KafkaAdmin implements AutoCloseable {
     return responses;
   }
 
-  /** What a topic's settings say, whoever writes it. Unknown without {@code DescribeConfigs}. */
+  /**
+   * Returns a topic's facts from its settings, ignoring write permissions; unknown without {@code
+   * DescribeConfigs}.
+   */
   public TopicFacts facts(String topic) throws BrokerException, InterruptedException {
     return only(facts(List.of(topic)));
   }
 
-  /** The same for several, in alphabetical order. */
+  /** Returns the facts of several topics, sorted by name. */
   public Map<String, TopicFacts> facts(Collection<String> topics)
       throws BrokerException, InterruptedException {
     Map<String, TopicFacts> facts = new TreeMap<>();
@@ -303,8 +317,8 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /**
-   * What Kafka would say to a record of this user. A missing topic is open if the record would
-   * create it, through Connect's {@code topic.creation} or the brokers.
+   * Returns a topic's facts, including whether this user may write to it. A missing topic is open
+   * if a record would create it, through Connect's {@code topic.creation} or the brokers.
    */
   public TopicFacts factsForWriter(String topic) throws BrokerException, InterruptedException {
     DescribeTopicsOptions options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
@@ -326,9 +340,12 @@ public final class KafkaAdmin implements AutoCloseable {
     return facts.exists() ? facts : TopicFacts.EXISTING;
   }
 
-  /** Has the cluster try all but the creation itself: it refuses a name too close to another. */
+  /**
+   * Returns a missing topic's state by a dry run of its creation, which also finds name collisions.
+   */
   private TopicState stateOfNew(String topic) throws BrokerException, InterruptedException {
-    // Hidden settings count as no, since a record for a topic that is not created stalls the task.
+    // Hidden settings count as false, since a record for a topic that is not created stalls the
+    // task.
     Map<String, String> no = Map.of(AUTO_CREATE, "false");
     if (!settings.hasConnectCreateTopics() && "false".equals(brokerSettings(no).get(AUTO_CREATE))) {
       return TopicState.MISSING;
@@ -351,7 +368,7 @@ public final class KafkaAdmin implements AutoCloseable {
         : instead(e, cause instanceof TopicExistsException, TopicState.OPEN);
   }
 
-  /** Those of the existing topics whose records carry their producers' clocks. */
+  /** Returns those of the existing topics that use the producers' timestamps. */
   public List<String> withCreateTime(Collection<String> topics)
       throws BrokerException, InterruptedException {
     Set<String> found = new TreeSet<>();
@@ -365,10 +382,10 @@ public final class KafkaAdmin implements AutoCloseable {
   }
 
   /**
-   * How long after its producer's timestamp Kafka deletes a record of a topic, or would if the
-   * topic were created with the brokers' defaults.
+   * Returns how long after its producer's timestamp Kafka deletes a record of a topic. A missing
+   * topic counts as having the brokers' defaults.
    *
-   * @return empty if it never does, goes by its own clock, or does not tell this user
+   * @return empty if Kafka never deletes, uses its own clock, or hides the settings from this user
    */
   public Optional<Duration> retentionByCreateTime(String topic)
       throws BrokerException, InterruptedException {
@@ -383,7 +400,7 @@ public final class KafkaAdmin implements AutoCloseable {
             .contains("delete")) {
       return Optional.empty();
     }
-    // The brokers have three settings for it, and the finest one counts.
+    // The brokers have three retention settings, and the one with the finest unit wins.
     for (var unit :
         List.of(
             Map.entry("ms", TimeUnit.MILLISECONDS),
@@ -399,7 +416,7 @@ public final class KafkaAdmin implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** Creates a topic whose records carry the broker's clock, on which retry waits rest (TIER-2). */
+  /** Creates a topic with the broker's timestamps, on which retry delays rely (TIER-2). */
   public void createWithLogAppendTime(String topic, Optional<Integer> partitions)
       throws BrokerException, InterruptedException {
     create(topic, partitions, Map.of(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, LOG_APPEND_TIME));
@@ -419,7 +436,7 @@ public final class KafkaAdmin implements AutoCloseable {
         e -> instead(e, e.getCause() instanceof TopicExistsException, topic));
   }
 
-  /** An offset of each partition, in their order. */
+  /** Requests an offset of each partition. The result keeps the partitions' order. */
   public Response<Map<TopicPartition, Long>> offsets(
       Collection<TopicPartition> partitions, OffsetSpec which, IsolationLevel isolation)
       throws BrokerException {
@@ -476,7 +493,7 @@ public final class KafkaAdmin implements AutoCloseable {
     return only(members(List.of(group))).get();
   }
 
-  /** A group's offsets with their metadata, which Connect does not show a task. None is null. */
+  /** Returns a group's offsets, never null, with the metadata that Connect does not show a task. */
   public Map<TopicPartition, OffsetAndMetadata> committed(String group)
       throws BrokerException, InterruptedException {
     return only(committed(List.of(group))).get();
@@ -518,7 +535,7 @@ public final class KafkaAdmin implements AutoCloseable {
         .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
   }
 
-  /** Whether Kafka has accepted the login, and does not answer this request. */
+  /** Whether Kafka has authenticated the user, but refuses this request. */
   private static boolean isWithheld(BrokerException failure) {
     return !failure.isRetriable() && !(failure.getCause() instanceof AuthenticationException);
   }
@@ -544,7 +561,7 @@ public final class KafkaAdmin implements AutoCloseable {
     return clients.run(client -> KafkaFailures.await(attempted, sent, timeout));
   }
 
-  /** An expected failure is no reason for the holder to renew the client. */
+  /** Waits for a response. A failure that the fallback handles does not cause a new client. */
   private <T> T await(String attempted, KafkaFuture<T> sent, Fallback<T> fallback)
       throws BrokerException, InterruptedException {
     return clients.run(

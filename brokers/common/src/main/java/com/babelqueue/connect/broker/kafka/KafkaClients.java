@@ -19,7 +19,7 @@ import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.types.Password;
 
-/** What comes before any of Kafka's clients is made, and why one could not be made. Stateless. */
+/** Prepares and checks the settings of Kafka's clients, and explains a rejection. Stateless. */
 final class KafkaClients {
   /** How long a task or a validation waits for Kafka's response. */
   static final Duration LIMIT = Duration.ofSeconds(4);
@@ -28,14 +28,16 @@ final class KafkaClients {
   private static final Pattern INVALID =
       Pattern.compile("(?s)Invalid value .* for configuration ([a-z0-9.]+)");
 
-  /** A login module, its flag and more, but no equals sign and no comment. */
+  /**
+   * Matches a JAAS entry that goes on after its module and flag, but has no equals sign or comment.
+   */
   private static final Pattern OPTION_WITHOUT_VALUE =
       Pattern.compile("\\s*+[\\w.$]++\\s++\\w++\\s++\\w[^=/]*+");
 
   /**
-   * Kafka's clients log each failed connection and each request for a missing topic, by default
-   * every second, and a rebootstrap more often still. Clients older than a setting ignore it.
-   * {@link ClientHolder} finds brokers that have moved.
+   * Defaults that reduce logging. Kafka's clients log each failed connection and each request for a
+   * missing topic, by default every second, and a rebootstrap more often still. Older clients
+   * ignore unknown settings. {@link ClientHolder} finds brokers that have moved.
    */
   private static final Map<String, Object> QUIET =
       Map.of(
@@ -47,10 +49,10 @@ final class KafkaClients {
   private KafkaClients() {}
 
   /**
-   * A client's properties with only those bootstrap addresses that cannot harm it, and with
+   * Returns a client's properties without the bootstrap addresses of other servers, and with
    * backoffs that keep it from flooding the log.
    *
-   * @throws BrokerException when Kafka is at none of them
+   * @throws BrokerException when Kafka is at none of the addresses
    */
   static Map<String, Object> probed(Map<String, Object> properties, Duration limit)
       throws BrokerException {
@@ -77,14 +79,17 @@ final class KafkaClients {
     }
   }
 
-  /** Only the client itself knows what these make of its settings. */
+  /** Whether the settings name plugins, whose effect only the client itself knows. */
   private static boolean hasPlugins(Map<String, Object> properties) {
     return Stream.of(
             SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, "security.providers", "config.providers")
         .anyMatch(properties::containsKey);
   }
 
-  /** A mistake in the settings is named first, whether or not Kafka is there. */
+  /**
+   * Creates the check. It validates the settings first, so a mistake shows even while Kafka is
+   * down.
+   */
   private static BootstrapCheck probe(
       ConfigDef definition, Map<String, Object> properties, Duration limit) throws BrokerException {
     try {
@@ -99,7 +104,10 @@ final class KafkaClients {
     }
   }
 
-  /** Kafka's parser is not public. The client finds the mistakes that are less plain. */
+  /**
+   * Whether the JAAS configuration is missing or plainly malformed. Kafka's parser is not public,
+   * so the client finds subtler mistakes.
+   */
   private static boolean lacksJaas(Map<String, Object> config) {
     return config.get(SaslConfigs.SASL_JAAS_CONFIG) instanceof Password jaas
         ? !jaas.value().contains(";") || OPTION_WITHOUT_VALUE.matcher(jaas.value()).matches()
@@ -121,7 +129,10 @@ final class KafkaClients {
     return addresses;
   }
 
-  /** Names the setting that a client rejects. The client's own text may quote a secret. */
+  /**
+   * Names the setting that a client rejects, without the client's message, which may quote a
+   * secret.
+   */
   static BrokerException rejected(RuntimeException failure) {
     String said =
         Causes.of(failure).stream()

@@ -21,14 +21,14 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownServerException;
 
 /**
- * The failure table of the Kafka clients: which failure of a write or a look-up passes, and which
- * one a person has to mend. Stateless.
+ * The failure table of Kafka's clients: which failures are transient, and which a person must fix.
+ * Stateless.
  */
 final class KafkaFailures {
   private KafkaFailures() {}
 
   /**
-   * Judges a failure.
+   * Classifies a failure.
    *
    * @param attempted what was tried, as the subject of a sentence, such as {@code "writing to topic
    *     orders.dlq"}
@@ -57,7 +57,7 @@ final class KafkaFailures {
     if (failure instanceof AuthenticationException || failure instanceof AuthorizationException) {
       return BrokerException.misconfigured(KafkaSettings.CLIENT_PREFIX + "*", said, failure);
     }
-    // What Kafka's clients do not class as retriable and yet passes by itself.
+    // Some failures are transient although Kafka's clients do not class them as retriable.
     boolean passes =
         !(failure instanceof ApiException)
             || failure instanceof RetriableException

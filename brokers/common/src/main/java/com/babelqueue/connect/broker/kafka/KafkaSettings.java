@@ -25,14 +25,14 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Where the Kafka cluster is that a connector itself writes to, since a worker does not lend its
- * own clients to connectors. Immutable; any thread may read it.
+ * The settings of the Kafka clients that a connector creates, since a worker does not share its
+ * clients with connectors. Immutable.
  */
 public final class KafkaSettings {
-  /** The brokers to begin with; {@link #addTo} says what they are for. */
+  /** The key of the bootstrap addresses; {@link #addTo} describes their use. */
   public static final String BOOTSTRAP_SERVERS = "kafka.bootstrap.servers";
 
-  /** What passes through to Kafka's own clients, security and timeouts among it. */
+  /** The prefix of settings that pass through to Kafka's clients, such as security and timeouts. */
   public static final String CLIENT_PREFIX = "kafka.client.";
 
   /** The reference's entry for {@link #CLIENT_PREFIX}. */
@@ -53,23 +53,22 @@ public final class KafkaSettings {
    */
   public static final String GROWING_BUFFER = "-1";
 
-  /** Connect's own; without it a source leaves the making of topics to the brokers. */
+  /** Connect's key for creating a source's topics; without it only the brokers create them. */
   private static final String TOPIC_CREATION = "topic.creation.default.replication.factor";
 
   /**
-   * A put must come back long before the consumer is taken for dead, or a stop for one that hangs,
-   * however many topics are missing. What is asked of Kafka meanwhile is there for the next
-   * attempt.
+   * The time that a send may block. However many topics are missing, {@code put} must return long
+   * before the consumer or a stop times out. Metadata requested meanwhile serves the next attempt.
    */
   private static final int MAX_BLOCK_MS = 1_000;
 
   /**
-   * All that a producer buffers by default. What was read from a topic was not too large for it;
-   * whether it is for another one is the brokers' to say, who look at what compression leaves.
+   * The producer's request limit, equal to its default buffer. The brokers decide, after
+   * compression, whether a record read from one topic is too large for another.
    */
   private static final int MAX_REQUEST_BYTES = 32 * 1024 * 1024;
 
-  /** Event Hubs closes the connection above 1,046,528 bytes, the request's header included. */
+  /** The request limit for Event Hubs, which disconnects above 1,046,528 bytes, header included. */
   private static final int EVENT_HUBS_REQUEST_BYTES = 1_046_000;
 
   private static final String COMPRESSION = "lz4";
@@ -79,7 +78,9 @@ public final class KafkaSettings {
       Pattern.compile(
           "(?i)\\.servicebus\\.(windows\\.net|usgovcloudapi\\.net|chinacloudapi\\.cn):");
 
-  /** What the promises of retries and dead letters rest on (REI-6), and so cannot be set. */
+  /**
+   * The client settings that users cannot set, since retries and dead letters rely on them (REI-6).
+   */
   private static final Set<String> OURS =
       Set.of(
           ProducerConfig.BOOTSTRAP_SERVERS_CONFIG,
@@ -99,14 +100,12 @@ public final class KafkaSettings {
 
   private final AbstractConfig config;
 
-  /**
-   * @param config holds the keys that {@link #addTo} defines
-   */
+  /** Wraps a config that has the keys of {@link #addTo}. */
   public KafkaSettings(AbstractConfig config) {
     this.config = config;
   }
 
-  /** For a cluster that is given by its address and the properties of a Kafka client. */
+  /** Creates settings from a cluster's address and the properties of a Kafka client. */
   public static KafkaSettings of(String address, Map<String, ?> client) {
     Map<String, Object> settings = new TreeMap<>(Map.of(BOOTSTRAP_SERVERS, address));
     client.forEach((key, value) -> settings.put(CLIENT_PREFIX + key, value));
@@ -118,9 +117,9 @@ public final class KafkaSettings {
   /**
    * Adds the keys to a section.
    *
-   * @param fallback the default; {@code NO_DEFAULT_VALUE} makes the address required, the empty
-   *     text means that the connector writes nothing by itself
-   * @param use what the connector needs them for, as a clause behind "The Kafka brokers"
+   * @param fallback the default; {@code NO_DEFAULT_VALUE} makes the address required, and an empty
+   *     text means that the connector writes nothing itself
+   * @param use what the connector needs the address for, as a clause after "The Kafka brokers"
    */
   public static ConfigSection addTo(ConfigSection section, Object fallback, String use) {
     return section.add(
@@ -139,22 +138,22 @@ public final class KafkaSettings {
     return config.originals().containsKey(TOPIC_CREATION);
   }
 
-  /** Whether {@link #CHECK_TOPICS} is there. */
+  /** Whether the settings contain {@link #CHECK_TOPICS}. */
   public boolean checksTopics() {
     return config.originals().containsKey(CHECK_TOPICS);
   }
 
-  /** Has the task read {@code kafka.client.*} again, for the clients that it makes from now on. */
+  /** Reads {@code kafka.client.*} again, for the clients that the task creates from now on. */
   public void rereadCredentials() {
     RotatableConfig.rereadCredentials(config);
   }
 
-  /** Changes when the task has read new credentials. */
+  /** A number that changes when the task has read new credentials. */
   int credentialsVersion() {
     return RotatableConfig.credentialsVersion(config);
   }
 
-  /** The same, but it also changes when the file of a trust store or key store is renewed. */
+  /** A value that changes with the credentials, and with the file of a trust store or key store. */
   List<Long> credentialsAndStores() {
     return Stream.concat(
             Stream.of((long) credentialsVersion()),
@@ -164,7 +163,7 @@ public final class KafkaSettings {
         .toList();
   }
 
-  /** Whether the address is one of Azure Event Hubs, whose limits no request tells. */
+  /** Whether the address is that of Azure Event Hubs, whose limits cannot be queried. */
   public boolean isEventHubs() {
     return EVENT_HUBS.matcher(config.getString(BOOTSTRAP_SERVERS)).find();
   }
@@ -175,7 +174,8 @@ public final class KafkaSettings {
   }
 
   /**
-   * Reports passed settings that would break a promise, or TLS that would not be used.
+   * Reports client settings that are reserved or misspelled, and TLS settings that would not be
+   * used.
    *
    * @param problems takes the key at fault and a message
    */
@@ -186,7 +186,7 @@ public final class KafkaSettings {
             CLIENT_PREFIX + name,
             "is fixed by the connector, so that no record is lost; remove it");
       } else if (!KNOWN.contains(name)) {
-        // Others may be for a plugin of the client, such as a callback handler.
+        // Only typos are reported: other keys may be for a plugin, such as a callback handler.
         String nearest = Objects.requireNonNull(NearestName.of(name, KNOWN));
         if (NearestName.isTypoOf(name.toLowerCase(Locale.ROOT).replaceAll("[-_]", "."), nearest)) {
           problems.accept(
@@ -217,7 +217,7 @@ public final class KafkaSettings {
         .endsWith("SSL");
   }
 
-  /** What an admin client is made of, and what producers and consumers start from. */
+  /** The properties of an admin client, which are also the base for producers and consumers. */
   Map<String, Object> adminProperties(String clientId) {
     Map<String, Object> properties = passed();
     properties.put(
@@ -228,7 +228,7 @@ public final class KafkaSettings {
     return properties;
   }
 
-  /** What a producer is made of: every write acknowledged by all replicas, none twice (REI-6). */
+  /** The properties of an idempotent producer whose writes all replicas acknowledge (REI-6). */
   Map<String, Object> producerProperties(String clientId) {
     Map<String, Object> properties = adminProperties(clientId);
     properties.putIfAbsent(ProducerConfig.MAX_BLOCK_MS_CONFIG, MAX_BLOCK_MS);
@@ -238,8 +238,8 @@ public final class KafkaSettings {
     // Event Hubs refuses lz4, and its Standard tier all compression.
     properties.putIfAbsent(
         ProducerConfig.COMPRESSION_TYPE_CONFIG, isEventHubs() ? "none" : COMPRESSION);
-    // With more, a partition that refuses the first batch and takes the second never takes the
-    // first (KAFKA-15591).
+    // With more in flight, a partition that refuses the first batch and accepts the second never
+    // accepts the first (KAFKA-15591).
     properties.putIfAbsent(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
     properties.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
     properties.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);

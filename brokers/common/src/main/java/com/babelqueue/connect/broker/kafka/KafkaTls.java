@@ -72,7 +72,7 @@ final class KafkaTls {
     return keys.getKeyManagers();
   }
 
-  /** Closing the plain socket closes the returned one too. */
+  /** Performs the TLS handshake. Closing the plain socket closes the returned one too. */
   Socket secure(Socket plain, String host) throws IOException {
     int port = plain.getPort();
     SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(plain, host, port, true);

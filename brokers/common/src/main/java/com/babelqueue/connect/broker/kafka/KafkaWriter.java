@@ -25,13 +25,13 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * Writes records to retry, dead-letter and work topics, and says when all replicas have them.
+ * Writes records to retry, dead-letter and work topics, and reports when all replicas have them.
  *
- * <p>The producer is made for the first write, and closed when Kafka refuses its user: it would ask
- * for its id again without a pause, and log each refusal.
+ * <p>The producer is created for the first write, and closed when Kafka refuses its user: it would
+ * otherwise request its producer id in a tight loop, and log each refusal.
  *
- * <p>Writes to one partition keep their order. {@link #write} and {@link #close} are for one
- * thread; results come on the producer's own.
+ * <p>Writes to one partition keep their order. One thread calls {@link #write} and {@link #close};
+ * results arrive on the producer's thread.
  */
 public final class KafkaWriter implements AutoCloseable {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
@@ -50,17 +50,19 @@ public final class KafkaWriter implements AutoCloseable {
   private final ClientHolder<Connection> connections =
       new ClientHolder<>(this::connect, System::nanoTime);
 
-  /** One producer. Its state is shared between the writing thread and the producer's own. */
+  /** One producer and its state, which the writing thread and the producer's thread share. */
   private static final class Connection extends ClientHolder.Client {
     private final Producer<byte[], byte[]> producer;
     private final AtomicInteger inFlight = new AtomicInteger();
 
-    /** Whether the producer itself may be at fault for what fails, or is closed. */
+    /**
+     * Whether the producer must be replaced, since it is closed or may be the cause of failures.
+     */
     private volatile boolean doubtful;
 
     private volatile boolean refused;
 
-    /** Whether it was closed for a failed login that no write has reported. */
+    /** Whether the producer was closed for a failed authentication that no write has reported. */
     private volatile boolean loginFailed;
 
     private final CountDownLatch closing = new CountDownLatch(1);
@@ -70,14 +72,18 @@ public final class KafkaWriter implements AutoCloseable {
     }
 
     /**
-     * One that has lost all its brokers finds no topic either, and never looks for others. The rate
-     * covers up to a minute; a producer without any response still has the bootstrap addresses.
+     * Whether the producer once had responses, but none in the last minute at most. Without brokers
+     * it finds no topic and never looks for others. A producer without any response still has the
+     * bootstrap addresses.
      */
     boolean mayHaveLostBrokers() {
       return isPositive("response-total") && !isPositive("response-rate");
     }
 
-    /** Writes to other topics end first, so that no two producers write to one partition. */
+    /**
+     * Counts a finished write, and closes a refused producer after its last one, so that no two
+     * producers write to one partition.
+     */
     void writeEnded() {
       if (inFlight.decrementAndGet() == 0 && refused) {
         doubtful = true;
@@ -86,9 +92,9 @@ public final class KafkaWriter implements AutoCloseable {
     }
 
     /**
-     * Closes a producer that is refused when it reconnects, as after a rotation. It reports that to
-     * no callback: it would try again every second, and hold its writes until they expire. They
-     * fail now, and the next write reports the refusal.
+     * Closes the producer if authentication fails when it reconnects, as after a rotation. It would
+     * report that to no callback, retry every second, and hold its writes until they expire. Now
+     * they fail, and the next write reports the refusal.
      */
     void watchLogins() {
       try {
@@ -115,7 +121,7 @@ public final class KafkaWriter implements AutoCloseable {
       return doubtful;
     }
 
-    /** Its writes in flight may still end; nobody waits for them. */
+    /** Closes the producer in the background, where its writes in flight may still finish. */
     @Override
     void close() {
       LogContext.thread(() -> close(CLOSE_LIMIT), "babelqueue-close-kafka").start();
@@ -139,10 +145,9 @@ public final class KafkaWriter implements AutoCloseable {
   }
 
   /**
-   * Checks the settings, without connecting.
+   * Creates a writer and checks its settings, without connecting.
    *
-   * @param settings where the cluster is
-   * @param clientId tells the connector and its task apart in Kafka's logs and metrics
+   * @param clientId identifies the connector and its task in Kafka's logs and metrics
    * @throws BrokerException naming the setting, when the client refuses its settings
    */
   public static KafkaWriter open(KafkaSettings settings, String clientId) throws BrokerException {
@@ -151,8 +156,8 @@ public final class KafkaWriter implements AutoCloseable {
   }
 
   /**
-   * Asks for another producer where the last one is beyond help. It needs an id of Kafka's for its
-   * writes; where the login was refused when it asked for one, it never gets it.
+   * Returns a usable producer, or reports that the last one failed to authenticate and discards it:
+   * a producer that is refused while it requests its producer id never gets one.
    */
   private Connection connection() throws BrokerException {
     Connection last = connections.current();
@@ -184,9 +189,9 @@ public final class KafkaWriter implements AutoCloseable {
   /**
    * Writes one record without waiting for the result. Connecting may take a few seconds.
    *
-   * @param record what to write
-   * @param result takes null once all replicas have it, or the failure; on the producer's thread
-   * @throws BrokerException when the client cannot even take it; there is no result then
+   * @param result receives null once all replicas have the record, or the failure; on the
+   *     producer's thread
+   * @throws BrokerException when the client does not accept the record; there is no result then
    */
   public void write(ProducerRecord<byte[], byte[]> record, Consumer<BrokerException> result)
       throws BrokerException {
@@ -202,13 +207,13 @@ public final class KafkaWriter implements AutoCloseable {
     AtomicBoolean answered = new AtomicBoolean();
     taker.inFlight.incrementAndGet();
     try {
-      // The callback gets what the future would.
+      // The callback gets the same result as the future.
       Future<RecordMetadata> ignored =
           taker.producer.send(
               returns.prepare(record),
               (metadata, failure) -> {
 
-                // What times out on this thread has only found no topic.
+                // A timeout on the writing thread normally means only that the topic was not found.
                 if (failure instanceof TimeoutException
                     && (Thread.currentThread() != writing || taker.mayHaveLostBrokers())) {
                   taker.doubtful = true;
@@ -226,8 +231,8 @@ public final class KafkaWriter implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw BrokerException.outage(attempted + " was interrupted", e);
     } catch (KafkaException | IllegalStateException e) {
-      // What Kafka has against a record comes as a result. A producer that throws has given up for
-      // good, and may have taken the record all the same.
+      // Record errors go to the callback. A producer that throws is permanently broken, and may
+      // still have accepted the record.
       connections.close();
       if (answered.compareAndSet(false, true)) {
         BrokerException judged = judge(taker, topic, e);
@@ -252,13 +257,13 @@ public final class KafkaWriter implements AutoCloseable {
     return judged;
   }
 
-  /** Whether a write failed because the record is larger than its topic takes. */
+  /** Whether a write failed because the record is too large for its topic. */
   public static boolean isTooLarge(BrokerException failure) {
     return failure.getCause() instanceof RecordTooLargeException
         || failure.getCause() instanceof RecordBatchTooLargeException;
   }
 
-  /** Ends within 3 s; writes without a result by then may or may not have arrived. */
+  /** Closes the writer within 3 s. Writes without a result by then may or may not have arrived. */
   @Override
   public void close() {
     refusals.close();

@@ -9,12 +9,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Names partitions so that no two ever share a name: a topic that is deleted and made again counts
- * its offsets from 0, and what somebody remembers of the old ones says nothing of the new ones. For
- * one thread.
+ * Gives each partition a unique name, from its topic's id. A recreated topic restarts its offsets
+ * at 0, so positions stored for the old one must not apply to it. Not thread-safe.
  */
 public final class PartitionIds implements AutoCloseable {
-  /** No topic id has a colon. Brokers store this, so it must not change. */
+  /**
+   * The prefix of a name that stands in for a topic id, which never has a colon. Brokers store it,
+   * so it must not change.
+   */
   private static final String BY_NAME = "name:";
 
   private final KafkaAdmin lookups;
@@ -26,10 +28,9 @@ public final class PartitionIds implements AutoCloseable {
   }
 
   /**
-   * Checks the settings, without asking anything.
+   * Creates an instance and checks its settings, without connecting.
    *
-   * @param settings where the cluster is
-   * @param clientId tells the connector apart in Kafka's logs
+   * @param clientId identifies the connector in Kafka's logs
    * @throws BrokerException naming the setting, when the client refuses its settings
    */
   public static PartitionIds open(KafkaSettings settings, String clientId) throws BrokerException {
@@ -38,8 +39,8 @@ public final class PartitionIds implements AutoCloseable {
   }
 
   /**
-   * A topic's id, or its name where Kafka has no ids and reports the same zero for every topic. A
-   * name cannot tell a recreated topic from the old one.
+   * Returns a topic's id, or its name if Kafka has no ids and reports zero for every topic. A name
+   * cannot distinguish a recreated topic from the old one.
    */
   public static String ofTopic(TopicDescription topic) {
     return Uuid.ZERO_UUID.equals(topic.topicId())
@@ -48,11 +49,11 @@ public final class PartitionIds implements AutoCloseable {
   }
 
   /**
-   * Names the partition that a record comes from. The cluster is asked for the topic with the first
-   * record of each partition, and again when offsets do not rise, since it may be another one then.
+   * Names the partition that a record comes from. The topic's id is looked up for the first record
+   * of each partition, and again when offsets do not rise, since it may have been recreated.
    *
-   * @param offset the record's
-   * @throws BrokerException when the cluster refuses or does not answer
+   * @param offset the record's offset
+   * @throws BrokerException when the cluster refuses or does not respond
    * @throws InterruptedException when the task is being torn down
    */
   public String of(TopicPartition partition, long offset)

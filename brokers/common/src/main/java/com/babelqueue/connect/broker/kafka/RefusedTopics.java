@@ -9,13 +9,13 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topics for which Kafka has refused a writer's login or permissions. Each new producer logs
- * over a hundred lines, so an admin client finds out when another one is worth making.
+ * The topics for which Kafka has refused a writer's authentication or permissions. Each new
+ * producer logs over a hundred lines, so an admin client checks when another is worth creating.
  *
- * <p>{@link #add} is for any thread, the rest for the writing one.
+ * <p>Any thread may call {@link #add}; the rest is for the writing thread.
  */
 final class RefusedTopics implements AutoCloseable {
-  /** How long a refusal stands before Kafka is asked again. */
+  /** The time after which a refusal is checked again. */
   private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final KafkaSettings settings;
@@ -26,12 +26,10 @@ final class RefusedTopics implements AutoCloseable {
   /** The version of the credentials that were refused. */
   private int credentials;
 
-  /** With the ticker's values of the refused write and of the latest confirmation. */
+  /** A refusal, with the ticker's values at the refused write and at its latest confirmation. */
   private record Refusal(BrokerException cause, long writtenAt, long confirmedAt) {}
 
-  /**
-   * @param ticker nanoseconds that only grow
-   */
+  /** Creates an empty set. The ticker gives monotonic nanoseconds. */
   RefusedTopics(KafkaSettings settings, String clientId, LongSupplier ticker) {
     this.settings = settings;
     this.ticker = ticker;
@@ -43,14 +41,14 @@ final class RefusedTopics implements AutoCloseable {
     refusals.put(topic, new Refusal(cause, now, now));
   }
 
-  /** Why a write would fail; null if it should be tried. May take a few seconds. */
+  /** Returns why a write would fail; null if it should be tried. May take a few seconds. */
   @Nullable BrokerException of(String topic) throws BrokerException {
     if (credentials != settings.credentialsVersion()) {
       credentials = settings.credentialsVersion();
       refusals.clear();
     }
     long now = ticker.getAsLong();
-    // Only a write tells for certain: not every authorizer lists what it allows.
+    // Refusals expire, since only a write is conclusive: not every authorizer lists what it allows.
     refusals.values().removeIf(old -> now - old.writtenAt() >= ClientHolder.RENEWAL.toNanos());
     Refusal refusal = refusals.get(topic);
     if (refusal != null && now - refusal.confirmedAt() >= PAUSE_NANOS) {
@@ -67,7 +65,9 @@ final class RefusedTopics implements AutoCloseable {
     return refusal == null ? null : refusal.cause();
   }
 
-  /** False for another cause too, which the next write then reports. */
+  /**
+   * Whether the refusal still applies. False for a different failure, which the next write reports.
+   */
   private boolean stands(String topic, BrokerException refusal) throws BrokerException {
     boolean ofLogin = refusal.getCause() instanceof AuthenticationException;
     try {

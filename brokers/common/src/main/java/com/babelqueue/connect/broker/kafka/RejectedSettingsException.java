@@ -1,6 +1,8 @@
 package com.babelqueue.connect.broker.kafka;
 
-/** Kafka's client rejects its settings. The message says what to do, and quotes no secret. */
+/**
+ * Signals that a Kafka client rejects its settings. The message gives the remedy, without secrets.
+ */
 public final class RejectedSettingsException extends Exception {
   private static final long serialVersionUID = 1L;
 

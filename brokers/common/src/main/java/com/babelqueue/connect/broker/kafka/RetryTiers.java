@@ -12,14 +12,14 @@ import java.util.OptionalInt;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The delays after which a failed record comes back, shortest first, and the topics that hold it
- * meanwhile (TIER-1, TIER-2). Tiers are counted from 1. Immutable; any thread may use it.
+ * The delays after which a failed record is retried, shortest first, and the topics that hold it
+ * meanwhile (TIER-1, TIER-2). Tiers are counted from 1. Immutable.
  */
 public final class RetryTiers {
   private static final Map<String, Long> UNIT_MILLIS =
       Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
 
-  /** Longer than any topic keeps its records, and far from any overflow. */
+  /** The maximum delay: longer than any topic keeps its records, and far from an overflow. */
   private static final long MAX_MILLIS = 365L * 86_400_000L;
 
   private static final RetryTiers NONE = new RetryTiers(List.of());
@@ -30,18 +30,18 @@ public final class RetryTiers {
     this.delays = delays;
   }
 
-  /** No tiers: nothing can be delayed (TIER-4). */
+  /** Returns no tiers, with which nothing can be delayed (TIER-4). */
   public static RetryTiers none() {
     return NONE;
   }
 
   /**
-   * Reads a setting and sorts it (TIER-2).
+   * Parses and sorts the delays of a setting (TIER-2).
    *
-   * @param setting the key to blame
+   * @param setting the key that errors name
    * @param texts delays such as {@code 500ms}, {@code 5s}, {@code 5m}, {@code 2h}, {@code 1d}, or a
    *     bare number of ms; empty for no tiers
-   * @throws ConfigException when a delay is not readable, not positive, or given twice
+   * @throws ConfigException when a delay is malformed, out of range, or given twice
    */
   public static RetryTiers parse(String setting, List<String> texts) {
     List<Duration> delays = new ArrayList<>();
@@ -76,7 +76,7 @@ public final class RetryTiers {
     return millis.longValueExact();
   }
 
-  /** How many there are; 0 when retries are not configured. */
+  /** The number of tiers; 0 when retries are not configured. */
   public int count() {
     return delays.size();
   }
@@ -103,11 +103,7 @@ public final class RetryTiers {
     return Math.min(Math.max(attemptsBefore, 0), delays.size() - 1) + 1;
   }
 
-  /**
-   * The tier of a delayed publish: the shortest that is long enough (DEL-1).
-   *
-   * @return empty when no tier is
-   */
+  /** The tier of a delayed publish: the shortest that is long enough (DEL-1); empty if none is. */
   public OptionalInt atLeast(Duration requested) {
     for (int tier = 1; tier <= delays.size(); tier++) {
       if (delay(tier).compareTo(requested) >= 0) {
@@ -126,7 +122,7 @@ public final class RetryTiers {
     return topics;
   }
 
-  /** Checks the setting. */
+  /** Validates a list of retry delays. */
   public static final class Validator implements StrictValidator {
     @Override
     public void ensureValid(String setting, Object value) {
@@ -139,7 +135,7 @@ public final class RetryTiers {
     public void ensureIntended(String setting, Object value) {
       for (Object entry : (List<?>) value) {
         String text = entry.toString().strip();
-        // Whoever writes 5 or 300 means seconds, and a bare number counts milliseconds.
+        // A user who writes 5 or 300 means seconds, but a bare number counts as milliseconds.
         if (text.matches("[0-9]{1,3}")) {
           throw new ConfigException(
               setting,

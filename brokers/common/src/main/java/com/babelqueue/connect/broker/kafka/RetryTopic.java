@@ -12,10 +12,10 @@ import java.util.Optional;
 public record RetryTopic(String workTopic, int tier) {
   private static final String INFIX = ".retry.";
 
-  /** What a work topic's dead letters are called unless a setting says otherwise (DLQ-1). */
+  /** The default suffix of a work topic's dead-letter topic (DLQ-1). */
   private static final String DEAD_LETTER_SUFFIX = ".dlq";
 
-  /** No operator has so many tiers; a longer number belongs to some other naming (TIER-3). */
+  /** The most digits of a tier; a longer number belongs to another naming scheme (TIER-3). */
   private static final int MAX_DIGITS = 3;
 
   /** Refuses what {@link #parse} would not read back. */
@@ -25,16 +25,12 @@ public record RetryTopic(String workTopic, int tier) {
     }
   }
 
-  /** Its name in Kafka. */
+  /** The topic's name in Kafka. */
   public String name() {
     return workTopic + INFIX + tier;
   }
 
-  /**
-   * Reads a topic name.
-   *
-   * @return empty when it names no retry topic
-   */
+  /** Parses a topic name; empty if it is not that of a retry topic. */
   public static Optional<RetryTopic> parse(String topic) {
     int infix = topic.lastIndexOf(INFIX);
     if (infix <= 0) {
@@ -52,14 +48,16 @@ public record RetryTopic(String workTopic, int tier) {
   }
 
   /**
-   * Whether a name is that of a retry topic or, by its usual name, of a dead-letter topic: nothing
-   * that a record may go back to (REI-9).
+   * Whether a name is that of a retry topic or a default dead-letter topic. No record may be
+   * returned to those (REI-9).
    */
   public static boolean isParked(String topic) {
     return parse(topic).isPresent() || workTopicOfDeadLetters(topic).isPresent();
   }
 
-  /** The work topic that records of a topic belong to: itself, unless it is one that parks them. */
+  /**
+   * Returns the work topic of a retry, dead-letter or return topic; any other name is unchanged.
+   */
   public static String workTopicOf(String topic) {
     return parse(topic)
         .map(RetryTopic::workTopic)
@@ -67,16 +65,12 @@ public record RetryTopic(String workTopic, int tier) {
         .orElseGet(() -> ReturnAddress.workTopicOf(topic));
   }
 
-  /** The dead-letter topic of a work topic by its usual name. */
+  /** The default dead-letter topic of a work topic. */
   public static String deadLetterTopic(String workTopic) {
     return workTopic + DEAD_LETTER_SUFFIX;
   }
 
-  /**
-   * The work topic of a dead-letter topic by its usual name.
-   *
-   * @return empty when the name is not of that form
-   */
+  /** The work topic of a dead-letter topic with the default name; empty for any other name. */
   public static Optional<String> workTopicOfDeadLetters(String topic) {
     return topic.endsWith(DEAD_LETTER_SUFFIX) && topic.length() > DEAD_LETTER_SUFFIX.length()
         ? Optional.of(topic.substring(0, topic.length() - DEAD_LETTER_SUFFIX.length()))

@@ -6,10 +6,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sink that a record belongs to, as the header {@code bq-sink} gives it (RTY-7). It counts only
- * for its topic: applications copy headers to other topics, whose sinks must not skip the record.
+ * The sink that a record belongs to, from the header {@code bq-sink} (RTY-7). It applies only to
+ * its topic: applications copy headers to other topics, whose sinks must not skip the record.
  *
- * @param topic where the sink reads it again: the work topic, or a return topic of the sink's own
+ * @param topic where the sink reads the record again: the work topic, or the sink's return topic
  * @param group the sink's consumer group, which a renamed connector can keep
  */
 public record ReturnAddress(String topic, String group) {
@@ -21,7 +21,7 @@ public record ReturnAddress(String topic, String group) {
 
   private static final String GROUP_PREFIX = "connect-";
 
-  /** Null for a header that is absent or malformed; such a record is everyone's. */
+  /** Parses the header; null if it is absent or malformed, and the record is then for all sinks. */
   public static @Nullable ReturnAddress parse(@Nullable String header) {
     int colon = header == null ? -1 : header.indexOf(':');
     return header == null
@@ -32,7 +32,10 @@ public record ReturnAddress(String topic, String group) {
         : new ReturnAddress(header.substring(0, colon), header.substring(colon + 1));
   }
 
-  /** The address of a sink that reads these topics, for a record of a work topic. */
+  /**
+   * Returns a sink's address for a work topic: the first of its return topics among {@code read},
+   * or else the work topic.
+   */
   public static ReturnAddress of(String work, Collection<String> read, String group) {
     return new ReturnAddress(
         read.stream()
@@ -53,7 +56,7 @@ public record ReturnAddress(String topic, String group) {
     return settings.getOrDefault(GROUP, groupOf(settings.getOrDefault("name", "unnamed"))).strip();
   }
 
-  /** The work topic of a return topic, and any other name itself. */
+  /** Returns the work topic of a return topic; any other name is unchanged. */
   public static String workTopicOf(String topic) {
     int infix = topic.indexOf(INFIX);
     return infix > 0 ? topic.substring(0, infix) : topic;
@@ -64,7 +67,7 @@ public record ReturnAddress(String topic, String group) {
     return group.startsWith(GROUP_PREFIX) ? group.substring(GROUP_PREFIX.length()) : null;
   }
 
-  /** Whether it counts for a record in this topic. */
+  /** Whether this address applies to a record in the given topic. */
   public boolean appliesTo(String other) {
     return workTopicOf(topic).equals(workTopicOf(other));
   }

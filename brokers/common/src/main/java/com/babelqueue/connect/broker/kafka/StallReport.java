@@ -11,24 +11,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a sink task adds to the metadata of a committed offset that it cannot move. On a worker
- * without extensions nothing else of a running task can be read from outside.
+ * The report that a stalled sink task adds to the metadata of its committed offset. On a worker
+ * without extensions, nothing else of a running task can be read from outside.
  *
- * @param at when the task said it
+ * @param at when the task wrote the report
  * @param lasting how long the offset had not moved by then
- * @param cause untrusted input for whoever reads it
+ * @param cause why it stalls; untrusted input for the reader
  */
 public record StallReport(Instant at, Duration lasting, String cause) {
-  /** How long an offset must stand still to be reported, and how often the report is renewed. */
+  /** The time after which an unchanged offset is reported, and between renewals of the report. */
   public static final Duration INTERVAL = Duration.ofSeconds(20);
 
-  /** Kafka takes 4,096 by default, and Redis' checkpoint needs its share. */
+  /**
+   * The limit of the encoded cause. Kafka's default of 4,096 for metadata must also hold Redis'
+   * checkpoint.
+   */
   private static final int MAX_CAUSE_CHARACTERS = 600;
 
   private static final Pattern WORD =
       Pattern.compile("(?:^| )stalled/1:(\\d{1,12}):(\\d{1,12}):(\\S*)");
 
-  /** One word, in which no reader of other metadata finds its own. */
+  /** Encodes the report as one word, which readers of other metadata cannot mistake for theirs. */
   public String word() {
     StringBuilder encoded = new StringBuilder();
     for (int point : cause.codePoints().toArray()) {
@@ -40,7 +43,7 @@ public record StallReport(Instant at, Duration lasting, String cause) {
     return "stalled/1:" + at.getEpochSecond() + ":" + lasting.toSeconds() + ":" + encoded;
   }
 
-  /** Empty if the metadata has none that can be read. */
+  /** Parses the report in an offset's metadata; empty if there is none, or it is malformed. */
   public static Optional<StallReport> in(String metadata) {
     Matcher word = WORD.matcher(metadata);
     try {

@@ -1,22 +1,22 @@
 package com.babelqueue.connect.broker.kafka;
 
-/** What Kafka would say to a record for a topic, known before the record is written. */
+/** Whether a topic would accept a record, as known before the record is written. */
 public enum TopicState {
-  /** Takes records, or would be made by the first one. */
+  /** The topic accepts records, or the first one would create it. */
   OPEN,
 
-  /** Takes records with a key only, since it is compacted. */
+  /** The topic is compacted, so it accepts only records with a key. */
   COMPACTED,
 
-  /** Does not exist, and nobody makes it. */
+  /** The topic does not exist, and would not be created. */
   MISSING,
 
-  /** Has a name that Kafka refuses, perhaps since another topic differs in {@code .} and _ only. */
+  /** Kafka refuses the name, perhaps since another topic's differs only in {@code .} and _. */
   ILLEGAL,
 
-  /** May not be written, or made, by the user of {@code kafka.client.*}. */
+  /** The user of {@code kafka.client.*} may not write to the topic, or create it. */
   FORBIDDEN,
 
-  /** Kafka has not answered. */
+  /** Kafka has not responded. */
   UNKNOWN
 }

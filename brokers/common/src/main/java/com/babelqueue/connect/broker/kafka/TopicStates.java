@@ -9,18 +9,18 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Remembers what Kafka would say to records for some topics. A source hears of a refused record
- * only when its task has failed, so it asks here before it hands the record over.
+ * Caches the {@link TopicFacts} of topics. A source learns of a refused record only when its task
+ * has failed, so it checks here before it passes the record to Connect.
  *
- * <p>Each topic is looked at once in half a minute. While Kafka does not answer, topics count as
- * unknown, and the next attempt is made after the same time: a look never holds up messages for
- * long. Shared by the engine's thread and, for dead letters, the task's.
+ * <p>Each topic is looked up once in 30 s. While Kafka is unavailable, topics count as unknown and
+ * lookups pause for 30 s, so they never hold up messages for long. Shared by the engine's thread
+ * and, for dead letters, the task's.
  */
 public final class TopicStates implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(TopicStates.class);
   private static final long FRESH_NANOS = Duration.ofSeconds(30).toNanos();
 
-  /** Messages may name topics without end; memory has one. */
+  /** The size of the cache, since messages may name any number of topics. */
   private static final int MOST_TOPICS = 1_000;
 
   private final TopicFacts.Lookup lookup;
@@ -36,7 +36,7 @@ public final class TopicStates implements AutoCloseable {
   /** Ticker value of the next attempt; meaningless unless {@link #away}. */
   private long retryAt;
 
-  /** Connects when it is first asked. */
+  /** Creates a cache that connects on first use. */
   public static TopicStates open(KafkaSettings settings, String clientId, LongSupplier ticker) {
     KafkaAdmin kafka = KafkaAdmin.forTask(settings, clientId, ticker);
     return new TopicStates(
@@ -44,8 +44,11 @@ public final class TopicStates implements AutoCloseable {
   }
 
   /**
-   * @param refused runs when Kafka has refused a client's settings, before the next one is made
-   * @param ticker nanoseconds that only grow
+   * Creates a cache around a lookup.
+   *
+   * @param refused runs when Kafka has refused a client's settings, before the next client is
+   *     created
+   * @param ticker monotonic nanoseconds
    */
   public TopicStates(
       TopicFacts.Lookup lookup, Runnable disconnect, Runnable refused, LongSupplier ticker) {

@@ -15,7 +15,9 @@ public final class WorkerVersion {
 
   private WorkerVersion() {}
 
-  /** False for a version that cannot be read, which is no reason to refuse anything. */
+  /**
+   * Whether a version is older than Kafka 4.2. False if it cannot be parsed, so nothing is refused.
+   */
   public static boolean isBefore42(String version) {
     Matcher parts = VERSION.matcher(version);
     if (!parts.matches()) {
@@ -26,7 +28,7 @@ public final class WorkerVersion {
     return major < 4 || (major == 4 && Integer.parseInt(parts.group(2)) < 2);
   }
 
-  /** Empty where it is unknown. Kafka has no public API for it. */
+  /** Reads the client's version, for which Kafka has no public API; empty if it is unknown. */
   public static String current() {
     Properties properties = new Properties();
     try (InputStream in = Producer.class.getResourceAsStream("/kafka/kafka-version.properties")) {

@@ -1,6 +1,6 @@
 /**
- * Kafka as a connector itself writes to it, beside the worker: retry topics, dead-letter topics and
- * the way back from them ("Retry topics" in docs/reference/contract.md). Begin with {@link
+ * The Kafka clients that a connector uses beside the worker's: for retry topics, dead-letter topics
+ * and the return from them ("Retry topics" in docs/reference/contract.md). Begin with {@link
  * com.babelqueue.connect.broker.kafka.RetryTiers}, which names the topics; {@link
  * com.babelqueue.connect.broker.kafka.KafkaWriter} writes to them, {@link
  * com.babelqueue.connect.broker.kafka.KafkaAdmin} creates and describes them, {@link

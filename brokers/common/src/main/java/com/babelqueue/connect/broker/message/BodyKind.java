@@ -2,7 +2,7 @@ package com.babelqueue.connect.broker.message;
 
 import com.babelqueue.connect.config.EnumSetting;
 
-/** What a body was on a broker that has more than bytes. */
+/** The native kind of a body, on brokers whose bodies can be more than bytes. */
 public enum BodyKind {
   /** A JMS TextMessage or an AMQP string value, as UTF-8. */
   TEXT,
@@ -25,7 +25,7 @@ public enum BodyKind {
 
   private final String text = EnumSetting.text(this);
 
-  /** As headers and settings spell it. */
+  /** Returns the spelling in headers and settings. */
   @Override
   public String toString() {
     return text;

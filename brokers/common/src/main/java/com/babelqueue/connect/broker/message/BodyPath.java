@@ -6,12 +6,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a value is in a JSON body, written {@code body.customer.id} in keys and templates.
- * Immutable; for any thread.
+ * The path of a value in a JSON body, written {@code body.customer.id} in keys and templates.
+ * Immutable.
  */
 public final class BodyPath {
 
-  /** Begins a path. */
+  /** The prefix of a body path. */
   public static final String VARIABLE = "body.";
 
   private final String text;
@@ -27,12 +27,15 @@ public final class BodyPath {
     return new BodyPath(path.substring(VARIABLE.length()));
   }
 
-  /** What stands between the dots of the path. */
+  /** The member names between the dots of the path. */
   public List<String> steps() {
     return MemberPath.steps(text);
   }
 
-  /** Null when the body is no JSON, or has no string, number or boolean there. */
+  /**
+   * Returns the string, number or boolean at this path; null without one, or if the body is not
+   * JSON.
+   */
   public @Nullable String textIn(byte[] body) {
     return JsonScalars.at(body, path);
   }

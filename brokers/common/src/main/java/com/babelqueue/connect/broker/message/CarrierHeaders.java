@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CarrierHeaders {
 
-  /** A JSON object with the type of each header that is not what it looks like. */
+  /** The header whose JSON object gives the types of headers that could not keep theirs. */
   public static final String TYPES = MessageProperty.HEADER_PREFIX + "types";
 
   private static final String ESCAPE = MessageProperty.HEADER_PREFIX + "header_";
@@ -31,7 +31,7 @@ public final class CarrierHeaders {
     return name.equals(TYPES) || isInstruction(name) || ContractHeaders.PROJECTED.contains(name);
   }
 
-  /** A header's value in the type that a {@link #TYPES} header's value gives it. */
+  /** Restores a header's value to the type that the value of a {@link #TYPES} header gives it. */
   public static @Nullable Object typed(NativeHeader header, @Nullable Object types) {
     return restored(header, types(types));
   }
@@ -46,7 +46,7 @@ public final class CarrierHeaders {
             || name.startsWith("bq-error-"));
   }
 
-  /** Whether {@link #unescape} changes it. */
+  /** Whether {@link #unescape} changes this name. */
   static boolean isEscaped(String name) {
     int start = 0;
     while (name.startsWith(ESCAPE, start)) {
@@ -89,7 +89,10 @@ public final class CarrierHeaders {
     return null;
   }
 
-  /** A header's value in its noted type; as it is where it has changed since the note was made. */
+  /**
+   * Restores a header's value to its listed type; leaves it unchanged if it no longer has that
+   * type.
+   */
   static @Nullable Object restored(NativeHeader header, @Nullable Map<?, ?> types) {
     Object type = types == null ? null : types.get(header.name());
     Object value = header.value();
@@ -100,7 +103,7 @@ public final class CarrierHeaders {
     }
   }
 
-  /** The property that a header's value stands for; null where it stands for none. */
+  /** Parses a header's value as a property's value; null if it is not valid for that property. */
   static @Nullable Object property(MessageProperty property, @Nullable Object value) {
     if (value == null || property.takes(value)) {
       return value;

@@ -15,8 +15,8 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The setting {@code headers.rename}. It works on headers as Kafka has them, so it also turns a
- * property into a header and back. Immutable; for any thread.
+ * Applies the setting {@code headers.rename}. It works on headers in their Kafka form, so it can
+ * also turn a property into a header and back. Immutable.
  */
 public final class HeaderRenames {
 
@@ -40,7 +40,9 @@ public final class HeaderRenames {
   }
 
   /**
-   * @throws ConfigException for an entry that is no rule
+   * Parses the setting's entries.
+   *
+   * @throws ConfigException for a malformed entry
    */
   public HeaderRenames(List<String> entries) {
     this.rules = parse(SETTING.key(), entries);
@@ -56,12 +58,12 @@ public final class HeaderRenames {
     return rules.isEmpty();
   }
 
-  /** Whether an entry names this header in full. */
+  /** Whether an entry renames this header by its full name, without a wildcard. */
   public boolean names(String name) {
     return rules.stream().anyMatch(rule -> !rule.prefixes && rule.from.equals(name));
   }
 
-  /** The names that a header may have had before; none if no header gets or keeps this name. */
+  /** Returns the names that end up as this one, including itself unless it is renamed. */
   public List<String> originsOf(String name) {
     Stream<String> renamed =
         rules.stream()
@@ -74,7 +76,7 @@ public final class HeaderRenames {
         : origins;
   }
 
-  /** The new name of a header, or else its own. */
+  /** Returns a header's new name, or the old one if no rule applies. */
   private String of(String name) {
     for (Rule rule : rules) {
       String renamed = rule.apply(name);
@@ -85,7 +87,7 @@ public final class HeaderRenames {
     return name;
   }
 
-  /** Renames headers and the entries for their types. A renamed header replaces its namesakes. */
+  /** Renames headers and their type entries. A renamed header replaces others of its new name. */
   public List<NativeHeader> apply(List<NativeHeader> headers) {
     if (rules.isEmpty()) {
       return headers;
@@ -128,9 +130,7 @@ public final class HeaderRenames {
     return NativeText.of(renamed);
   }
 
-  /**
-   * @param prefixes whether both names ended with a star, which they are without here
-   */
+  /** One entry. With {@code prefixes}, both names ended with a star, which has been removed. */
   private record Rule(String from, String to, boolean prefixes) {
 
     static Rule parse(String key, String entry) {
@@ -161,7 +161,7 @@ public final class HeaderRenames {
       return rule;
     }
 
-    /** Null where it does not apply. */
+    /** Returns the new name; null if this rule does not apply. */
     @Nullable String apply(String name) {
       if (!prefixes) {
         return name.equals(from) ? to : null;
@@ -173,7 +173,10 @@ public final class HeaderRenames {
       return reaches(from, name) && reaches(to, renamed) ? renamed : null;
     }
 
-    /** A star alone must not let a producer's header become a property or an instruction. */
+    /**
+     * Whether a wildcard may cover a name. It must not let a producer's header become a property or
+     * an instruction by accident.
+     */
     private static boolean reaches(String prefix, String name) {
       return !name.isBlank()
           && !CarrierHeaders.isReserved(name)

@@ -8,12 +8,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Text for a name or property that is bytes on its broker and must be text in Kafka. Bytes that are
- * not UTF-8 become {@code mq_hex_} and their hexadecimal digits, which every broker takes in a
+ * Encodes a name or property that is bytes on its broker and must be text in Kafka. Bytes that are
+ * not UTF-8 become {@code mq_hex_} and their hexadecimal digits, which every broker accepts in a
  * name. So does text that would be mistaken for that. Stateless.
  */
 public final class HexText {
-  /** Begins every encoded text. */
+  /** The prefix of every encoded text. */
   public static final String PREFIX = MessageProperty.HEADER_PREFIX + "hex_";
 
   private static final Pattern DIGITS = Pattern.compile("[0-9a-f]+");
@@ -32,7 +32,7 @@ public final class HexText {
     return decoded == null ? text.getBytes(UTF_8) : decoded;
   }
 
-  /** Whether it stands for other bytes than its own UTF-8; null does not. */
+  /** Whether a text is in the hexadecimal encoding; false for null. */
   public static boolean isEncoded(@Nullable String text) {
     return text != null && decoded(text) != null;
   }

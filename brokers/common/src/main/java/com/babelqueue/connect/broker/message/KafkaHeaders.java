@@ -10,8 +10,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Properties and typed headers in Kafka: a header for each property, each of the message's own
- * headers as readable text, and {@link CarrierHeaders#TYPES} for those that are more than text.
+ * Converts properties and typed headers to and from Kafka headers: one for each property, the
+ * message's headers as readable text, and {@link CarrierHeaders#TYPES} for those that are not text.
  * Stateless.
  */
 public final class KafkaHeaders {
@@ -37,7 +37,7 @@ public final class KafkaHeaders {
           } else if (MetadataHeaders.NAMES.contains(name)) {
             types.put(name, ValueTypes.STRING);
           } else {
-            // Of a repeated name the last one counts.
+            // If a name is repeated, the last header decides its type.
             types.remove(name);
           }
         };
@@ -94,18 +94,18 @@ public final class KafkaHeaders {
     return new MessageHead(properties.build(), own);
   }
 
-  /** The name of a single value's type; with its {@link NativeText} that gives the value again. */
+  /** Returns the name of a scalar's type, with which its {@link NativeText} can be restored. */
   public static String typeOf(Object value) {
     return ValueTypes.of(value, Bytes.TEXT).toString();
   }
 
   /** How a value that is bytes is written. */
   public enum Bytes {
-    /** As they are. */
+    /** The bytes are unchanged. */
     UNCHANGED,
-    /** As their text where they are UTF-8, otherwise as Base64. */
+    /** The bytes become text if they are UTF-8, otherwise Base64. */
     TEXT,
-    /** Always as Base64. */
+    /** The bytes always become Base64. */
     BASE64
   }
 }

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.jspecify.annotations.Nullable;
 
-/** What a connector takes a message body for. */
+/** How a connector interprets message bodies. */
 public enum MessageFormat {
   /** A BabelQueue envelope; anything else is poison. */
   BABELQUEUE,
@@ -54,7 +54,7 @@ public enum MessageFormat {
     return NONCONFORMING.of(config) ? scanner.lenient() : scanner;
   }
 
-  /** Reports each template with a variable that no message in this format has a value for. */
+  /** Reports each template variable that can never have a value in this format. */
   public void checkTemplates(AbstractConfig config, BiConsumer<String, String> problems) {
     config
         .values()
@@ -90,7 +90,9 @@ public enum MessageFormat {
         : null;
   }
 
-  /** The scanned body if it is held to the rules of envelopes; null for an ordinary message. */
+  /**
+   * Returns the scanned body if the rules for envelopes apply to it; null for an ordinary message.
+   */
   public @Nullable Envelope envelopeOf(byte[] body, EnvelopeScanner scanner) {
     if (this == RAW || (this == AUTO && isObjectWithoutVersion(body))) {
       return null;
@@ -100,19 +102,19 @@ public enum MessageFormat {
   }
 
   /**
-   * Spares ordinary JSON the scan, which would be most of what a large body costs. The scanner
-   * refuses other bodies at their first byte.
+   * Whether a body is a JSON object without {@code schema_version}. This saves the scan, which is
+   * most of a large body's cost. The scanner refuses other bodies at their first byte.
    */
   private static boolean isObjectWithoutVersion(byte[] body) {
     return body.length > 0 && body[0] == '{' && !VersionSearch.mayOccurIn(body);
   }
 
-  /** Whether a scanned body is held to the rules of envelopes. */
+  /** Whether the rules for envelopes apply to a scanned body. */
   public boolean takesForEnvelope(Envelope scanned) {
     return this == BABELQUEUE || (this == AUTO && claimsToBeEnvelope(scanned));
   }
 
-  /** Why a body is refused, with the remedy where it is an ordinary message. */
+  /** Explains why a body is refused, with the remedy if it is an ordinary message. */
   public static String explain(Envelope scanned, Refusal refusal) {
     if (claimsToBeEnvelope(scanned)) {
       return refusal.description()
@@ -127,7 +129,10 @@ public enum MessageFormat {
         + "=raw";
   }
 
-  /** A name alone is no claim: Laravel's own jobs have {@code job} and {@code data} too. */
+  /**
+   * Whether a body has a URN and a version. Plain Laravel jobs have {@code job} and {@code data}
+   * too.
+   */
   private static boolean claimsToBeEnvelope(Envelope scanned) {
     return scanned.urn() != null && scanned.schemaVersion() != 0;
   }

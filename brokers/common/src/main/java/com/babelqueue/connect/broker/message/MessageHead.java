@@ -4,7 +4,7 @@ import com.babelqueue.connect.broker.NativeHeader;
 import java.util.List;
 
 /**
- * What a message has beside its body.
+ * The properties and headers of a message.
  *
  * @param headers in plain types or as {@link LabeledValue}; not copied
  */

@@ -33,7 +33,7 @@ public final class MessageProperties {
     return new Builder(new EnumMap<>(values));
   }
 
-  /** Null where the message has none, as with all that follow. */
+  /** Returns a property's value. This and the other getters return null if the message has none. */
   public @Nullable Object get(MessageProperty property) {
     return values.get(property);
   }
@@ -78,12 +78,11 @@ public final class MessageProperties {
     }
   }
 
-  /** Gives each property that the message has. */
   public void forEach(BiConsumer<MessageProperty, Object> action) {
     values.forEach(action);
   }
 
-  /** The same without some. */
+  /** Returns a copy without the unwanted properties. */
   public MessageProperties without(Predicate<MessageProperty> unwanted) {
     Builder rest = builder();
     forEach((property, value) -> rest.set(property, unwanted.test(property) ? null : value));
@@ -131,9 +130,9 @@ public final class MessageProperties {
     }
 
     /**
-     * Notes the kind and the types of a body that was a map, a list or a single value.
+     * Records the kind and the types of a body that was a map, a list or a single value.
      *
-     * @param value in plain types. The body is that itself if it is bytes, otherwise the UTF-8 of
+     * @param value in plain types. The body is this value if it is bytes, otherwise the UTF-8 of
      *     its {@link NativeText}
      */
     public Builder bodyValue(BodyKind kind, Object value) {

@@ -19,10 +19,10 @@ public enum MessageProperty {
   REPLY_TO(Form.TEXT),
   /** AMQP's type or subject, JMSType. */
   TYPE(Form.TEXT),
-  /** The time that the producer gave it, never the broker's time of arrival. */
+  /** The producer's timestamp, never the broker's time of arrival. */
   TIMESTAMP(Form.TIME),
   PRIORITY(Form.PRIORITY),
-  /** The time to live that the producer gave it. */
+  /** The time to live that the producer set. */
   TTL_MS(Form.MILLIS),
   APP_ID(Form.TEXT),
   PERSISTENT(Form.FLAG),
@@ -38,13 +38,15 @@ public enum MessageProperty {
   /** The types in a body that was a map, list or value; see {@link MessageProperties#bodyValue}. */
   BODY_TYPES(Form.TEXT);
 
-  /** Begins the template variable that names a property. */
+  /** The prefix of a template variable that names a property. */
   public static final String VARIABLE = "property.";
 
-  /** All of them, without the copy that {@link #values} makes. */
+  /** All properties, without the copy that {@link #values} makes. */
   public static final List<MessageProperty> ALL = List.of(values());
 
-  /** Legal as an SQS attribute, a JMS property and in the filters of both kinds. */
+  /**
+   * The prefix of carrier headers. It is legal in SQS attributes, JMS properties and their filters.
+   */
   static final String HEADER_PREFIX = "mq_";
 
   private static final Map<String, MessageProperty> BY_KEY =
@@ -63,32 +65,35 @@ public enum MessageProperty {
     this.header = HEADER_PREFIX + name;
   }
 
-  /** Its name in settings and templates, such as {@code content.type}. */
+  /** The property's name in settings and templates, such as {@code content.type}. */
   public String key() {
     return key;
   }
 
-  /** Its header in Kafka and on brokers without a field for it, such as {@code mq_content_type}. */
+  /**
+   * The property's header in Kafka and on brokers without a field for it, such as {@code
+   * mq_content_type}.
+   */
   public String header() {
     return header;
   }
 
-  /** Null for an unknown name. */
+  /** Returns the property with this {@link #key}; null if there is none. */
   public static @Nullable MessageProperty withKey(String key) {
     return BY_KEY.get(key);
   }
 
-  /** Null for any other header. */
+  /** Returns the property with this {@link #header}; null if there is none. */
   public static @Nullable MessageProperty withHeader(String name) {
     return name.startsWith(HEADER_PREFIX) ? BY_HEADER.get(name) : null;
   }
 
-  /** All names, for messages. */
+  /** Lists all keys, for error messages. */
   public static String keys() {
     return ALL.stream().map(MessageProperty::key).collect(Collectors.joining(", "));
   }
 
-  /** Whether an envelope determines it, so that it is not carried beside one. */
+  /** Whether an envelope determines this property, so that it is not carried separately. */
   public boolean isOfEnvelope() {
     return switch (this) {
       case REPLY_TO, PRIORITY, TTL_MS, GROUP, REPLY_TO_GROUP, TO, PARTITION_KEY -> false;
@@ -111,7 +116,7 @@ public enum MessageProperty {
     return form == Form.IDENTIFIER;
   }
 
-  /** Whether it can have this value. */
+  /** Whether a value is valid for this property. */
   boolean takes(Object value) {
     return switch (form) {
       case TEXT -> value instanceof String;
@@ -124,7 +129,7 @@ public enum MessageProperty {
     };
   }
 
-  /** What its text must be, to complete "must be". */
+  /** Describes the valid values, to follow "must be" in an error message. */
   public String expected() {
     return switch (form) {
       case TEXT, IDENTIFIER -> "text";
@@ -136,7 +141,7 @@ public enum MessageProperty {
     };
   }
 
-  /** The value that a text stands for; null when it is not what {@link #expected} says. */
+  /** Parses a value of this property; null if the text is not what {@link #expected} says. */
   public @Nullable Object parse(String text) {
     try {
       Object value =

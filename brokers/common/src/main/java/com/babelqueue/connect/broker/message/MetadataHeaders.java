@@ -9,19 +9,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The headers that sources add with {@code headers.metadata}, which a sink leaves out. A message's
- * own header of such a name is told apart by its entry in {@link CarrierHeaders#TYPES}, where
- * metadata never has one. Stateless.
+ * The headers that sources add with {@code headers.metadata}, which a sink leaves out. A producer's
+ * header of such a name is recognized by its entry in {@link CarrierHeaders#TYPES}, which metadata
+ * never has. Stateless.
  */
 public final class MetadataHeaders {
-  /** Their names. */
+  /** The names of all metadata headers. */
   public static final Set<String> NAMES =
       Stream.of(
               named(
                   "artemis.",
                   "content.encoding content.type correlation.id durable expiration group.id message.id priority"
                       + " redelivered reply.to timestamp type user.id"),
-              // Not pulsar.content.encoding, without which nobody could decrypt the body.
+              // pulsar.content.encoding is left out, since nobody could decrypt the body without
+              // it.
               named(
                   "pulsar.",
                   "event.time key message.id ordering.key producer.name publish.time replicated.from"
@@ -57,14 +58,14 @@ public final class MetadataHeaders {
     return Stream.of(names.split(" ", -1)).map(name -> prefix + name);
   }
 
-  /**
-   * Whether the source of this broker, by its prefix, adds the header. SNS delivers through SQS.
-   */
+  /** Whether the source of the given broker adds this header. SNS headers count as SQS's. */
   public static boolean isOf(String broker, String name) {
     return NAMES.contains(name) && name.replaceFirst("^sns\\.", "sqs.").startsWith(broker + ".");
   }
 
-  /** Whether a header is named like metadata, and its sender's according to a record's types. */
+  /**
+   * Whether a header with a metadata name came from the producer, according to the record's types.
+   */
   public static boolean isOfSender(String name, @Nullable Object types) {
     Map<?, ?> noted = NAMES.contains(name) ? CarrierHeaders.types(types) : null;
     return noted != null && noted.containsKey(name);

@@ -17,14 +17,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a broker's messages can hold: which properties have a field, and which types a header may
- * have. The sink runtime puts all that does not fit into {@link CarrierHeaders}, and the source
- * runtime takes it out again, so a broker's own code only reads and writes what it declares here.
- * Immutable; for any thread.
+ * Declares which properties have a field in a broker's messages, and which types a header may have.
+ * The sink runtime puts everything else into {@link CarrierHeaders}, and the source runtime
+ * restores it, so a broker's code only reads and writes what it declares here. Immutable.
  */
 public final class NativeFields {
 
-  /** Of a binding that declares nothing: no fields, and headers of text. */
+  /** The default for a binding that declares nothing: no fields, and only text headers. */
   public static final NativeFields UNDECLARED = builder().build();
 
   private final Map<MessageProperty, Function<Object, @Nullable Object>> fields;
@@ -42,7 +41,7 @@ public final class NativeFields {
   }
 
   /**
-   * Makes a message fit the broker.
+   * Converts a message's head to what the broker can hold.
    *
    * @return properties that have a field, as the field holds them, and headers of types that the
    *     broker holds, sorted by name
@@ -102,7 +101,7 @@ public final class NativeFields {
     return (value instanceof LabeledValue labeled ? labeled.value() : value) instanceof byte[];
   }
 
-  /** The nearest value that the broker holds and that has the same text; at last that text. */
+  /** Returns the nearest value with the same text that the broker holds, or else that text. */
   private Object substitute(Object value) {
     String text = NativeText.of(value);
     List<@Nullable Object> candidates = new ArrayList<>();
@@ -133,7 +132,7 @@ public final class NativeFields {
     }
   }
 
-  /** The inverse of {@link #write}: a message as it was before a sink made it fit. */
+  /** The inverse of {@link #write}: restores the head that a sink converted. */
   public MessageHead read(MessageHead head) {
     if (!hasCarriers(head.headers())) {
       return head;
@@ -163,8 +162,8 @@ public final class NativeFields {
   }
 
   /**
-   * The property that a header carries; null unless a sink would have written that header beside
-   * these fields. So no header overrules a field that contradicts it.
+   * Returns the property value that a header carries; null unless a sink would have written that
+   * header beside these fields. So no header overrides a field that contradicts it.
    */
   private @Nullable Object carried(String name, @Nullable Object value, MessageProperties fields) {
     MessageProperty property = MessageProperty.withHeader(name);
@@ -175,7 +174,7 @@ public final class NativeFields {
     if (exact instanceof byte[] bytes
         && HeaderText.of(bytes) == null
         && NativeText.of(bytes).equals(fields.get(property))) {
-      // An earlier release put their Base64 text into the field.
+      // An earlier release put the bytes' Base64 text into the field.
       return exact;
     }
     Object fitted = fit(property, exact);

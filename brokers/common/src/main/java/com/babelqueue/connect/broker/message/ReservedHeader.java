@@ -13,9 +13,9 @@ public record ReservedHeader(String name) {
   private static final String PREFIX = CarrierHeaders.escape("");
 
   /**
-   * The headers of a received message.
+   * Returns a received message's headers, escaped where needed, with this header added.
    *
-   * @param field null where the message has none
+   * @param field this header's value; null if the message has none
    */
   public List<NativeHeader> addTo(List<NativeHeader> own, @Nullable String field) {
     List<NativeHeader> all = new ArrayList<>(own.size() + 1);
@@ -31,7 +31,7 @@ public record ReservedHeader(String name) {
     return all;
   }
 
-  /** The inverse of {@link #addTo}: the message's own headers under their own names. */
+  /** The inverse of {@link #addTo}: removes this header, and unescapes the others. */
   public List<NativeHeader> removeFrom(List<NativeHeader> all) {
     List<NativeHeader> own = new ArrayList<>(all.size());
     for (NativeHeader header : all) {
@@ -44,7 +44,7 @@ public record ReservedHeader(String name) {
     return own;
   }
 
-  /** Whether it is the name, behind any number of prefixes. */
+  /** Whether a header has this name, after any number of escape prefixes. */
   private boolean matches(String header) {
     int start = 0;
     while (header.startsWith(PREFIX, start)) {

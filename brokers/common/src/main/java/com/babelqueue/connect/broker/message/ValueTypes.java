@@ -17,8 +17,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the type of a value, and makes the value again of its {@link NativeText} and that name. The
- * type of a list is the list of its items' types, that of a table the table of its values' types.
+ * Names the type of a value, and restores the value from its {@link NativeText} and that name. The
+ * type of a list is the list of its items' types, and that of a map the map of its values' types.
  * Stateless.
  */
 final class ValueTypes {
@@ -27,10 +27,10 @@ final class ValueTypes {
   private static final String NULL = "null";
   private static final String BYTES = "bytes";
 
-  /** Bytes that had to become text and are no UTF-8. */
+  /** The type of bytes that were written as Base64 text. */
   private static final String BASE64 = "base64";
 
-  /** Parsing takes time by the square of the digits. */
+  /** The maximum length of a number, since parsing takes quadratic time. */
   private static final int LONGEST_NUMBER = 1_000;
 
   private static final Map<Class<?>, String> NAMES =
@@ -68,7 +68,7 @@ final class ValueTypes {
     return NAMES.getOrDefault(value.getClass(), STRING);
   }
 
-  /** The type of a value, which says how it was written if it is bytes. */
+  /** Returns the type of a value, which for bytes also says how they were written. */
   static Object of(@Nullable Object value, KafkaHeaders.Bytes written) {
     if (value instanceof LabeledValue labeled) {
       return of(labeled.value(), written) + ":" + labeled.label();
@@ -83,15 +83,15 @@ final class ValueTypes {
     return encoded ? BASE64 : of(value);
   }
 
-  /** Reads types, or a list or table, as JSON; every single value becomes its text. */
+  /** Parses JSON into lists and maps, with every scalar as its text. */
   static @Nullable Object parse(String json) {
     return JsonScalars.tree(json.getBytes(StandardCharsets.UTF_8));
   }
 
   /**
-   * The value that was written.
+   * Restores a value to its type.
    *
-   * @param carried its text, the UTF-8 of that, its own bytes, or another value of the same text
+   * @param carried its text, the UTF-8 of that, its raw bytes, or another value with the same text
    * @throws IllegalArgumentException when it is not of that type, or the type is unknown
    */
   static @Nullable Object restore(Object carried, @Nullable Object type) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 final class VersionSearch {
   private static final byte[] NAME_END = "_version".getBytes(StandardCharsets.US_ASCII);
 
-  /** The name may also be written with escapes. */
+  /** The start of an escaped ASCII character, with which the name may also be written. */
   private static final byte[] ASCII_ESCAPE = {'\\', 'u', '0', '0'};
 
   private static final VarHandle LONGS =
@@ -24,11 +24,11 @@ final class VersionSearch {
 
   private VersionSearch() {}
 
-  /** False only if the name is certainly absent. */
+  /** Whether the name may occur; false only if it is certainly absent. */
   static boolean mayOccurIn(byte[] json) {
     int at = 0;
     for (; at <= json.length - Long.BYTES - ASCII_ESCAPE.length; at += Long.BYTES) {
-      // Pairs, since underscores, backslashes and the escapes of other alphabets are common.
+      // Searches for pairs, since single underscores, backslashes and other escapes are common.
       boolean escape = hasPair(json, at, '\\', 'u') && hasPair(json, at + 2, '0', '0');
       if ((escape || hasPair(json, at, '_', 'v')) && startsBetween(json, at, at + Long.BYTES)) {
         return true;

@@ -8,8 +8,8 @@ import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one of the counters that Connect keeps for a task. They are its only word on some failures
- * (CONNECT-5, CONNECT-17), and on what a sink's transforms drop. Any thread.
+ * Reads one of the counters that Connect keeps for a task. They are the only sign of some failures
+ * (CONNECT-5, CONNECT-17), and of what a sink's transforms drop. Thread-safe.
  */
 public final class ErrorCounter {
   private final String group;
@@ -18,15 +18,18 @@ public final class ErrorCounter {
   private final int task;
   private final String attribute;
 
-  /** Null until it is found. */
+  /** The name of Connect's MBean; null until it is found. */
   private volatile @Nullable ObjectName counters;
 
-  /** Takes the counter's name as Kafka's documentation gives it. */
+  /**
+   * Creates a reader for a counter of {@code task-error-metrics}, named as in Kafka's
+   * documentation.
+   */
   public ErrorCounter(String connector, int task, String attribute) {
     this("task-error-metrics", connector, task, attribute);
   }
 
-  /** The same for another group than the errors, such as {@code sink-task-metrics}. */
+  /** Creates a reader for a metric of any group, such as {@code sink-task-metrics}. */
   public ErrorCounter(String group, String connector, int task, String attribute) {
     this.group = group;
     this.connector = connector;
@@ -34,7 +37,7 @@ public final class ErrorCounter {
     this.attribute = attribute;
   }
 
-  /** Whether this worker has a JMX reporter, which can be asked before it has a task. */
+  /** Whether this worker has a JMX reporter. Works before any task has started. */
   public static boolean workerHasJmx() {
     try {
       return ManagementFactory.getPlatformMBeanServer()
@@ -44,7 +47,7 @@ public final class ErrorCounter {
     }
   }
 
-  /** Empty where the worker has no JMX reporter. */
+  /** Returns the counter's value; empty if the worker has no JMX reporter. */
   public OptionalLong count() {
     return value() instanceof Number count
         ? OptionalLong.of(count.longValue())

@@ -2,7 +2,7 @@ package com.babelqueue.connect.broker.metrics;
 
 import java.util.Locale;
 
-/** Whether a task takes messages in, and if it does not, why. */
+/** Whether a task is receiving messages, and if not, why. */
 public enum Intake {
   /** The task has not tried its broker yet. */
   STARTING,
@@ -10,32 +10,30 @@ public enum Intake {
   /** Messages are received as they arrive. */
   RECEIVING,
 
-  /** The connector is paused, or Connect does not call the task for another reason of its own. */
+  /** The connector is paused, or Connect does not call the task for another reason. */
   PAUSED,
 
-  /** Connect has not taken yet what was received before: Kafka takes less than the broker gives. */
+  /** Connect has not yet taken the received messages: Kafka is slower than the broker. */
   KAFKA_SLOW,
 
-  /**
-   * As much is in flight as {@code max.in.flight.messages} or {@code max.in.flight.bytes} allow.
-   */
+  /** The task has reached {@code max.in.flight.messages} or {@code max.in.flight.bytes}. */
   BOUND_REACHED,
 
   /** A sink still reads records, but one of them has not been delivered for 20 s. */
   BLOCKED,
 
-  /** The broker cannot be reached, or refuses; the task goes on trying. */
+  /** The broker is unreachable or refuses the task, which keeps retrying. */
   BROKER_AWAY,
 
-  /** The idempotency store cannot be asked about what was received before. */
+  /** The idempotency store is unavailable, so received messages cannot be checked. */
   STORE_AWAY,
 
-  /** The task has failed and will not go on by itself. */
+  /** The task has failed and needs a restart. */
   FAILED;
 
   private final String text = name().toLowerCase(Locale.ROOT).replace('_', ' ');
 
-  /** As JMX shows it, such as {@code broker away}. */
+  /** Returns the text that JMX shows, such as {@code broker away}. */
   @Override
   public String toString() {
     return text;

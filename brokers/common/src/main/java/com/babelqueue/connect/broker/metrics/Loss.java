@@ -1,8 +1,8 @@
 package com.babelqueue.connect.broker.metrics;
 
 /**
- * The ways in which a task can see that messages are gone for good. What a filter drops is no loss.
- * The names travel to the command line, so they never change.
+ * The kinds of permanent message loss that a task can detect. Filtering is no loss. The names are
+ * sent to the command line, so they never change.
  */
 public enum Loss {
   /** The metric {@code DeletedUnread}. */
@@ -13,7 +13,7 @@ public enum Loss {
       "unless that is intended, bind a queue and remove rabbitmq.unroutable=drop"),
   /** Connect's {@code total-record-errors} of a sink without a dead-letter queue. */
   SKIPPED("skipped after an error, without a dead letter", "set errors.deadletterqueue.topic.name"),
-  /** One that a later release has added. */
+  /** A kind of loss that a later release has added. */
   OTHER("lost", "see the worker's log");
 
   private final String event;
@@ -24,7 +24,7 @@ public enum Loss {
     this.remedy = remedy;
   }
 
-  /** Follows "5 messages were". */
+  /** Describes the loss, to follow "5 messages were". */
   public String event() {
     return event;
   }

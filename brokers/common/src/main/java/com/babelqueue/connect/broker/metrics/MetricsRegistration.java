@@ -15,20 +15,23 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
 /**
- * Shows a task's figures over JMX while it runs, and after it has failed until it is started again,
- * here or elsewhere, or deleted. A registration that fails is logged and changes nothing else:
- * figures never decide over messages.
+ * Publishes a task's metrics over JMX while it runs. A failed task's metrics stay until it is
+ * restarted, on any worker, or deleted. A failed registration is only logged: metrics never affect
+ * messages.
  */
 public final class MetricsRegistration implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(MetricsRegistration.class);
 
-  /** What Kafka writes without quotes in the names of its own beans. */
+  /** Matches the values that Kafka leaves unquoted in its MBean names. */
   private static final Pattern PLAIN = Pattern.compile("[\\w-%. \t]*");
 
-  /** What is shown under each name, since a bean server does not say whose a name is. */
+  /** The metrics registered under each name, since an MBean server does not reveal their owner. */
   private static final Map<ObjectName, Object> SHOWN = new ConcurrentHashMap<>();
 
-  /** Nobody tells a failed task that it is deleted or moved; the worker only lets go of it. */
+  /**
+   * Unregisters a failed task's metrics when it is garbage collected, since Connect does not notify
+   * it of a deletion or move.
+   */
   private static final Cleaner FORGOTTEN = Cleaner.create();
 
   private final Object metrics;
@@ -40,9 +43,9 @@ public final class MetricsRegistration implements AutoCloseable {
   }
 
   /**
-   * Shows counters until they are closed.
+   * Registers metrics until the registration is closed.
    *
-   * @param type what they count, such as {@code source-task}
+   * @param type the MBean type, such as {@code source-task}
    * @param connector the connector's name
    * @param task the task's number
    * @param metrics an MXBean
@@ -58,7 +61,7 @@ public final class MetricsRegistration implements AutoCloseable {
                   + quoted(PrintableText.of(connector))
                   + ",task="
                   + task);
-      // A task that was cancelled may still hold the name; the newer one is the one to see.
+      // A cancelled task may still hold the name; the newer task replaces it.
       if (server.isRegistered(name)) {
         server.unregisterMBean(name);
       }
@@ -75,7 +78,9 @@ public final class MetricsRegistration implements AutoCloseable {
     }
   }
 
-  /** The counters of one type that a connector's tasks show in this plugin, by task number. */
+  /**
+   * Returns the metrics of one type that a connector's tasks have in this plugin, by task number.
+   */
   public static <T> SortedMap<Integer, T> shown(String connector, Class<T> type) {
     String wanted = quoted(PrintableText.of(connector));
     SortedMap<Integer, T> found = new TreeMap<>();
@@ -88,7 +93,7 @@ public final class MetricsRegistration implements AutoCloseable {
     return found;
   }
 
-  /** As Connect does it, so that one expression finds its beans and ours. */
+  /** Quotes a name as Connect does, so that one pattern matches its MBeans and ours. */
   private static String quoted(String connector) {
     return PLAIN.matcher(connector).matches() ? connector : ObjectName.quote(connector);
   }

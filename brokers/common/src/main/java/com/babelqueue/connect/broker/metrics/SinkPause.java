@@ -14,12 +14,12 @@ import org.apache.kafka.connect.sink.SinkTaskContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a sink task whether its connector is paused, and has Connect call it at the resume.
+ * Tells a sink task whether its connector is paused, and makes Connect call it on resume.
  *
  * <p>After a resume Connect calls a task only with records, or at the next commit (CONNECT-32). So
  * while a paused task holds records, one of their partitions is rewound by one record, which
- * Connect delivers at the resume. That delivery is discarded and the position restored, so nothing
- * is sent twice and a full task takes no more. Owned by the task's thread.
+ * Connect delivers on resume. That delivery is discarded and the position restored, so nothing is
+ * sent twice and a full task takes no more. Owned by the task's thread.
  */
 public final class SinkPause {
   private final SinkTaskContext context;
@@ -31,6 +31,8 @@ public final class SinkPause {
   private @Nullable TopicPartition rewound;
 
   /**
+   * Creates a tracker.
+   *
    * @param status whether the connector is paused, as from {@link #status}
    */
   public SinkPause(SinkTaskContext context, BooleanSupplier status) {
@@ -50,10 +52,10 @@ public final class SinkPause {
   }
 
   /**
-   * Begins a put of a connector that is not paused.
+   * Undoes the rewind at the start of a {@code put} while the connector is not paused.
    *
-   * @param restored takes the partition that was rewound, which the task may want to pause again
-   * @return the records that the task is to take
+   * @param restored receives the partition that was rewound, which the task may want to pause again
+   * @return the records without those of the rewound partition
    */
   public Collection<SinkRecord> resume(
       Collection<SinkRecord> records, Consumer<TopicPartition> restored) {
@@ -72,7 +74,7 @@ public final class SinkPause {
   }
 
   /**
-   * Ends a put of a paused connector.
+   * Rewinds a partition at the end of a {@code put} while the connector is paused.
    *
    * @param holds whether a partition has unfinished records. No other stays rewound, since its last
    *     record could not be committed
@@ -99,7 +101,7 @@ public final class SinkPause {
     rewound = null;
   }
 
-  /** Begins a commit. Returns Connect's positions, but none beyond a discarded record. */
+  /** Returns Connect's positions for a commit, capped so that none passes a discarded record. */
   public Map<TopicPartition, OffsetAndMetadata> limit(
       Map<TopicPartition, OffsetAndMetadata> current) {
     if (isPaused()) {

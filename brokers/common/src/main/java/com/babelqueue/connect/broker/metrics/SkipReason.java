@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
 /**
- * Why a source does not read a queue that its wildcard matches. The names travel to the command
+ * Why a source does not read a queue that its wildcard matches. The names are sent to the command
  * line, so they never change.
  */
 public enum SkipReason {
@@ -28,7 +28,7 @@ public enum SkipReason {
   OTHER_TYPE(
       "a source reads either streams or other queues; see redis.queue.type or rabbitmq.stream.offset"),
 
-  /** One that a later release has added. */
+  /** A reason that a later release has added. */
   OTHER("see the worker's log");
 
   private final String explanation;
@@ -37,13 +37,13 @@ public enum SkipReason {
     this.explanation = explanation;
   }
 
-  /** As the command line's JSON has it. */
+  /** The reason's name in the command line's JSON. */
   @JsonValue
   public String code() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** For people; follows the names of the queues. */
+  /** The explanation for users, worded to follow the names of the queues. */
   public String explanation() {
     return explanation;
   }

@@ -9,18 +9,17 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The queues that a wildcard matches and that are skipped for one reason. Its size is bounded
- * however many they are.
+ * The queues that a wildcard matches and that are skipped for one reason. Its size is bounded.
  *
- * @param names the first of them, escaped and shortened
+ * @param names the first names in sorted order, escaped and shortened
  */
 public record SkippedMatches(SkipReason reason, long count, List<String> names) {
   private static final int MOST_NAMES = 20;
 
-  /** In characters. Only Redis and Pulsar allow much longer names. */
+  /** The length at which a name is cut off. Only Redis and Pulsar allow much longer names. */
   private static final int LONGEST_NAME = 260;
 
-  /** One for each reason, in the order of the reasons. */
+  /** Groups skipped queues by reason, in the order of the reasons. */
   public static List<SkippedMatches> of(Map<String, SkipReason> queues) {
     Map<SkipReason, List<String>> names = new EnumMap<>(SkipReason.class);
     queues.forEach(
@@ -30,7 +29,7 @@ public record SkippedMatches(SkipReason reason, long count, List<String> names) 
         .toList();
   }
 
-  /** Adds up those of several tasks. */
+  /** Adds up the skipped matches of several tasks. */
   public static List<SkippedMatches> sum(Collection<SkippedMatches> parts) {
     Map<SkipReason, SkippedMatches> sums = new EnumMap<>(SkipReason.class);
     parts.forEach(part -> sums.merge(part.reason, part, SkippedMatches::plus));
@@ -44,7 +43,7 @@ public record SkippedMatches(SkipReason reason, long count, List<String> names) 
         first(Stream.concat(names.stream(), other.names.stream()).toList()));
   }
 
-  /** Any queues' names in a line of bounded length. */
+  /** Formats queue names as a line of bounded length. */
   public static String list(Collection<String> queues) {
     return list(first(queues), queues.size());
   }
@@ -65,7 +64,7 @@ public record SkippedMatches(SkipReason reason, long count, List<String> names) 
         : PrintableText.of(text.substring(0, LONGEST_NAME)) + "...";
   }
 
-  /** The names, without the reason. */
+  /** Formats the names as a line, without the reason. */
   public String list() {
     return list(names, count);
   }

@@ -7,12 +7,12 @@ import java.util.Locale;
  * Why a task's messages do not move. Its metric {@code Stall} and its {@link TaskReport} both show
  * this, so that alerts and {@code status} agree.
  *
- * @param text for people; follows the task's name in a sentence
+ * @param text the explanation for users, worded to follow the task's name
  */
 public record Stall(Code code, String text) {
   public static final Stall NONE = new Stall(Code.OK, "");
 
-  /** As JMX shows it, such as {@code no connection}. */
+  /** Returns the code as JMX shows it, such as {@code no connection}. */
   public String label() {
     return code == Code.OK ? "none" : code.name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }

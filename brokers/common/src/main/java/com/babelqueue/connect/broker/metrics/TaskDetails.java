@@ -10,15 +10,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What a task tells {@code status} beside its {@link TaskReport}, whether or not it stalls. Its
- * lines are no reports, so command lines before 1.6.0 ignore them.
+ * The losses and skipped queues that a task reports to {@code status} beside its {@link
+ * TaskReport}, whether or not it stalls. Command lines before 1.6.0 ignore these lines.
  *
  * @param losses the numbers of messages since the task started; none is zero
  */
 public record TaskDetails(Map<Loss, Long> losses, List<SkippedMatches> skipped) {
   public static final TaskDetails NONE = new TaskDetails(Map.of(), List.of());
 
-  /** What it is, the task, the kind or reason, the count, and one skipped queue. */
+  /**
+   * Matches a line: its type, the task, the kind of loss or reason, the count, and one skipped
+   * queue.
+   */
   private static final Pattern LINE =
       Pattern.compile("(?s)(lost|skipped) (\\d{1,9}) (\\w+) (\\d{1,15})(?: (.*))?");
 
@@ -32,7 +35,7 @@ public record TaskDetails(Map<Loss, Long> losses, List<SkippedMatches> skipped) 
     return lines;
   }
 
-  /** By task. Ignores all other lines. */
+  /** Parses the details of each task, ignoring all other lines. */
   public static Map<Integer, TaskDetails> parse(List<String> lines) {
     Map<Integer, TaskDetails> tasks = new TreeMap<>();
     String previous = "";
@@ -65,7 +68,6 @@ public record TaskDetails(Map<Loss, Long> losses, List<SkippedMatches> skipped) 
         .orElse(unknown);
   }
 
-  /** The sum of both. */
   public TaskDetails plus(TaskDetails other) {
     Map<Loss, Long> sum = new EnumMap<>(Loss.class);
     sum.putAll(losses);

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.metrics;
 
-/** What every task that works with a broker shows of its state over JMX, beside its counters. */
+/** The state that every source and sink task shows over JMX, beside its counters. */
 public interface TaskStateMXBean {
   /**
    * 1 while the broker works, else 0. After an outage it is 1 again when a message has gone
@@ -20,12 +20,12 @@ public interface TaskStateMXBean {
   /** Seconds since the last message was received, or since the start. */
   double getSecondsSinceLastReceive();
 
-  /** For how many seconds the oldest message that is not settled has been here; 0 without one. */
+  /** Seconds since the oldest unsettled message was received; 0 without one. */
   double getOldestInFlightSeconds();
 
   /**
-   * For how many seconds all messages that are settled had been here, added up. Divided by their
-   * number it is the mean latency.
+   * The total seconds that settled messages spent in flight. Divided by their number, it is the
+   * mean latency.
    */
   double getSettledAfterSeconds();
 
@@ -35,6 +35,6 @@ public interface TaskStateMXBean {
   /** The effective {@code max.in.flight.bytes}. */
   long getMaxInFlightBytes();
 
-  /** Why the broker was lost last, or the task failed; empty if neither happened. */
+  /** The latest broker failure, or the cause of the task's failure; empty if there was neither. */
   String getLastFailure();
 }

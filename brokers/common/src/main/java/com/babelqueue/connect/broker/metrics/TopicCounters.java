@@ -6,9 +6,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts something per topic, in the form that JMX shows. Any thread may use it. */
+/** Counts events per topic, in the form that JMX shows. Thread-safe. */
 public final class TopicCounters {
-  /** Messages may name topics without end; memory and JMX have one. */
+  /** The limit of separate counters, since messages may name any number of topics. */
   private static final int MOST_TOPICS = 1_000;
 
   private static final String OTHERS = "(others)";
@@ -25,7 +25,10 @@ public final class TopicCounters {
     counter.increment();
   }
 
-  /** The counts now, in alphabetical order of the topics, whose names may come from messages. */
+  /**
+   * Returns the current counts, sorted by topic. Names are escaped, since they may come from
+   * messages.
+   */
   public Map<String, Long> snapshot() {
     Map<String, Long> counts = new TreeMap<>();
     counters.forEach(

@@ -16,9 +16,9 @@ import org.apache.kafka.connect.sink.SinkTaskContext;
 import org.apache.kafka.connect.source.SourceTaskContext;
 
 /**
- * Shows a task's figures among the worker's own metrics too, for whoever collects these with a
- * reporter of Kafka's. Workers offer that from Kafka 4.1 on; on older ones nothing happens
- * (CONNECT-12). The worker removes them when the task ends. Stateless.
+ * Adds a task's metrics to the worker's, so that Kafka's metric reporters collect them. This needs
+ * Kafka 4.1, and does nothing on older workers (CONNECT-12). The worker removes them when the task
+ * ends. Stateless.
  */
 public final class WorkerMetrics {
   private static final EscapingLogger LOG = EscapingLogger.of(WorkerMetrics.class);
@@ -28,16 +28,16 @@ public final class WorkerMetrics {
   private WorkerMetrics() {}
 
   /**
-   * Adds what an MXBean shows, for a source task. Counters by topic become their sum.
+   * Adds a source task's MXBean attributes. Counters by topic become their sum.
    *
-   * @return takes the depths by queue whenever they are measured, on one thread
+   * @return a callback for the measured depths by queue, which one thread calls
    */
   public static Consumer<Map<String, Long>> add(
       SourceTaskContext context, Class<?> type, Object metrics) {
     return add(() -> Registration.of(context), type, metrics);
   }
 
-  /** Adds what an MXBean shows, for a sink task. Counters by topic become their sum. */
+  /** Adds a sink task's MXBean attributes. Counters by topic become their sum. */
   public static void add(SinkTaskContext context, Class<?> type, Object metrics) {
     add(() -> Registration.of(context), type, metrics);
   }
@@ -64,14 +64,17 @@ public final class WorkerMetrics {
         }
       }
     } catch (IllegalArgumentException e) {
-      // Figures never decide over messages.
+      // A metrics failure must not affect messages.
       LOG.warn(
           "Cannot register this task's plugin metrics, since a former task's are still there; use JMX");
     }
     return registration::showDepths;
   }
 
-  /** Such as {@code in-flight-messages} for {@code getInFlightMessages}. */
+  /**
+   * Converts a getter's name to a metric's, as {@code getInFlightMessages} to {@code
+   * in-flight-messages}.
+   */
   static String name(String getter) {
     return getter
         .substring("get".length())
@@ -79,7 +82,9 @@ public final class WorkerMetrics {
         .toLowerCase(Locale.ROOT);
   }
 
-  /** Apart, since only this class needs that of newer workers to be loaded. */
+  /**
+   * One task's plugin metrics. A separate class, so that only it needs the API of newer workers.
+   */
   private record Registration(PluginMetrics metrics, Map<String, Long> depths) {
     static Registration of(SourceTaskContext context) {
       return new Registration(context.pluginMetrics(), new ConcurrentHashMap<>());
@@ -105,7 +110,8 @@ public final class WorkerMetrics {
     }
 
     /**
-     * Queues come and go, and one of unknown depth has no metric. Reporters read on their threads.
+     * Adds and removes depth gauges to match the measured queues; one of unknown depth has none.
+     * Reporters read them on their own threads.
      */
     void showDepths(Map<String, Long> measured) {
       try {

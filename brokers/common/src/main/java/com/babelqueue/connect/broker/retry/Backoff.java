@@ -9,21 +9,21 @@ import java.util.function.IntSupplier;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
- * Says how long to wait before the next attempt to reach a broker, and when to stop trying. Delays
- * are exponential and capped, with jitter so that a fleet of tasks does not return in step.
+ * Decides how long to wait before the next attempt to reach a broker, and when to stop trying.
+ * Delays are exponential and capped, with jitter so that tasks do not retry in step.
  *
- * <p>An outage is never a reason to stop. That a setting is wrong is believed only after the broker
- * has said nothing else for {@link ConnectionKeys#FATAL_AFTER}: brokers also refuse a good password
- * while what they ask about it is away, and miss a queue that is being made anew.
+ * <p>An outage is never a reason to stop. A misconfiguration is fatal only after the broker has
+ * reported nothing else for {@link ConnectionKeys#FATAL_AFTER}: brokers also refuse a valid
+ * password while their authentication backend is down, and miss a queue that is being recreated.
  *
- * <p>Each refusal has the task read its credentials again, so that the next attempt uses a rotated
- * secret.
+ * <p>Each refusal makes the task read its credentials again, so that the next attempt uses a
+ * rotated secret.
  *
  * <p>The delay of attempt n is drawn from the upper half of {@code initial * 2^n}, at most {@code
- * max}. Used by one thread at a time; not thread-safe.
+ * max}. Not thread-safe.
  */
 public final class Backoff {
-  /** Past this the doubled value overflows; the cap has long been reached. */
+  /** The limit of the exponent, against overflow. The maximum delay is reached long before. */
   private static final int MAX_DOUBLINGS = 30;
 
   private final long initialMillis;
@@ -34,10 +34,10 @@ public final class Backoff {
   /** Reads the credentials again, and returns their version. */
   private final IntSupplier credentials;
 
-  /** Their version after the last refusal. */
+  /** The version of the credentials after the last refusal. */
   private int refusedVersion;
 
-  /** Whether new credentials have had their attempt after the time was up. */
+  /** Whether new credentials have had their one extra attempt after {@code fatal.after.ms}. */
   private boolean extended;
 
   /** Whether the next attempt comes early, since it has new credentials. */
@@ -50,11 +50,11 @@ public final class Backoff {
   /** The sum of the delays since the first failure, which is about the time that has passed. */
   private long waitedMillis;
 
-  /** Its value when the broker began to refuse the settings; negative while it does not. */
+  /** The value of {@link #waitedMillis} when the refusals began; negative while there are none. */
   private long refusedFrom = -1;
 
   /**
-   * The backoff that a connector's settings ask for. The maximum also limits the first delay.
+   * Creates the backoff of a connector's settings. The maximum also limits the first delay.
    *
    * @param random yields values in [0, 1)
    */
@@ -70,11 +70,11 @@ public final class Backoff {
   }
 
   /**
-   * A backoff that believes the first word against a setting.
+   * Creates a backoff for which the first misconfiguration is fatal.
    *
    * @param initial the first delay, at least 1 ms
    * @param max the longest delay, at least {@code initial}
-   * @param random yields values in [0, 1); injected so that a test can hold it still
+   * @param random yields values in [0, 1); injected for tests
    */
   public Backoff(Duration initial, Duration max, DoubleSupplier random) {
     this(initial, max, Duration.ZERO, () -> 0, random);
@@ -115,10 +115,10 @@ public final class Backoff {
   }
 
   /**
-   * Says what to take a failure for. Called with each one, before {@link #next()}.
+   * Decides whether a failure is fatal yet. Call it for each failure, before {@link #next()}.
    *
-   * @return the same, but an outage instead of a misconfiguration until the broker has said nothing
-   *     else for long enough
+   * @return the failure; a misconfiguration is wrapped as an outage until the broker has reported
+   *     nothing else for long enough
    */
   public BrokerException judge(BrokerException failure) {
     if (failure.isRetriable()) {
@@ -130,12 +130,12 @@ public final class Backoff {
     }
     int version = credentials.getAsInt();
     boolean fatal = waitedMillis - refusedFrom >= fatalAfterMillis;
-    // Only once, since a provider of dynamic secrets has new credentials each time.
+    // New credentials get only one extra attempt, since dynamic secrets are new each time.
     if (fatal && version != refusedVersion && !extended) {
       extended = true;
       fatal = false;
     }
-    // For the same reason, not twice in a row.
+    // For the same reason, two attempts in a row never come early.
     early = version != refusedVersion && !lastWasEarly;
     refusedVersion = version;
     return fatal ? failure : BrokerException.outage(failure.getMessage(), failure);

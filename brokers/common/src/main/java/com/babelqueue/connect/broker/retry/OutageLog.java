@@ -9,23 +9,22 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the log up to date while an outage lasts: a line when its cause changes, and one every
- * minute. Its owner logs the beginning and the end. For one thread at a time.
+ * Logs a continuing outage: a line when its cause changes, and one every minute. The owner logs the
+ * beginning and the end. Not thread-safe.
  *
- * <p>Each refusal is a cause of its own, and so is each fault of TLS. All that passes by itself
- * counts as one, since a server that is down fails in many words.
+ * <p>Each refusal is a separate cause, and so is each kind of TLS fault. All transient failures
+ * count as one, since a server that is down causes many different errors.
  */
 public final class OutageLog {
-  /** Limits the lines of a minute where refusals name ever new queues. */
+  /** The limit of warnings per minute, for refusals that keep naming new queues. */
   private static final int MOST_CAUSES = 4;
 
   private final EscapingLogger log;
   private final String still;
 
-  /** What has been logged in this minute; empty outside an outage. */
+  /** The causes logged in this minute; empty outside an outage. */
   private final Set<String> causes = new HashSet<>();
 
-  /** In nanoseconds. */
   private long beganAt;
 
   private long minuteAt;
@@ -34,7 +33,8 @@ public final class OutageLog {
   private boolean repeated;
 
   /**
-   * @param still begins each line, such as {@code Task orders-0 still cannot use its broker}
+   * Creates a log whose lines begin with {@code still}, such as "Task orders-0 still cannot use its
+   * broker".
    */
   public OutageLog(EscapingLogger log, String still) {
     this.log = log;
@@ -42,11 +42,11 @@ public final class OutageLog {
   }
 
   /**
-   * Notes a failed attempt. Causes that take turns, as behind a load balancer, are each logged once
-   * a minute.
+   * Records a failed attempt. Alternating causes, as behind a load balancer, are each logged once a
+   * minute.
    *
-   * @param now nanoseconds that only ever grow
-   * @return whether it begins an outage, and so is the caller's to log
+   * @param now monotonic nanoseconds
+   * @return whether this begins an outage, which the caller must log
    */
   public boolean failed(BrokerException failure, long now) {
     String cause = causeOf(failure);
@@ -87,12 +87,15 @@ public final class OutageLog {
     return lasted;
   }
 
-  /** Whether the latest outage has had a line from here. */
+  /** Whether this class has logged a warning for the latest outage. */
   boolean wasRepeated() {
     return repeated;
   }
 
-  /** A refusal may be wrapped in an outage. Words with digits may be the id of a request. */
+  /**
+   * Returns the key that identifies a cause, looking also for a refusal that is wrapped in an
+   * outage. Words with digits are removed, since they may be request ids.
+   */
   private static String causeOf(BrokerException failure) {
     return Causes.of(failure).stream()
         .filter(cause -> cause instanceof BrokerException judged && judged.setting() != null)

@@ -8,15 +8,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Says when a source or sink task may connect to its broker, and logs an outage: at its beginning,
- * when its cause changes, every minute and at its end.
+ * Decides when a source or sink task may connect to its broker, and logs an outage: at its
+ * beginning, when its cause changes, every minute and at its end.
  *
  * <p>An outage ends when the broker has {@link #works worked}, or the connection has lasted. Many
- * faults let a client connect and end the connection at its first request; taken for a success,
- * that would reconnect several times a second for ever. Owned by the thread that owns the client.
+ * faults let a client connect and end the connection at its first request; counting that as a
+ * success would reconnect several times a second for ever. Owned by the thread that owns the
+ * client.
  */
 public final class Reconnector {
-  /** A connection that lasts so long works, also without any message. */
+  /** The age at which a connection counts as working, even without a message. */
   public static final Duration LASTING = Duration.ofSeconds(10);
 
   private static final EscapingLogger LOG = EscapingLogger.of(Reconnector.class);
@@ -30,7 +31,7 @@ public final class Reconnector {
 
   private boolean open;
 
-  /** Ticker values. */
+  /** The ticker's values at the last connect, and at the start of the outage. */
   private long openedAt;
 
   private long lostAt;
@@ -38,13 +39,13 @@ public final class Reconnector {
   /** How many attempts have failed in this outage. */
   private int attempts;
 
-  /** Whether this outage has its own line in the log, and was not only counted. */
+  /** Whether the start of this outage was logged, and not only counted. */
   private boolean logged;
 
   /** Whether an idle connection would not show the latest failure. */
   private boolean needsMessage;
 
-  /** Begins closed, with the first attempt due at once. */
+  /** Starts disconnected, with the first attempt due at once. */
   public Reconnector(
       String task,
       Backoff backoff,
@@ -74,7 +75,7 @@ public final class Reconnector {
     return retries.untilDue();
   }
 
-  /** The client has connected. */
+  /** Records that the client has connected. */
   public void opened() {
     open = true;
     openedAt = ticker.getAsLong();
@@ -85,7 +86,7 @@ public final class Reconnector {
     }
   }
 
-  /** The task has closed the connection by its own choice. */
+  /** Records that the task has closed the connection on purpose. */
   public void closed() {
     open = false;
   }
@@ -100,7 +101,7 @@ public final class Reconnector {
     }
   }
 
-  /** The broker has confirmed something, which ends an outage. */
+  /** Records that the broker has confirmed something, which ends an outage. */
   public void works() {
     if (!isInOutage()) {
       return;
@@ -115,10 +116,10 @@ public final class Reconnector {
   }
 
   /**
-   * The connection, or the attempt to make it, has failed. Begins the backoff if that may pass.
+   * Records a failed connection or connect, and starts the backoff unless the failure is fatal.
    *
    * @param consequence follows "tries again" in the warning; may be empty
-   * @return what to take the failure for: an outage, or a setting's fault that fails the task
+   * @return an outage, or a misconfiguration that fails the task
    */
   public BrokerException lost(BrokerException failure, String consequence) {
     BrokerException cause = retries.judge(failure);

@@ -10,10 +10,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps what happens to many messages from drowning the log: the first of a kind is logged at once,
- * and what follows in one line a minute, with its number and the latest of it.
+ * Keeps repeated warnings from flooding the log. The first of a kind is logged at once, and the
+ * rest as one line a minute, with their number and the latest text.
  *
- * <p>For one thread at a time, which calls {@link #logSums()} now and then.
+ * <p>Used by one thread at a time, which calls {@link #logSums()} regularly.
  */
 public final class RepeatedWarnings {
   /** How long a kind is counted before its next line. */
@@ -23,12 +23,10 @@ public final class RepeatedWarnings {
   private final LongSupplier ticker;
   private final Map<String, Repeated> kinds = new HashMap<>();
 
-  /** Ticker value at which the oldest count may be over; meaningless without kinds. */
+  /** The ticker's value at which the next sum may be due; meaningless while there are no kinds. */
   private long due;
 
-  /**
-   * @param ticker gives nanoseconds that only ever grow
-   */
+  /** Creates an instance for a logger. The ticker gives monotonic nanoseconds. */
   public RepeatedWarnings(EscapingLogger log, LongSupplier ticker) {
     this.log = log;
     this.ticker = ticker;
@@ -37,7 +35,7 @@ public final class RepeatedWarnings {
   /**
    * Logs a line, or counts it.
    *
-   * @param kind what is counted together; one of a few, never a text that a message chooses
+   * @param kind groups the warnings; one of a few constants, never text from a message
    * @param format with {@code {}} for each argument
    * @return whether the line was logged
    */
@@ -78,7 +76,7 @@ public final class RepeatedWarnings {
     }
   }
 
-  /** Logs what was counted since the last sums, since nothing follows. */
+  /** Logs the remaining sums, even if they are not due. */
   public void close() {
     kinds.values().stream().filter(repeated -> repeated.count > 0).forEach(this::logSum);
     kinds.clear();
@@ -90,9 +88,9 @@ public final class RepeatedWarnings {
     repeated.arguments = new Object[0];
   }
 
-  /** One kind. */
+  /** The count and latest line of one kind of warning. */
   private static final class Repeated {
-    /** Ticker value of its last line. */
+    /** The ticker's value when this kind was last logged. */
     private long since;
 
     private long count;
@@ -103,7 +101,7 @@ public final class RepeatedWarnings {
       this.since = since;
     }
 
-    /** The latest line; an argument's own braces stay as they are. */
+    /** Formats the latest line. Braces within an argument are not replaced. */
     String line() {
       StringBuilder line = new StringBuilder();
       int at = 0;

@@ -4,18 +4,17 @@ import com.babelqueue.connect.broker.BrokerException;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** Says when something that fails may be tried again. For one thread at a time. */
+/** Tracks when a failing operation may be tried again. Not thread-safe. */
 public final class RetryTimer {
   private final Backoff backoff;
   private final LongSupplier ticker;
 
-  /** Ticker value of the next attempt; meaningless unless the last one failed. */
+  /**
+   * The ticker's value at which the next attempt is due; meaningless unless the last one failed.
+   */
   private long dueAt;
 
-  /**
-   * @param backoff a new one, which counts the failures
-   * @param ticker gives nanoseconds that only ever grow
-   */
+  /** Creates a timer from an unused backoff and a ticker of monotonic nanoseconds. */
   public RetryTimer(Backoff backoff, LongSupplier ticker) {
     this.backoff = backoff;
     this.ticker = ticker;
@@ -36,19 +35,22 @@ public final class RetryTimer {
     return hasFailed() ? Duration.ofNanos(Math.max(0, dueAt - ticker.getAsLong())) : Duration.ZERO;
   }
 
-  /** Says what to take a failure for, as {@link Backoff#judge} does; before {@link #failed()}. */
+  /**
+   * Decides whether a failure is fatal, as {@link Backoff#judge} does. Call it before {@link
+   * #failed()}.
+   */
   public BrokerException judge(BrokerException failure) {
     return backoff.judge(failure);
   }
 
-  /** An attempt failed; whether it is the first one since all was well. */
+  /** Records a failure, and returns whether it is the first since the last success. */
   public boolean failed() {
     boolean first = !hasFailed();
     dueAt = ticker.getAsLong() + backoff.next().toNanos();
     return first;
   }
 
-  /** An attempt succeeded; how many failed before it. */
+  /** Records a success, and returns how many attempts failed before it. */
   public int succeeded() {
     int failures = backoff.failures();
     backoff.reset();

@@ -23,9 +23,11 @@ public final class StoreRetries {
   private final Runnable countFailure;
 
   /**
-   * @param backoffs makes new ones
-   * @param ticker gives nanoseconds that only ever grow
-   * @param countFailure called for each failed call
+   * Creates the retries of one task.
+   *
+   * @param backoffs supplies a new backoff for each call
+   * @param ticker monotonic nanoseconds
+   * @param countFailure runs for each failed call
    */
   public StoreRetries(
       String task, Supplier<Backoff> backoffs, LongSupplier ticker, Runnable countFailure) {
@@ -90,7 +92,7 @@ public final class StoreRetries {
     return reads.untilDue();
   }
 
-  /** The same for a write, which is not tried either while reads back off. */
+  /** How long until the next write is due. Writes also wait while reads back off. */
   public Duration untilWrite() {
     return Duration.ofNanos(Math.max(untilRead().toNanos(), writes.untilDue().toNanos()));
   }
@@ -121,7 +123,6 @@ public final class StoreRetries {
   /** One call to the store. */
   @FunctionalInterface
   public interface Call {
-    /** Makes the call. */
     void run() throws BrokerException;
   }
 }

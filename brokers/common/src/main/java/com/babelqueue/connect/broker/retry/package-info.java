@@ -1,5 +1,5 @@
 /**
- * When to try again after a failure, and how often to log it. Start with {@link
+ * Backoff after failures, and the logging of outages. Start with {@link
  * com.babelqueue.connect.broker.retry.Reconnector}, which sources and sinks share.
  */
 @NullMarked

@@ -3,7 +3,7 @@ package com.babelqueue.connect.broker.rules;
 import java.math.BigDecimal;
 import org.jspecify.annotations.NullMarked;
 
-/** Words the amounts in advice for people. Stateless. */
+/** Formats sizes and counts for findings. Stateless. */
 @NullMarked
 final class Amounts {
   private static final int KIB = 1 << 10;
@@ -11,7 +11,9 @@ final class Amounts {
 
   private Amounts() {}
 
-  /** Rounded down to a tenth of the unit, as in {@code 1 MiB} or {@code 195.3 KiB}. */
+  /**
+   * Formats a size, rounded down to a tenth of the unit, as in {@code 1 MiB} or {@code 195.3 KiB}.
+   */
   static String bytes(long bytes) {
     long tenths = bytes * 10 / (bytes < MIB ? KIB : MIB);
     return BigDecimal.valueOf(tenths, 1).stripTrailingZeros().toPlainString()

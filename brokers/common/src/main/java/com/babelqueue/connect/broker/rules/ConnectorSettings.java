@@ -14,11 +14,14 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
- * A connector's settings as they were posted, for code that cannot use the plugin's own config
- * class. No reader fails on a wrong value, which validation reports. Immutable.
+ * A connector's settings as they were posted, for code that cannot use the plugin's config class.
+ * No accessor fails on a wrong value, which validation reports. Immutable.
  */
 public final class ConnectorSettings {
-  /** Templates of ours have the same form, such as {@code ${header:name}}. */
+  /**
+   * Matches a config provider's placeholder, but not a template variable such as {@code
+   * ${header:name}}.
+   */
   private static final Pattern PLACEHOLDER =
       Pattern.compile(
           "\\$\\{(?!(?:headers?|field|key|value|property|body|json|data):)([\\w.-]{1,64}):[^}]*}");
@@ -26,7 +29,7 @@ public final class ConnectorSettings {
   private final Map<String, String> values = new LinkedHashMap<>();
   private final TransformChain transforms;
 
-  /** Leaves out the settings that are null. */
+  /** Copies the settings, except those that are null. */
   public ConnectorSettings(Map<String, String> posted) {
     values.putAll(posted);
     values.values().removeIf(Objects::isNull);
@@ -41,7 +44,7 @@ public final class ConnectorSettings {
     return Collections.unmodifiableMap(values);
   }
 
-  /** A copy of those that begin with a prefix, without it. */
+  /** Returns a copy of the settings under a prefix, with the prefix removed. */
   public Map<String, String> withPrefix(String prefix) {
     Map<String, String> own = new HashMap<>();
     values.keySet().stream()
@@ -50,7 +53,7 @@ public final class ConnectorSettings {
     return own;
   }
 
-  /** Without surrounding spaces; empty if it is not set. */
+  /** Returns a setting's value without surrounding spaces; empty if it is not set. */
   public String text(String key) {
     return text(key, "");
   }
@@ -59,12 +62,12 @@ public final class ConnectorSettings {
     return values.getOrDefault(key, fallback).strip();
   }
 
-  /** Whether it is set, and not blank. */
+  /** Whether a setting is set and not blank. */
   public boolean has(String key) {
     return !text(key).isEmpty();
   }
 
-  /** Whether it is one of these words, in upper or lower case. */
+  /** Whether a setting is one of these words, ignoring case. */
   public boolean is(String key, String... words) {
     return Stream.of(words).anyMatch(text(key)::equalsIgnoreCase);
   }
@@ -81,13 +84,18 @@ public final class ConnectorSettings {
         .toList();
   }
 
-  /** The fallback if it is not set; empty if it is unknown, negative or no whole number. */
+  /**
+   * Parses a setting, or the fallback if it is not set; empty for a placeholder, a negative number
+   * or other text.
+   */
   public OptionalLong number(String key, long fallback) {
     String text = text(key, Long.toString(fallback));
     return text.matches("\\d{1,12}") ? OptionalLong.of(Long.parseLong(text)) : OptionalLong.empty();
   }
 
-  /** The config provider whose placeholder it holds. Only a worker knows such a value. */
+  /**
+   * The config provider whose placeholder a setting holds. Only a worker can resolve such a value.
+   */
   public Optional<String> provider(String key) {
     return PLACEHOLDER.matcher(text(key)).results().findFirst().map(found -> found.group(1));
   }
@@ -108,7 +116,7 @@ public final class ConnectorSettings {
     return BrokerFacts.of(this);
   }
 
-  /** Whether its class is one of this project, which a worker also takes by its short name. */
+  /** Whether the connector class, by its full or short name, belongs to this project. */
   public boolean isOurs() {
     String type = text(Keys.CLASS);
     return type.startsWith("com.babelqueue.")
@@ -120,7 +128,7 @@ public final class ConnectorSettings {
     return text(Keys.CLASS).matches("(com\\.babelqueue\\..*)?ReinjectSink(Connector)?");
   }
 
-  /** By its class, or where that does not tell, by whether it reads topics. */
+  /** Whether the connector is a source: by its class name, or else because it reads no topics. */
   public boolean isSource() {
     String type = text(Keys.CLASS).replaceFirst("Connector$", "");
     return type.endsWith("Source")
@@ -149,7 +157,7 @@ public final class ConnectorSettings {
         .toList();
   }
 
-  /** The dead-letter topic for a topic, by a setting that holds its template. */
+  /** Resolves the dead-letter topic template in a setting for one topic. */
   public String deadLetterTopic(String setting, String topic) {
     return text(setting, TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC).replace("${topic}", topic);
   }

@@ -10,8 +10,8 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The settings of Connect's consumer that keep a sink fast with a distant Kafka. That consumer
- * receives one socket buffer, and at most one fetch, in each round trip. Immutable.
+ * Recommends the settings of Connect's consumer that keep a sink fast with a distant Kafka. That
+ * consumer receives one socket buffer, and at most one fetch, in each round trip. Immutable.
  *
  * <p>It keeps up to two fetches of every partition, so a task's partitions share the larger fetch.
  */
@@ -21,10 +21,12 @@ public final class ConsumerSettings {
   private static final String RECEIVE_BUFFER = PREFIX + "receive.buffer.bytes";
   private static final String FETCH = PREFIX + "max.partition.fetch.bytes";
 
-  /** Kafka's default for each partition. */
+  /** Kafka's default fetch size for each partition. */
   private static final int DEFAULT_FETCH = 1 << 20;
 
-  /** Half of the heap that the tuning guide plans for a task's fetched records. */
+  /**
+   * A task's total fetch size: half the heap that the tuning guide plans for its fetched records.
+   */
   private static final int FETCH_OF_TASK = 8 << 20;
 
   private final ConnectorSettings settings;
@@ -32,7 +34,7 @@ public final class ConsumerSettings {
   /** How many partitions the busiest task reads. */
   private final long partitions;
 
-  /** Why the fetch stays as it is; empty if it need not. */
+  /** Why the fetch size cannot be raised; empty if it can. */
   private final String obstacle;
 
   private ConsumerSettings(ConnectorSettings settings, long partitions, String obstacle) {
@@ -58,7 +60,7 @@ public final class ConsumerSettings {
   }
 
   /**
-   * For topics that have been looked up.
+   * Returns the recommendation for topics that have been looked up.
    *
    * @param topics the number of partitions of each
    */
@@ -80,9 +82,9 @@ public final class ConsumerSettings {
   }
 
   /**
-   * For topics that cannot be looked up.
+   * Returns the recommendation for topics that cannot be looked up.
    *
-   * @param reason follows "since"
+   * @param reason a clause that follows "since"
    */
   public static ConsumerSettings unknown(ConnectorSettings settings, String reason) {
     return new ConsumerSettings(settings, 0, reason);
@@ -92,7 +94,7 @@ public final class ConsumerSettings {
     return !settings.list(Keys.TOPICS).isEmpty() && !settings.isUnknown(Keys.TOPICS);
   }
 
-  /** The settings to write. Those that the sink has chosen stay. */
+  /** Returns the recommended overrides, except those that the sink already sets. */
   public Map<String, String> overrides() {
     Map<String, String> overrides = new LinkedHashMap<>();
     overrides.put(RECEIVE_BUFFER, KafkaSettings.GROWING_BUFFER);
@@ -103,7 +105,7 @@ public final class ConsumerSettings {
     return overrides;
   }
 
-  /** What the {@link #overrides} assume, in sentences. */
+  /** Describes what the {@link #overrides} assume, in sentences. */
   public String assumptions() {
     List<String> sentences = new ArrayList<>();
     if (!settings.has(FETCH)) {

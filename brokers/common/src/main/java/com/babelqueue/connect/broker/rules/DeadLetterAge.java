@@ -4,8 +4,8 @@ import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import java.time.Duration;
 
 /**
- * Connect gives a sink's dead letter the time of its record, so Kafka deletes that of an old record
- * at its next retention check. Stateless.
+ * Rules for the age of a sink's dead letters. Connect gives a dead letter its record's timestamp,
+ * so Kafka deletes that of an old record at its next retention check. Stateless.
  */
 public final class DeadLetterAge {
   /** Kafka's default {@code retention.ms}. */
@@ -13,7 +13,7 @@ public final class DeadLetterAge {
 
   private DeadLetterAge() {}
 
-  /** From this age on, a dead letter has too little time left: a day of the default seven. */
+  /** Returns the age from which a dead letter expires too soon: six sevenths of the retention. */
   public static Duration critical(Duration retention) {
     return retention.minus(retention.dividedBy(DEFAULT_RETENTION.toDays()));
   }
@@ -25,7 +25,7 @@ public final class DeadLetterAge {
         && !(sink.has(KafkaSettings.BOOTSTRAP_SERVERS) && canWriteItsOwn(sink));
   }
 
-  /** A sentence. */
+  /** Returns the remedy, as a sentence. */
   public static String remedy(ConnectorSettings sink) {
     return "Give topic %s message.timestamp.type=LogAppendTime%s."
         .formatted(

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Finds the filters whose settings alone decide what they do with every record. One that drops all
- * is refused, since a source acknowledges what it drops. One that drops none gets a warning.
+ * Finds filters whose settings alone decide the outcome for every record. One that drops all is
+ * refused, since a source acknowledges what it drops. One that drops none gets a warning.
  * Stateless.
  */
 final class FilterRules {
@@ -41,7 +41,8 @@ final class FilterRules {
                   filter.prefix() + "predicate",
                   "A Filter without a predicate would drop every message",
                   "set " + filter.prefix() + "predicate to one of the names in predicates")
-              // Where no predicate was forgotten, it is a working way to discard a queue.
+              // If no predicates are defined, none was forgotten: this is a working way to discard
+              // a queue.
               .warningIf(!filter.settings().has("predicates")));
     }
     Step predicate = filter.predicate();
@@ -133,7 +134,10 @@ final class FilterRules {
         && (end.endsWith(valueEnd) || valueEnd.endsWith(end));
   }
 
-  /** Says nothing of one that drops no topic of the settings, since it may be for dead letters. */
+  /**
+   * Reports a topic filter that drops all of the connector's topics. One that drops none is not
+   * reported, since it may be meant for dead letters.
+   */
   private static Optional<Finding> ofTopics(Step filter, List<Step> before) {
     ConnectorSettings settings = filter.settings();
     List<String> topics = settings.list(settings.isSource() ? Keys.KAFKA_TOPIC : Keys.TOPICS);
@@ -149,7 +153,7 @@ final class FilterRules {
         return Optional.empty();
       }
     } catch (PatternSyntaxException e) {
-      // Connect reports that.
+      // Connect reports a malformed pattern itself.
       return Optional.empty();
     }
     Finding why =
@@ -167,7 +171,7 @@ final class FilterRules {
   }
 
   /**
-   * @param why its cause follows the predicate's name in a sentence
+   * Words a refusal for a Filter's effect. The cause of {@code why} follows the predicate's name.
    */
   private static Finding outcome(String effect, String predicate, Finding why) {
     return Finding.refusal(

@@ -5,22 +5,22 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a rule has found. Validation, a starting connector and the command line all report these.
+ * The result of a rule, as validation, a starting connector and the command line report it.
  *
  * @param setting the key to change
- * @param remedy a sentence, or in lower case the clause that ends the cause; empty where a worker's
- *     message has it
+ * @param remedy a sentence, or a lower-case clause that continues the cause; empty if a worker's
+ *     message includes it
  */
 public record Finding(String setting, String cause, String remedy, Severity severity) {
-  /** Who refuses a connector for a finding. */
+  /** How serious a finding is, which decides who refuses the connector. */
   public enum Severity {
-    /** Nobody: it says what will happen, which is often intended. */
+    /** Describes behaviour that is often intended. Nothing refuses the connector. */
     NOTE,
-    /** Nobody: the connector may work. */
+    /** The connector may work, so nothing refuses it. */
     WARNING,
-    /** The command line. A worker must accept what ran before. */
+    /** The command line refuses the connector. A worker must accept it, since it ran before. */
     PROBLEM,
-    /** A worker's validation too. */
+    /** Both the command line and a worker's validation refuse the connector. */
     REFUSAL
   }
 
@@ -51,12 +51,12 @@ public record Finding(String setting, String cause, String remedy, Severity seve
     return severity.compareTo(Severity.PROBLEM) >= 0;
   }
 
-  /** The same, but only a warning if the connector may work all the same. */
+  /** Returns this finding, downgraded to a warning if the connector may still work. */
   public Finding warningIf(boolean mayWork) {
     return mayWork && isProblem() ? warning(setting, cause, remedy) : this;
   }
 
-  /** What the command line calls it: a problem, a warning or a note. */
+  /** The label that the command line prints: problem, warning or note. */
   public String kind() {
     return isProblem() ? "problem" : severity.name().toLowerCase(Locale.ROOT);
   }

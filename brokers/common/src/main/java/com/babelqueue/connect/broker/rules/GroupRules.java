@@ -10,7 +10,7 @@ import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
-/** What FIFO groups and sessions need to keep their order, in both directions. Stateless. */
+/** Rules that keep FIFO groups and sessions in order, for sources and sinks. Stateless. */
 public final class GroupRules {
   private static final String KEY = "${key}";
   private static final String GROUP_HEADER = MessageProperty.GROUP.header();
@@ -19,11 +19,11 @@ public final class GroupRules {
       "Set kafka.key=group, with a key.converter such as ByteArrayConverter.";
 
   /**
-   * Counts some records of the topics that a sink reads.
+   * Counts from a sample of the records that a sink reads.
    *
-   * @param ungrouped those that bring no group in a header
-   * @param keyless those of the ungrouped ones that have no key
-   * @param binary those of the ungrouped ones whose key is not UTF-8
+   * @param ungrouped the records without a group header
+   * @param keyless the ungrouped records without a key
+   * @param binary the ungrouped records whose key is not UTF-8
    */
   public record Sample(int size, int ungrouped, int keyless, int binary) {
     public static Sample of(List<ConsumerRecord<byte[], byte[]>> records) {
@@ -43,7 +43,7 @@ public final class GroupRules {
 
   private GroupRules() {}
 
-  /** Whether a source reads groups, and gives their records no key for certain. */
+  /** Whether a source reads groups, and certainly gives their records no key. */
   public static boolean lacksKey(ConnectorSettings source) {
     return source.broker().readsGroups(source) && !new SourceTopics(source).maySpread();
   }
@@ -60,7 +60,10 @@ public final class GroupRules {
     return topics.keySet();
   }
 
-  /** For one of the {@link #topicsWithoutKey} that has several partitions, or will have. */
+  /**
+   * Returns the warning for one of the {@link #topicsWithoutKey} that has or will have several
+   * partitions.
+   */
   public static Finding ofSeveralPartitions(String topic, int partitions) {
     return Finding.warning(
         Keys.KAFKA_KEY,
@@ -69,7 +72,7 @@ public final class GroupRules {
         SET_KEY);
   }
 
-  /** For a task that has seen it happen. */
+  /** Returns the warning for a task that has seen one group go to several partitions. */
   public static Finding ofSpreadGroup(String queue, String topic) {
     return Finding.warning(
         Keys.KAFKA_KEY,
@@ -78,7 +81,7 @@ public final class GroupRules {
         SET_KEY);
   }
 
-  /** For a sink to a FIFO queue whose settings choose no group. */
+  /** Returns a note if a sink writes to a FIFO queue and its settings choose no group. */
   public static Optional<Finding> ofSingleGroup(ConnectorSettings sink) {
     return isFifo(sink) && template(sink).isEmpty()
         ? Optional.of(
@@ -107,7 +110,8 @@ public final class GroupRules {
   }
 
   /**
-   * What becomes of records such as these, for a sink that {@link #needsSample}.
+   * Reports sampled records that would get no group or session, for a sink that {@link
+   * #needsSample}.
    *
    * @param sessions the queue or subscription that was seen to have sessions; null for none
    */
@@ -179,7 +183,7 @@ public final class GroupRules {
     return sink.text(sink.broker().destinationKey());
   }
 
-  /** The template that decides last, which is the one that must have a value. */
+  /** Returns the group template that applies last, and so must have a value. */
   private static String template(ConnectorSettings sink) {
     return sink.has(ANY_GROUP) ? sink.text(ANY_GROUP) : sink.text(sink.broker().groupKey());
   }

@@ -7,13 +7,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Recognizes the Redis lists in which a job framework keeps only ids, or nothing. The connectors
- * and the command line share it. Stateless.
+ * Recognizes the Redis lists in which a job framework keeps only job ids, or nothing. Shared by the
+ * connectors and the command line. Stateless.
  */
 public final class JobIdLists {
   private static final String SETTING = BrokerFacts.REDIS.queuesKey();
 
-  /** Under the default prefix, or the waiting jobs under any other. */
+  /** Matches BullMQ's keys under its default prefix, and its waiting list under any other. */
   private static final Pattern BULLMQ = Pattern.compile("(.*:)?\\{?bull}?:.+|[^:]+:.+:wait");
 
   private static final Pattern RQ = Pattern.compile("rq:.+|.*:rq:queue:.+");
@@ -21,20 +21,23 @@ public final class JobIdLists {
 
   private JobIdLists() {}
 
-  /** For a setting that names the lists which a sink writes. */
+  /** Warns of each such list among those that a sink's setting names. */
   static Stream<Finding> ofSink(ConnectorSettings sink, String setting) {
     String cause =
         "List %s looks like a queue of %s, which holds only job ids. A worker would take each message for the id of a job without data";
     String remedy = "If so, write to another list, from which your own code adds the jobs";
     return sink.list(setting).stream()
         .filter(key -> !BrokerFacts.REDIS.readsStreams(sink))
-        // A variable's own colons are no part of the key.
+        // Colons within a template variable are not part of the key.
         .map(key -> key.replaceAll("\\$\\{[^}]*}", "*"))
         .flatMap(key -> frameworkOf(key).map(name -> cause.formatted(key, name)).stream())
         .map(text -> Finding.warning(setting, text, remedy));
   }
 
-  /** For the lists that the settings of a Redis source or sink name. */
+  /**
+   * Warns of job-id lists that a Redis source reads, and of a source's or sink's invalid Laravel
+   * keys.
+   */
   public static List<Finding> of(ConnectorSettings settings) {
     List<Finding> found = new ArrayList<>();
     if (!BrokerFacts.REDIS.readsStreams(settings)) {
@@ -50,7 +53,9 @@ public final class JobIdLists {
     return found;
   }
 
-  /** Empty unless the key is one of such a list. */
+  /**
+   * Returns the warning for a source that reads this key; empty unless it looks like a job-id list.
+   */
   public static Optional<Finding> warningOfKey(String key) {
     return frameworkOf(key).map(framework -> warning(key, framework));
   }
@@ -66,9 +71,9 @@ public final class JobIdLists {
   }
 
   /**
-   * Says so where a key cannot be that of a Laravel queue.
+   * Returns a warning if a key cannot be that of a Laravel queue.
    *
-   * @param setting the one that names the key
+   * @param setting the setting that names the key
    */
   public static Optional<Finding> warningOfLaravelKey(String setting, String key) {
     return key.contains("queues:")
@@ -81,7 +86,7 @@ public final class JobIdLists {
                     .formatted(setting, key)));
   }
 
-  /** What reading such a list does, and the remedy. */
+  /** Returns the warning for a source that reads a framework's job-id list. */
   public static Finding warning(String key, String framework) {
     return Finding.warning(
         SETTING,

@@ -5,7 +5,7 @@ package com.babelqueue.connect.broker.rules;
  * Those of one broker are in {@link BrokerFacts}.
  */
 public final class Keys {
-  // Connect's own.
+  // Connect's keys.
   public static final String CLASS = "connector.class";
   public static final String TASKS_MAX = "tasks.max";
   public static final String TOPICS = "topics";
@@ -21,7 +21,7 @@ public final class Keys {
   public static final String OFFSET_RESET = "consumer.override.auto.offset.reset";
   public static final String ISOLATION = "consumer.override.isolation.level";
 
-  // Ours.
+  // This project's keys and defaults.
   public static final String KAFKA_TOPIC = "kafka.topic";
   public static final String TOPIC_SANITIZE = "kafka.topic.sanitize";
   public static final String KAFKA_KEY = "kafka.key";

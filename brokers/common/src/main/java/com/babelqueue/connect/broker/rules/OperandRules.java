@@ -6,15 +6,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Says what to add where one of Kafka's transforms, or Debezium's router, gets a key or value that
- * it fails on or turns into Base64. Stateless.
+ * Warns where one of Kafka's transforms, or Debezium's router, gets a key or value that it fails on
+ * or turns into Base64. Stateless.
  */
 final class OperandRules {
   private static final Set<String> FAIL_ON_NULL = Set.of("MaskField", "HeaderFrom");
 
   private OperandRules() {}
 
-  /** Follows the key and the value from what they are before the chain. */
+  /**
+   * Follows the types of key and value through the chain, and adds a warning for each unfit step.
+   */
   static void run(
       TransformChain chain,
       Value firstKey,
@@ -35,7 +37,7 @@ final class OperandRules {
     }
   }
 
-  /** The cause, a semicolon and the remedy; empty if the step can work. */
+  /** Returns a step's fault with this value as "cause; remedy"; empty if the step can work. */
   private static String ofValue(Step step, Value value, boolean sink) {
     if (isPlain(value) && namesFields(step)) {
       return "names a field, and the body has none; put ParseJson before it";

@@ -12,9 +12,9 @@ import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The largest safe settings of Connect's producer for a source. That producer sends one batch for
- * each partition and round trip, and TCP one socket buffer, so these two decide the rate with a
- * distant Kafka. The command line, validation and the log share this rule. Immutable.
+ * Recommends the largest safe settings of Connect's producer for a source. That producer sends one
+ * batch for each partition and round trip, and TCP one socket buffer, so these two decide the rate
+ * with a distant Kafka. The command line, validation and the log share this rule. Immutable.
  *
  * <p>A batch must fit every topic, or a producer before Kafka 4.2 resends it for ever (KAFKA-8350).
  * And each partition that is being written takes two whole batches from the producer's buffer,
@@ -29,7 +29,10 @@ public final class ProducerSettings {
   private static final String LINGER = PREFIX + "linger.ms";
   private static final String SEND_BUFFER = PREFIX + "send.buffer.bytes";
 
-  /** It fits a topic that is limited to 128 KB, and 512 of them fit the producer's buffer. */
+  /**
+   * The examples' batch size. It fits a topic that is limited to 128 KB, and 512 fit the producer's
+   * buffer.
+   */
   public static final int EXAMPLE_BATCH = 65_536;
 
   /** Kafka's defaults. A connector cannot see whether its worker has changed them. */
@@ -38,16 +41,19 @@ public final class ProducerSettings {
   private static final int DEFAULT_BUFFER = 32 << 20;
   private static final int DEFAULT_REQUEST = 1 << 20;
 
-  /** What the batches of all partitions take together, unless the examples' batch takes more. */
+  /** The total size of all partitions' batches, unless the examples' batch size needs more. */
   private static final int ALL_BATCHES = 4 << 20;
 
-  /** The least that {@code max.record.bytes} accepts. */
+  /** The minimum of {@code max.record.bytes}. */
   private static final int SMALLEST_RECORD_LIMIT = 1024;
 
-  /** Covers the framing that a codec adds to a small record. */
+  /** The bytes reserved for the framing that a codec adds to a small record. */
   private static final int CODEC_FRAMING = 128;
 
-  /** The fastest in the benchmarks, and it needs no native library, unlike zstd and Snappy. */
+  /**
+   * The recommended codec: the fastest in the benchmarks, and unlike zstd and Snappy it needs no
+   * native library.
+   */
   private static final String CODEC = "lz4";
 
   private static final String NONE = "none";
@@ -65,10 +71,10 @@ public final class ProducerSettings {
   /** How many partitions are being written at once. */
   private final long partitions;
 
-  /** The highest limit among the topics of ordinary records. */
+  /** The highest size limit among the topics of ordinary records. */
   private final int largestRecord;
 
-  /** Why the examples' values stay; empty if they need not. */
+  /** Why the recommendation falls back to the examples' values; empty if it does not. */
   private final String doubt;
 
   private ProducerSettings(
@@ -99,7 +105,7 @@ public final class ProducerSettings {
         : of(settings, queues, TopicLimits.read(kafka, settings, source.named(queues).keySet()));
   }
 
-  /** For topics that have been looked up. */
+  /** Returns the recommendation for topics that have been looked up. */
   public static ProducerSettings of(
       ConnectorSettings settings, Collection<String> queues, List<TopicLimits> topics) {
     return new ProducerSettings(
@@ -112,9 +118,9 @@ public final class ProducerSettings {
   }
 
   /**
-   * For topics that cannot be looked up.
+   * Returns the recommendation for topics that cannot be looked up.
    *
-   * @param reason follows "since"
+   * @param reason a clause that follows "since"
    */
   public static ProducerSettings unknown(ConnectorSettings settings, String reason) {
     return new ProducerSettings(settings, List.of(), List.of(), reason);
@@ -142,8 +148,8 @@ public final class ProducerSettings {
   }
 
   /**
-   * The settings to write. A compression, linger, socket buffer or record limit that the source has
-   * chosen stays.
+   * Returns the recommended overrides, keeping a compression, linger, socket buffer or record limit
+   * that the source sets.
    */
   public Map<String, String> overrides() {
     Map<String, String> overrides = new LinkedHashMap<>();
@@ -169,7 +175,7 @@ public final class ProducerSettings {
     return overrides;
   }
 
-  /** The one of the {@link #overrides} that suits all topics; empty if the source has its own. */
+  /** Returns the socket buffer override, which suits all topics; empty if the source sets it. */
   public Map<String, String> socketBuffer() {
     return settings.has(SEND_BUFFER) ? Map.of() : Map.of(SEND_BUFFER, KafkaSettings.GROWING_BUFFER);
   }
@@ -194,7 +200,7 @@ public final class ProducerSettings {
 
   /** The largest record that does not fail the task. Compression makes random bytes larger. */
   private long recordLimit(boolean compressed) {
-    // A topic that takes the source's largest record must still take it when it is compressed.
+    // A topic that accepts the source's largest record must still accept it compressed.
     long limit =
         topics.stream()
             .mapToLong(TopicLimits::maxBytes)
@@ -204,7 +210,7 @@ public final class ProducerSettings {
     return Math.max(SMALLEST_RECORD_LIMIT, limit - room);
   }
 
-  /** A config provider may hide any size. */
+  /** The source's {@code max.record.bytes}; unlimited if a config provider hides it. */
   private long ownRecordLimit() {
     return settings
         .number(Keys.MAX_RECORD_BYTES, Keys.DEFAULT_MAX_RECORD_BYTES)
@@ -227,7 +233,7 @@ public final class ProducerSettings {
     return Math.min(belowLimit(limit()), wanted);
   }
 
-  /** Rounded down to hundreds. */
+  /** Halves a size, rounding down to hundreds. */
   private static long half(long bytes) {
     return bytes / 200 * 100;
   }
@@ -240,12 +246,12 @@ public final class ProducerSettings {
         .reduce(Math.min(buffer(), request), Math::min);
   }
 
-  /** A tenth below, since compression makes random bytes a little larger. */
+  /** Returns 90% of a limit, since incompressible data grows slightly when compressed. */
   private static long belowLimit(long limit) {
     return limit * 9 / 1_000 * 100;
   }
 
-  /** Why the {@link #overrides} have no much larger batch than the source's own, in sentences. */
+  /** Explains why the {@link #overrides} do not raise the source's batch size by much. */
   public String whyNoLargerBatch() {
     if (settings.toleratesErrors()) {
       return "A larger batch is not advised, since  " + RESENT_ALONE + ". Add partitions or tasks.";
@@ -255,7 +261,7 @@ public final class ProducerSettings {
         : "Whether a larger batch is safe is unknown, since " + doubt + ".";
   }
 
-  /** What the {@link #overrides} assume, in sentences. */
+  /** Describes what the {@link #overrides} assume, in sentences. */
   public String assumptions() {
     if (settings.toleratesErrors() || !doubt.isEmpty()) {
       return "The batch is at most the examples', since "
@@ -275,7 +281,8 @@ public final class ProducerSettings {
   }
 
   /**
-   * Whether the source's own settings are much slower with a distant Kafka, or exhaust the buffer.
+   * Whether the recommendation is much faster with a distant Kafka than the source's settings, or
+   * those exhaust the buffer.
    */
   public boolean areMuchFaster() {
     // A config provider may hide the size.
@@ -286,7 +293,7 @@ public final class ProducerSettings {
         || (doubt.isEmpty() && own > batch() && own * partitions > buffer());
   }
 
-  /** What is wrong with the source's own batch size, if a topic would refuse such a batch. */
+  /** Returns a warning if a topic would refuse a batch of the source's configured size. */
   public Optional<Finding> aboveLimit() {
     long own = number(BATCH_SIZE, 0);
     return topics.stream()
@@ -309,7 +316,7 @@ public final class ProducerSettings {
                         + ", or raise the topic's max.message.bytes."));
   }
 
-  /** Whether this topic refuses every full batch of the source's own size. */
+  /** Whether a topic refuses every full batch of the source's configured size. */
   public boolean exceeds(TopicLimits topic) {
     return number(BATCH_SIZE, 0) > topic.maxBytes();
   }
@@ -322,7 +329,7 @@ public final class ProducerSettings {
     return number(PREFIX + "buffer.memory", DEFAULT_BUFFER);
   }
 
-  /** Connect itself reports what is no number. */
+  /** Reads a number, with the fallback also for a malformed one, which Connect reports itself. */
   private long number(String key, long otherwise) {
     return settings.number(key, otherwise).orElse(otherwise);
   }

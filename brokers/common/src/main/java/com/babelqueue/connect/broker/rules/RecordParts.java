@@ -13,19 +13,21 @@ import java.util.Set;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Says which key, headers and properties no record can have when it reaches a transform, and which
- * setting is the reason. A finding's cause follows a predicate's name in a sentence. Immutable.
+ * Finds the keys, headers and properties that no record can have when it reaches a transform, and
+ * the setting that causes it. A finding's cause is worded to follow a predicate's name. Immutable.
  *
  * @param before the transforms that the record has passed
  */
 record RecordParts(ConnectorSettings settings, List<Step> before) {
   private static final String HEADER = "header.";
 
-  /** The predicate also finds these in an envelope's body. */
+  /** The properties that the predicate also finds in an envelope's body. */
   private static final Set<MessageProperty> IN_ENVELOPES =
       Set.of(MessageProperty.ID, MessageProperty.TYPE, MessageProperty.CORRELATION_ID);
 
-  /** For a variable of {@code ContentMatches}; empty if some record may have a value. */
+  /**
+   * Explains why a variable of {@code ContentMatches} never has a value; empty if it may have one.
+   */
   Optional<Finding> whyNoValue(String variable) {
     if (variable.startsWith(HEADER)) {
       return whyNoHeader(variable.substring(HEADER.length()));
@@ -46,7 +48,9 @@ record RecordParts(ConnectorSettings settings, List<Step> before) {
         : Optional.empty();
   }
 
-  /** For a variable that some record may have; empty unless ordinary messages lose it. */
+  /**
+   * Explains why only envelopes have a value for a variable; empty if ordinary messages may too.
+   */
   Optional<Finding> whyOnlyInEnvelopes(String variable) {
     return settings.is(MessageFormat.SETTING.key(), "raw", "auto")
             && variable.startsWith(MessageProperty.VARIABLE)
@@ -75,7 +79,7 @@ record RecordParts(ConnectorSettings settings, List<Step> before) {
       }
     }
     boolean unknown = settings.hasUnknownUnder("headers.");
-    // The source writes its own headers whatever the settings say. A sink's settings apply later.
+    // A source writes its bq- headers whatever the settings say. A sink's settings apply later.
     return !settings.isSource() || unknown || name.isEmpty() || name.startsWith("bq-")
         ? Optional.empty()
         : ofSource(name);
@@ -86,7 +90,7 @@ record RecordParts(ConnectorSettings settings, List<Step> before) {
     try {
       origins = new HeaderRenames(settings.list(HeaderRenames.SETTING.key())).originsOf(name);
     } catch (ConfigException e) {
-      // Validation reports that.
+      // Validation reports a malformed headers.rename.
       return Optional.empty();
     }
     if (origins.isEmpty()) {
@@ -99,7 +103,8 @@ record RecordParts(ConnectorSettings settings, List<Step> before) {
   }
 
   /**
-   * @param origin the header's name before {@code headers.rename}
+   * Explains why a source drops a header, whose name was {@code origin} before {@code
+   * headers.rename}.
    */
   private Optional<Finding> whyLeftOut(String origin, String name) {
     if (!new HeaderFilter(List.of("*"), settings.list(Keys.HEADERS_EXCLUDE)).carries(origin)) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The rules that need nothing but a connector's settings. Validation refuses by them, a starting
+ * The rules that need only a connector's settings. Validation applies their refusals, a starting
  * connector logs their findings, and {@code check}, {@code apply} and {@code status} print them.
  * Stateless.
  */
@@ -17,7 +17,7 @@ public final class SettingRules {
   private SettingRules() {}
 
   /**
-   * All findings, with those that a source's task logs.
+   * Returns all findings, including those that a source's task logs.
    *
    * @param oldWorker whether the worker is known to be older than Kafka 4.2
    */
@@ -29,7 +29,7 @@ public final class SettingRules {
     return found;
   }
 
-  /** Those that a starting connector logs. */
+  /** Returns the findings that a starting connector logs. */
   public static List<Finding> ofConnector(ConnectorSettings settings, boolean oldWorker) {
     List<Finding> found = new ArrayList<>(FilterRules.of(settings));
     if (settings.isSource()) {
@@ -67,17 +67,20 @@ public final class SettingRules {
     return found;
   }
 
-  /** Ends the sentence that a sink's setting of this property has no effect; empty if it has. */
+  /**
+   * Explains why a sink's setting of a property is unused, to follow "has no effect"; empty if it
+   * is used.
+   */
   private static String whyUnused(ConnectorSettings sink, MessageProperty property) {
     String own = sink.broker().fieldKey(property).orElse(null);
     if (property == MessageProperty.ID && !sink.is("idempotency.store", "", "none")) {
       return "";
     } else if (own != null) {
-      // A template gives way where a variable has no value.
+      // A template does not override it when a variable has no value.
       return sink.has(own) && !sink.text(own).contains("${") ? ": " + own + " overrides it" : "";
     }
     String header = property.header();
-    // A broker would have to act on these. The others inform a consumer, as their header does too.
+    // These need the broker to act. The others only inform a consumer, which their header does too.
     if (property.key().matches("ttl.ms|priority|persistent|group|partition.key|body.kind")) {
       return " on " + sink.broker() + ", which has no such field and ignores the header " + header;
     }
@@ -113,7 +116,7 @@ public final class SettingRules {
             .warningIf(topic.contains("${")));
   }
 
-  /** For a source that has fewer queues to assign than {@code tasks.max}. */
+  /** Warns if a source has too few queues for {@code tasks.max}. */
   private static Optional<Finding> unusedTasks(ConnectorSettings source) {
     String key = source.broker().queuesKey();
     long tasks = source.number(Keys.TASKS_MAX, 1).orElse(0);

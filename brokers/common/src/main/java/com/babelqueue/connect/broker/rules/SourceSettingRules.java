@@ -9,13 +9,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a source's settings allow and a later message would run into. The command line's {@code
- * check} and a starting task share these rules, and each finds out the facts in its own way.
+ * Finds valid source settings that would cause trouble for a later message. The command line's
+ * {@code check} and a starting task share these rules, and each collects the facts itself.
  * Stateless.
  */
 @NullMarked
 public final class SourceSettingRules {
-  /** Artemis translates these JMS names in a queue's selector, but not in a subscription's. */
+  /**
+   * The core names of JMS fields. Artemis translates them in a queue's selector, but not in a
+   * subscription's.
+   */
   private static final Map<String, String> CORE_NAMES =
       Map.of(
           "JMSPriority", "AMQPriority",
@@ -30,7 +33,7 @@ public final class SourceSettingRules {
 
   private SourceSettingRules() {}
 
-  /** Those that need nothing but the settings. */
+  /** Returns the findings that need only the settings. */
   public static List<Finding> of(ConnectorSettings settings) {
     List<Finding> warnings = new ArrayList<>(unmasked(settings).stream().toList());
     Optional<String> compacted = new SourceTopics(settings).compactedBehindRouters();
@@ -74,7 +77,10 @@ public final class SourceSettingRules {
         .filter(any -> core != null || name.matches(HIDDEN_FROM_SELECTORS));
   }
 
-  /** For a dead-letter queue of SQS or Service Bus, where a message keeps its delivery count. */
+  /**
+   * Warns of {@code max.deliveries} on an SQS or Service Bus dead-letter queue, where a message
+   * keeps its delivery count.
+   */
   public static Optional<Finding> ofDeadLetterQueue(ConnectorSettings settings, String queue) {
     long limit = settings.number(Keys.MAX_DELIVERIES, 0).orElse(0);
     return limit == 0
@@ -88,7 +94,10 @@ public final class SourceSettingRules {
                 "Remove max.deliveries"));
   }
 
-  /** What the readers of an exactly-once source's topic need. Advice, since no setting is wrong. */
+  /**
+   * Returns advice for the readers of an exactly-once source's topic. It is no finding, since no
+   * setting is wrong.
+   */
   public static Optional<String> forReaders(ConnectorSettings settings) {
     if (!settings.isExactlyOnceSource()) {
       return Optional.empty();
@@ -133,14 +142,18 @@ public final class SourceSettingRules {
                         + String.join(" and ", remedies)));
   }
 
-  /** Another project's transform is known only by its name. */
+  /**
+   * Whether a transform masks or removes data. Another project's is recognized only by its name.
+   */
   private static boolean masks(Step step) {
     return step.name().matches(".*(Mask|Redact|Encrypt|Cipher|Anonymi[sz]e)[^.]*")
         || (step.name().equals("ReplaceField$Value")
             && !step.get("exclude", step.get("blacklist", "")).isEmpty());
   }
 
-  /** For a worker that does not show Connect's error counters over JMX. */
+  /**
+   * Returns the warning, if any, for a worker that does not show Connect's error counters over JMX.
+   */
   public static Optional<Finding> withoutJmx(ConnectorSettings settings) {
     if (!settings.toleratesErrors()
         || !settings.has(Keys.TRANSFORMS)

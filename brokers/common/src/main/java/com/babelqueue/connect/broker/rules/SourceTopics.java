@@ -14,15 +14,16 @@ import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * What the settings of a source say about the topics of its records and dead letters. Immutable.
- */
+/** Derives the topics of a source's records and dead letters from its settings. Immutable. */
 @NullMarked
 public final class SourceTopics {
 
   private static final String CREATION = "topic.creation.";
 
-  /** A name in which a variable remains is not known beforehand. */
+  /**
+   * The variable that stands in for an unknown queue. A name that keeps a variable counts as
+   * unknown.
+   */
   private static final String QUEUE = "${queue}";
 
   private static final String TOPIC = "${topic}";
@@ -34,15 +35,16 @@ public final class SourceTopics {
   }
 
   /**
-   * Whether {@code poison.policy} has the source write dead letters; a transform may do so anyway.
+   * Whether {@code poison.policy} makes the source write dead letters; a transform may do so
+   * anyway.
    */
   private boolean takePoison() {
     return !settings.is(Keys.POISON_POLICY, "reject", "fail");
   }
 
   /**
-   * Also true for {@code poison.policy=fail}, which writes a dead letter rather than lose a message
-   * at its delivery limit.
+   * Whether the source may write dead letters. Even {@code poison.policy=fail} does, rather than
+   * lose a message at its delivery limit.
    */
   public boolean mayTakeDeadLetters() {
     return !settings.is(Keys.POISON_POLICY, "reject");
@@ -55,7 +57,7 @@ public final class SourceTopics {
     return settings.has(KafkaSettings.BOOTSTRAP_SERVERS) && !settings.transforms().renames();
   }
 
-  /** Whether no record has a key, for certain. */
+  /** Whether it is certain that no record has a key. */
   boolean areKeyless() {
     return !settings.hasKey() && !settings.transforms().maySetKey();
   }
@@ -67,16 +69,15 @@ public final class SourceTopics {
     return !areKeyless() || settings.has(ProducerSettings.PREFIX + "partitioner.class");
   }
 
-  /** Whether Connect creates those that are missing. */
+  /** Whether Connect creates missing topics. */
   public boolean areCreated() {
     return settings.has(CREATION + "default.replication.factor");
   }
 
   /**
-   * The topics whose names are certain, as the routers leave them, each with the setting that names
-   * it.
+   * Returns the topics whose names after routing are certain, each with the setting that names it.
    *
-   * @param queues those of the source's queues that are known
+   * @param queues the source's known queues
    */
   public Map<String, String> named(Collection<String> queues) {
     Map<String, String> topics = new TreeMap<>(ofQueue(QUEUE, false));
@@ -102,7 +103,7 @@ public final class SourceTopics {
   }
 
   /**
-   * The names that its dead-letter topics can have, with variables such as {@code ${timestamp}}.
+   * Returns the possible names of dead-letter topics, with variables such as {@code ${timestamp}}.
    * They are complete only if {@link #followsAllRouters}.
    */
   public Set<String> deadLetterTemplates(Collection<String> queues) {
@@ -123,7 +124,7 @@ public final class SourceTopics {
     return templates;
   }
 
-  /** Whether it is known what each router makes of a dead letter's topic. */
+  /** Whether the effect of each router on a dead letter's topic is known. */
   public boolean followsAllRouters(Collection<String> queues) {
     return named(List.of()).containsValue(Keys.KAFKA_TOPIC)
         || (!queues.isEmpty()
@@ -140,6 +141,8 @@ public final class SourceTopics {
   }
 
   /**
+   * Returns one queue's known topics, each with the setting that names it.
+   *
    * @param dated whether to follow a TimestampRouter too, as for a record of 1970
    */
   private Map<String, String> ofQueue(String name, boolean dated) {
@@ -186,7 +189,10 @@ public final class SourceTopics {
     }
   }
 
-  /** A source lets no router give a dead letter the topic of ordinary records. */
+  /**
+   * Applies a router to dead-letter topics, except that it cannot give them the ordinary topic,
+   * which a source prevents.
+   */
   private static Map<String, String> renamed(
       Map<String, String> letters, Step router, String ordinary) {
     Map<String, String> renamed = new TreeMap<>();
@@ -204,9 +210,8 @@ public final class SourceTopics {
   }
 
   /**
-   * A dead-letter topic, as the routers would name it at the epoch, that Connect would create
-   * compacted. Only for topics that are not among the {@link #named} ones, such as those of a
-   * TimestampRouter.
+   * Finds a dead-letter topic that Connect would create compacted and that is not among the {@link
+   * #named} ones, such as a TimestampRouter's. It is named as at the epoch.
    */
   Optional<String> compactedBehindRouters() {
     Set<String> certain = deadLetters(List.of("QUEUE"));
@@ -240,7 +245,7 @@ public final class SourceTopics {
             .findFirst()
             .orElse("default");
     String value = settings.text(CREATION + group + "." + key);
-    // A group inherits the partitions, but no topic setting.
+    // A group inherits the default's partitions, but none of its topic settings.
     return value.isEmpty() && key.equals("partitions")
         ? settings.text(CREATION + "default." + key)
         : value;
@@ -250,7 +255,7 @@ public final class SourceTopics {
     try {
       return settings.list(CREATION + key).stream().anyMatch(topic::matches);
     } catch (PatternSyntaxException e) {
-      // A placeholder, or a mistake that Connect reports.
+      // The pattern is a placeholder, or a mistake that Connect reports.
       return false;
     }
   }

@@ -14,17 +14,18 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The settings of a topic that limit a producer's batches. A missing topic has those with which it
- * would be created. A number that is unknown is the largest int.
+ * would be created. An unknown number is the largest int.
  *
  * @param codec its {@code compression.type}; empty if unknown
- * @param partitions of an existing topic, looked up only if the source may write several at once
+ * @param partitions the partition count; for an existing topic, looked up only if the source may
+ *     write several at once
  */
 @NullMarked
 public record TopicLimits(
     String topic, boolean exists, int maxBytes, int segmentBytes, String codec, int partitions) {
   static final int UNKNOWN = Integer.MAX_VALUE;
 
-  /** Of these topics of a source, in alphabetical order. */
+  /** Looks up the limits of a source's topics, sorted by name. */
   public static List<TopicLimits> read(
       KafkaAdmin kafka, ConnectorSettings source, Collection<String> topics)
       throws BrokerException, InterruptedException {
@@ -59,7 +60,9 @@ public record TopicLimits(
     return limits;
   }
 
-  /** Unknown if the topic is missing, or hidden from this user. */
+  /**
+   * Returns a topic's partition count; {@link #UNKNOWN} if it is missing or hidden from this user.
+   */
   static int partitions(KafkaAdmin.Response<TopicDescription> description)
       throws BrokerException, InterruptedException {
     KafkaAdmin.Response<Integer> count = () -> description.get().partitions().size();
@@ -81,7 +84,7 @@ public record TopicLimits(
     return (codec.equals("producer") || codec.equals(compression)) && segmentBytes >= maxBytes;
   }
 
-  /** Whether Kafka itself compresses what it gets, before it applies the limit. */
+  /** Whether Kafka compresses batches itself, before it applies the limit. */
   boolean compresses() {
     return !codec.matches("|producer|uncompressed");
   }

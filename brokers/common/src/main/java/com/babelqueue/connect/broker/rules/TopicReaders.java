@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/** Asks Kafka who reads a topic, and so who would get a record that returns to it. Stateless. */
+/** Finds the consumers of a topic, which would get a record that returns to it. Stateless. */
 public final class TopicReaders {
   private TopicReaders() {}
 
@@ -48,10 +48,10 @@ public final class TopicReaders {
   }
 
   /**
-   * What a sink's retry or redrive does to others when it returns to a topic, and the remedy.
+   * Warns if a retry or redrive that returns to a topic would affect its other readers.
    *
-   * @param own the groups that it is meant for
-   * @return empty if it does nothing, as far as this user may see
+   * @param own the groups that the record is meant for
+   * @return empty if it would not, as far as this user may see
    */
   public static Optional<Finding> warning(KafkaAdmin kafka, String topic, Set<String> own)
       throws BrokerException, InterruptedException {

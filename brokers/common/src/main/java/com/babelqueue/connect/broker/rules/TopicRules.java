@@ -23,21 +23,19 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a connector needs of its topics. Validation refuses by these rules, a starting connector
- * logs them, and the command line prints them. Each brings its own {@link Lookup}, since each may
- * see other things. Immutable.
+ * The rules for the topics that a connector writes. Validation applies their refusals, a starting
+ * connector logs their findings, and the command line prints them. Each caller passes a {@link
+ * Lookup}, since each may see different things. Immutable.
  */
 public final class TopicRules {
 
-  /**
-   * @param severity if the topic takes no record at all
-   */
+  /** A topic that the connector writes. The severity applies if it accepts no record at all. */
   private record Written(String topic, String setting, Severity severity) {}
 
   private final ConnectorSettings settings;
   private final List<Written> written;
 
-  /** Null for a sink. */
+  /** The source's topics; null for a sink. */
   private final @Nullable SourceTopics source;
 
   private TopicRules(
@@ -48,9 +46,9 @@ public final class TopicRules {
   }
 
   /**
-   * For the topics of a source's records and dead letters.
+   * Returns the rules for the topics of a source's records and dead letters.
    *
-   * @param queues those that are known. One queue's topic is only warned of, since others may work.
+   * @param queues the known queues. One queue's topic causes only a warning, since others may work.
    */
   public static TopicRules ofSource(ConnectorSettings settings, Collection<String> queues) {
     SourceTopics source = new SourceTopics(settings);
@@ -68,13 +66,13 @@ public final class TopicRules {
     return new TopicRules(settings, written, source);
   }
 
-  /** For the dead-letter and retry topics of a sink that reads these topics. */
+  /** Returns the rules for the dead-letter and retry topics of a sink that reads these topics. */
   public static TopicRules ofSink(ConnectorSettings settings, Collection<String> read) {
     return new TopicRules(
         settings, read.stream().flatMap(topic -> besides(settings, topic).stream()).toList(), null);
   }
 
-  /** For the topics to which a re-injector returns retries. */
+  /** Returns the rules for the topics to which a re-injector returns retries. */
   public static TopicRules ofReinjector(ConnectorSettings settings, Collection<String> work) {
     return new TopicRules(
         settings,
@@ -104,14 +102,14 @@ public final class TopicRules {
     return written.stream().map(Written::topic).toList();
   }
 
-  /** All that is wrong with them. */
+  /** Returns all findings about the written topics. */
   public List<Finding> findings(Lookup kafka) throws BrokerException, InterruptedException {
     return atLeast(Severity.NOTE, kafka);
   }
 
   /**
-   * Applies the rules in a worker's validation, with the problems if the command line has asked for
-   * it.
+   * Applies the rules in a worker's validation: refusals, and problems too if the command line
+   * asks.
    *
    * @throws BrokerException naming the setting of the first finding
    */
@@ -214,7 +212,7 @@ public final class TopicRules {
     int created = source.createdMaxBytes(one.topic());
     int limit = facts.exists() ? facts.maxBytes() : created;
     boolean ofLetters = !one.setting().equals(Keys.KAFKA_TOPIC);
-    // A task splits a dead letter by any limit that it knows.
+    // A task splits a dead letter to fit any limit that it knows.
     if (limit >= largest || (ofLetters && (created <= limit || source.canBeLookedUp()))) {
       return Optional.empty();
     }
@@ -235,7 +233,7 @@ public final class TopicRules {
     return "Topic " + one.topic() + (facts.exists() ? "" : ", if Connect creates it,");
   }
 
-  /** What the retries and dead letters of a topic that a sink reads would run into. */
+  /** Warns of trouble with the retries and dead letters of a topic that a sink reads. */
   public static List<Finding> ofInput(ConnectorSettings sink, String topic, KafkaAdmin kafka)
       throws BrokerException, InterruptedException {
     List<Finding> found = new ArrayList<>();
@@ -260,7 +258,7 @@ public final class TopicRules {
   }
 
   /**
-   * For a topic that a sink names and Kafka lacks.
+   * Returns the problem for a sink's input topic that does not exist.
    *
    * @param others the existing topics that the sink does not name
    */
@@ -271,12 +269,12 @@ public final class TopicRules {
         misspelt(topic, others).orElse("Create it, or correct topics."));
   }
 
-  /** The question to ask if a name looks like a typing mistake for one of these. */
+  /** Returns "Did you mean ...?" if a name looks like a typo for one of the others. */
   public static Optional<String> misspelt(String topic, Set<String> others) {
     return Optional.ofNullable(NearestName.of(topic, others))
         .filter(
             nearest -> !topic.contains(ReturnAddress.INFIX) && NearestName.isTypoOf(topic, nearest))
-        // Topics are often numbered.
+        // Topics are often numbered, so a different number is no typo.
         .filter(nearest -> !topic.replaceAll("\\d", "").equals(nearest.replaceAll("\\d", "")))
         .map(nearest -> "Did you mean " + nearest + "?");
   }

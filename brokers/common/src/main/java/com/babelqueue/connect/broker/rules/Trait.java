@@ -5,11 +5,11 @@ import com.babelqueue.connect.broker.rules.TransformChain.Value;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What a transform does to a record. {@link #of} is the table of the transforms that we know. */
+/** A way in which a transform treats a record. {@link #of} is the table of known transforms. */
 enum Trait {
   KEEPS_VALUE,
   NEEDS_FIELDS,
-  /** Envelopes or events, which only the converter for bytes or text leaves intact. */
+  /** Writes envelopes or events, which only a converter for bytes or text leaves intact. */
   WRITES_JSON,
   KEEPS_KEY,
   NEEDS_KEY_FIELDS,
@@ -21,7 +21,7 @@ enum Trait {
   ADDS_TYPED_HEADER,
   ADDS_OUR_HEADERS;
 
-  /** The value that leaves a transform, and its traits. */
+  /** The type of a transform's output value, and its traits. */
   record Row(Value result, List<Trait> traits) {
     private Row with(Trait trait, boolean applies) {
       Stream<Trait> more = Stream.concat(traits.stream(), Stream.of(trait));
@@ -29,7 +29,7 @@ enum Trait {
     }
   }
 
-  /** The row of a transform with its settings, for a record that reaches it with this value. */
+  /** Returns the row of a configured transform whose input value has the given type. */
   static Row of(Step step, Value value) {
     boolean json = value == Value.BYTES || value == Value.TEXT;
     Value edited = json ? Value.UNKNOWN : value;
@@ -74,7 +74,7 @@ enum Trait {
       case "MeshEvent" ->
           row(wrapped, WRITES_JSON)
               .with(ADDS_OUR_HEADERS, !step.is("mode", "validate", "validate"));
-      // Of any other, the name's ending tells the one part of a record that it changes.
+      // For any other transform, the name's suffix says which part of a record it changes.
       default ->
           (step.name().endsWith("$Key") ? row(value, KEEPS_VALUE) : row(Value.UNKNOWN))
               .with(ADDS_NO_HEADER, step.name().matches("(?!HeaderFrom)\\w+\\$(Key|Value)"))

@@ -11,13 +11,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Follows a record's value and headers through the transforms whose behaviour is known, ours and
- * Connect's, to find what fails or garbles every record. Behind any other transform nothing is
- * assumed. Immutable.
+ * Follows a record's value and headers through the known transforms, ours and Connect's, to find
+ * what fails or garbles every record. Nothing is assumed after any other transform. Immutable.
  */
 public final class TransformChain {
 
-  /** What a record's key or value is. */
+  /** The type of a record's key or value. */
   enum Value {
     NONE,
     BYTES,
@@ -40,16 +39,16 @@ public final class TransformChain {
             .toList();
   }
 
-  /** Whether the value may become something else than the message's body. */
+  /** Whether the transforms may turn the value into something other than the message's body. */
   public boolean changesBody() {
     return steps.stream()
         .anyMatch(step -> !step.has(Trait.KEEPS_VALUE) && !step.has(Trait.WRITES_JSON));
   }
 
   /**
-   * What the value is behind the chain.
+   * Returns the value's type after the chain.
    *
-   * @param problems takes the transforms that cannot work on what reaches them
+   * @param problems receives a refusal for each transform that cannot work on its input
    */
   Value follow(Value first, List<Finding> problems) {
     Value value = first;
@@ -77,18 +76,23 @@ public final class TransformChain {
                     && !step.has("predicate"));
   }
 
-  /** Whether a transform of unknown behaviour is followed by no cast to a string. */
+  /**
+   * Whether an unknown transform may change the value, and the chain does not end with a cast to
+   * string.
+   */
   boolean mayHideValue() {
     return !endsInText()
         && steps.stream().anyMatch(step -> step.isForeign() && !step.isDebeziumsRouter());
   }
 
-  /** The names that each RegexRouter without a predicate gives a topic, in their order. */
+  /** Returns the successive names that the RegexRouters without a predicate give a topic. */
   public List<String> renamesOf(String topic) {
     return renamesBy(topic, Step::renamed);
   }
 
-  /** The same with each TimestampRouter, for a record of this time. */
+  /**
+   * Like {@link #renamesOf(String)}, but also applies TimestampRouters for a record of this time.
+   */
   public List<String> renamesOf(String topic, long timestamp) {
     return renamesBy(topic, (step, name) -> step.renamed(name, timestamp));
   }
@@ -105,8 +109,8 @@ public final class TransformChain {
   }
 
   /**
-   * The prefixes of the transforms that get what an earlier one routes to a dead-letter topic, and
-   * may fail on it or route it back. A source itself keeps Connect's own from doing so.
+   * Returns the prefixes of the transforms that get an earlier one's dead letters, and may fail on
+   * them or route them back. A source itself keeps Connect's transforms from doing so.
    */
   List<String> endangerDeadLetters(boolean sink) {
     return behindRouting()
@@ -116,7 +120,7 @@ public final class TransformChain {
         .toList();
   }
 
-  /** The prefixes of the filters that get those dead letters. */
+  /** Returns the prefixes of the filters that may drop an earlier transform's dead letters. */
   List<String> filterDeadLetters() {
     return behindRouting()
         .filter(step -> step.name().equals("Filter") && !step.filtersByContent())
@@ -159,12 +163,12 @@ public final class TransformChain {
     return steps.stream().anyMatch(step -> step.has(Trait.SETS_KEY) && !step.has("predicate"));
   }
 
-  /** False only if each transform is known to leave the key alone. */
+  /** Whether a transform may change the key; false only if each is known to keep it. */
   public boolean maySetKey() {
     return !steps.stream().allMatch(step -> step.has(Trait.KEEPS_KEY));
   }
 
-  /** Whether keys come from the value's fields, and so are no bytes. */
+  /** Whether keys are built from the value's fields, and so are not bytes. */
   boolean makesKeysOfFields() {
     return steps.stream().anyMatch(step -> step.name().equals("ValueToKey"))
         && steps.stream().noneMatch(Step::isForeign);
@@ -196,12 +200,12 @@ public final class TransformChain {
                     || step.get("schema.json", "").contains("logicalType"));
   }
 
-  /** Whether a transform is named like one that gives every record another topic. */
+  /** Whether a transform's name suggests that it changes every record's topic. */
   public boolean renames() {
     return steps.stream().anyMatch(step -> step.name().matches(".*(Router|Topic)(\\$\\w+)?"));
   }
 
-  /** The same, or like one that may give some records another. */
+  /** Whether a transform's name suggests that it changes the topic of some or all records. */
   public boolean mayRoute() {
     return steps.stream().anyMatch(Step::mayRoute);
   }
@@ -211,7 +215,7 @@ public final class TransformChain {
     return steps.stream().noneMatch(Step::mayChangeTopic);
   }
 
-  /** Whether a key with fields leaves the chain. */
+  /** Whether the key has fields after the chain. */
   boolean endsWithKeyFields() {
     return steps.stream()
         .filter(step -> step.has(Trait.GIVES_KEY_FIELDS) || step.has(Trait.MAY_TAKE_KEY_FIELDS))
@@ -241,12 +245,15 @@ public final class TransformChain {
       return get(key, fallback).equalsIgnoreCase(value);
     }
 
-    /** The simple name of a known transform, which Connect takes too; the full one of others. */
+    /**
+     * The simple name of our or Kafka's transform, which Connect also accepts; the full name of
+     * others.
+     */
     String name() {
       return get("type", "").replace(OURS, "").replace(CONNECTS, "");
     }
 
-    /** Whether it is neither ours nor Kafka's. */
+    /** Whether this transform is neither ours nor Kafka's. */
     boolean isForeign() {
       return name().contains(".");
     }
@@ -267,7 +274,7 @@ public final class TransformChain {
       return new Step("predicates." + get("predicate", "") + ".", settings);
     }
 
-    /** False if a config provider fills in one of its settings. */
+    /** Whether all of this step's settings are known, so none comes from a config provider. */
     boolean isKnown() {
       return !settings.hasUnknownUnder(prefix);
     }
@@ -280,7 +287,7 @@ public final class TransformChain {
       return is("behavior", "", "route");
     }
 
-    /** Empty unless this is a RegexRouter that renames the topic for every record. */
+    /** Returns the topic's new name if this is a RegexRouter that renames it for every record. */
     Optional<String> renamed(String topic) {
       if (!alwaysRuns("RegexRouter")) {
         return Optional.empty();
@@ -291,12 +298,14 @@ public final class TransformChain {
           : Optional.empty();
     }
 
-    /** The same with a TimestampRouter, for a record of this time. */
+    /**
+     * Like {@link #renamed(String)}, but also applies a TimestampRouter for a record of this time.
+     */
     Optional<String> renamed(String topic, long timestamp) {
       return alwaysRuns("TimestampRouter") ? Optional.of(dated(topic, timestamp)) : renamed(topic);
     }
 
-    /** What a TimestampRouter with these settings makes of a topic. */
+    /** Returns the name that a TimestampRouter with these settings gives a topic. */
     private String dated(String topic, long timestamp) {
       SimpleDateFormat format = new SimpleDateFormat(get("timestamp.format", "yyyyMMdd"));
       format.setTimeZone(TimeZone.getTimeZone("UTC"));

@@ -1,6 +1,6 @@
 /**
- * What the checks know about a connector, shared by validation, starting tasks and the command
- * line. Start with {@link com.babelqueue.connect.broker.rules.TopicRules}.
+ * The rules that check a connector, shared by validation, starting tasks and the command line.
+ * Start with {@link com.babelqueue.connect.broker.rules.TopicRules}.
  */
 @NullMarked
 package com.babelqueue.connect.broker.rules;

@@ -21,11 +21,11 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
 /**
- * What the settings of a source and of a sink have in common. A setting that both have gets its
- * key, default and limits here, and from each direction a description. Any thread may read it.
+ * The base of source and sink configurations. A shared setting gets its key, default and limits
+ * here, and its description from each direction. Any thread may read it.
  */
 public abstract class BridgeConfig extends RotatableConfig {
-  /** Which task of the connector this is; set by the connector, never by a user. */
+  /** The key of a task's number; set by the connector, never by a user. */
   public static final String TASK_ID = "task.id";
 
   private static final Setting<Boolean> SDK_POISON =
@@ -35,10 +35,13 @@ public abstract class BridgeConfig extends RotatableConfig {
               "Whether a body that is no acceptable envelope is written to dead.letter.topic as the BabelQueue SDKs write it:"
                   + " as JSON with a dead_letter block. Otherwise the body stays unchanged. Headers give the reason either way.");
 
-  /** Senders ask for it with each message, and {@link #originals} copies all settings. */
+  /**
+   * The name, cached since senders read it for each message and {@link #originals} copies all
+   * settings.
+   */
   private final String connectorName;
 
-  /** See {@link PluginFindings}. Any thread of a validation adds to them. */
+  /** The findings that {@link PluginFindings} keeps. Any thread of a validation may add to them. */
   final Set<Finding> warnings = new CopyOnWriteArraySet<>();
 
   protected BridgeConfig(ConfigDef definition, Map<String, String> props) {
@@ -83,7 +86,7 @@ public abstract class BridgeConfig extends RotatableConfig {
             SDK_POISON);
   }
 
-  /** The connector's name; {@code unnamed} where Connect has not said. */
+  /** The connector's name; {@code unnamed} if the settings have none. */
   public final String connectorName() {
     return connectorName;
   }

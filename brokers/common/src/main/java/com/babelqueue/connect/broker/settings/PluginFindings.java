@@ -13,9 +13,9 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigValue;
 
 /**
- * The warnings that only a plugin can find, such as those about the real queue. Connect's
- * validation has only errors, so they are logged, and reach {@code check} as the answer to {@link
- * CheckKey#WARNINGS}. For any thread.
+ * Collects the warnings that only a plugin can find, such as those about the real queue. Connect's
+ * validation has only errors, so warnings are logged, and reach {@code check} as the response to
+ * {@link CheckKey#WARNINGS}. Thread-safe.
  */
 public final class PluginFindings {
   private static final EscapingLogger LOG = EscapingLogger.of(PluginFindings.class);
@@ -43,12 +43,12 @@ public final class PluginFindings {
     return CheckKey.WARNINGS.isAskedIn(parsed.originals());
   }
 
-  /** Those that {@link #report} has kept. */
+  /** Returns the findings that {@link #report} has kept. */
   public static Set<Finding> of(AbstractConfig parsed) {
     return parsed instanceof BridgeConfig bridge ? bridge.warnings : Set.of();
   }
 
-  /** The entry for a validation's result. Escaped text has neither tabs nor line breaks. */
+  /** Encodes findings for a validation result, one per line with tab-separated, escaped fields. */
   public static ConfigValue answer(Collection<Finding> findings) {
     return CheckKey.WARNINGS.answer(
         findings.stream()

@@ -5,11 +5,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The number and the name of each task. Stateless. */
+/** Numbers and names a connector's tasks. Stateless. */
 public final class TaskSettings {
   private TaskSettings() {}
 
-  /** How a broker shows the connections of a task, such as {@code orders-0}. */
+  /** The name under which a broker shows a task's connections, such as {@code orders-0}. */
   public static String name(BridgeConfig task) {
     return task.connectorName() + "-" + task.taskId();
   }

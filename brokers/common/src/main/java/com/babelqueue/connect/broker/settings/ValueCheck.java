@@ -29,7 +29,7 @@ public record ValueCheck<T>(
     return new ValueCheck<>(description, value -> (Password) value, valid, (key, value) -> {});
   }
 
-  /** Checks a missing list as an empty one. */
+  /** Returns a validator for a list, which checks a missing list as an empty one. */
   public static ValueCheck<List<String>> ofList(
       String description, BiConsumer<String, List<String>> valid) {
     return new ValueCheck<>(description, ValueCheck::entries, valid, (key, value) -> {});
@@ -39,7 +39,7 @@ public record ValueCheck<T>(
     return value instanceof List<?> list ? list.stream().map(String::valueOf).toList() : List.of();
   }
 
-  /** The same with a check for {@link #ensureIntended}. */
+  /** Returns a copy with a check for {@link #ensureIntended}. */
   public StrictValidator strictly(BiConsumer<String, T> check) {
     return new ValueCheck<>(description, reader, valid, check);
   }

@@ -1,7 +1,4 @@
-/**
- * What the settings of all connectors share: the common keys, the form of a validator, and what a
- * task is given.
- */
+/** The configuration that all connectors share: common keys, validators and task settings. */
 @NullMarked
 package com.babelqueue.connect.broker.settings;
 

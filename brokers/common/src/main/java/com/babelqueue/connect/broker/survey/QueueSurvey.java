@@ -21,23 +21,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects what a broker tells of a connector's queues. Each fact counts once it is added, so a
- * request that fails or never ends costs only its own. The survey's threads add, the validation's
- * thread ends it, and all state is guarded by this.
+ * Collects the facts that a broker reports about a connector's queues. Each fact is kept once it is
+ * added, so a request that fails or hangs loses only its own. The survey's threads add, the
+ * validation's thread ends it, and all state is guarded by this.
  */
 public final class QueueSurvey {
-  /** Of the queues that a result names, and again of the skipped ones. */
+  /** The maximum number of used queues that a result lists, and again of skipped ones. */
   public static final int MOST_LISTED = 1_000;
 
-  /** Of the queues that the broker is asked about, since each may cost round trips. */
+  /**
+   * The maximum number of queues that the broker is asked about, since each may cost round trips.
+   */
   public static final int MOST_DESCRIBED = 100;
 
   private static final int MOST_SUBSCRIPTIONS = 50;
 
-  /** In characters. Only Redis, Artemis and Pulsar allow longer names. */
+  /**
+   * The length above which a queue is left out of a result. Only Redis, Artemis and Pulsar allow
+   * longer names.
+   */
   private static final int LONGEST_NAME = 500;
 
-  /** Those that a warning may be about come first, so that the limit drops none of them. */
+  /** Sorts subscriptions that may cause a warning first, so that the limit drops none of them. */
   private static final Comparator<Subscription> NOTABLE_FIRST =
       Comparator.<Subscription, Boolean>comparing(one -> !one.ours)
           .thenComparing(
@@ -50,7 +55,10 @@ public final class QueueSurvey {
   private final List<String> unseen = new ArrayList<>();
   private boolean ended;
 
-  /** Replaces what was known under that name. Ends the caller's work if nobody waits any more. */
+  /**
+   * Adds or replaces a queue's facts. Once the survey has ended, it throws to cancel the caller's
+   * work.
+   */
   public synchronized void add(QueueFacts queue) {
     if (ended) {
       throw new CancellationException();
@@ -71,7 +79,9 @@ public final class QueueSurvey {
     change.accept(queue);
   }
 
-  /** Puts the queues that a pattern selects in its place. */
+  /**
+   * Replaces a pattern with the queues that it matches, or marks it as missing if there are none.
+   */
   public synchronized void expand(String pattern, Collection<String> matches) {
     QueueFacts none = new QueueFacts(pattern, State.MISSING);
     none.kind = QueueFacts.PATTERN;
@@ -87,7 +97,7 @@ public final class QueueSurvey {
     skip(name, why, why.explanation());
   }
 
-  /** The same with a more exact explanation. */
+  /** Notes a match that the source does not read, with a specific explanation. */
   public void skip(String name, SkipReason why, String explanation) {
     QueueFacts queue = new QueueFacts(name, State.SKIPPED);
     queue.skipReason = why;
@@ -104,9 +114,9 @@ public final class QueueSurvey {
   }
 
   /**
-   * Notes what the broker does not tell.
+   * Notes facts that the broker does not reveal.
    *
-   * @param what with its condition, as in "what waits (needs the Manage permission)"
+   * @param what the facts and what they need, as in "what waits (needs the Manage permission)"
    */
   public synchronized void unseen(String what) {
     unseen.add(what);
@@ -117,7 +127,7 @@ public final class QueueSurvey {
     unseen("all that the broker did not tell within " + ConnectionKeys.VALIDATE_TIMEOUT);
   }
 
-  /** Makes requests. What they were to find is {@link #unseen} if they fail. */
+  /** Makes requests, and notes {@code what} as {@link #unseen} if they fail. */
   public void attempt(String what, Requests requests) {
     try {
       requests.run();
@@ -125,7 +135,7 @@ public final class QueueSurvey {
       throw e;
     } catch (BrokerException | RuntimeException e) {
       LOG.debug("The broker does not tell {}", what, e);
-      // An interrupt at the end of the time says nothing about permissions.
+      // An interrupt at the timeout says nothing about permissions.
       if (!Thread.currentThread().isInterrupted()) {
         unseen(what);
       }
@@ -171,7 +181,7 @@ public final class QueueSurvey {
             && TopicRules.misspelt(name, Set.of(other)).isPresent());
   }
 
-  /** Ends the survey. */
+  /** Ends the survey and returns what it has found. */
   public synchronized SurveyResult result() {
     ended = true;
     Map<Boolean, List<QueueFacts>> bySkip =
@@ -198,7 +208,7 @@ public final class QueueSurvey {
     Collection<String> names() throws BrokerException;
   }
 
-  /** Asks a broker, and adds its answers. */
+  /** Makes broker requests, and adds their results to the survey. */
   @FunctionalInterface
   public interface Requests {
     void run() throws BrokerException;

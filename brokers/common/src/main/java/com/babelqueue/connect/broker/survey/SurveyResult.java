@@ -17,11 +17,11 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigValue;
 
 /**
- * What a {@link QueueSurvey} has found, as it travels from a plugin to the command line.
+ * The result of a {@link QueueSurvey}, as a plugin sends it to the command line.
  *
- * @param queues a bounded part of them
- * @param queueCount all that the connector uses
- * @param unseen what the broker did not tell, and what that needs
+ * @param queues the facts of a bounded number of queues
+ * @param queueCount the number of all queues that the connector uses
+ * @param unseen the facts that the broker did not reveal, and what they need
  */
 public record SurveyResult(
     List<QueueFacts> queues, long queueCount, long skippedCount, List<String> unseen) {
@@ -29,11 +29,11 @@ public record SurveyResult(
       new ObjectMapper()
           .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
           .setDefaultPropertyInclusion(JsonInclude.Include.NON_NULL)
-          // A later plugin may say more.
+          // A newer plugin may send more fields and values.
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .enable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL);
 
-  /** Without the skipped ones. */
+  /** Returns the queues that are not skipped. */
   public Stream<QueueFacts> used() {
     return queues.stream().filter(queue -> queue.state != State.SKIPPED);
   }
@@ -42,7 +42,10 @@ public record SurveyResult(
     return JSON.valueToTree(this);
   }
 
-  /** For a command line that has asked with these settings. That of 1.5.0 knows only two facts. */
+  /**
+   * Returns the validation entries for a command line's request. That of 1.5.0 understands only
+   * consumers and sessions.
+   */
   public List<ConfigValue> answers(ConnectorSettings asked) {
     if (CheckKey.QUEUES.isAskedIn(asked.asMap())) {
       return List.of(CheckKey.QUEUES.answer(List.of(json().toString())));

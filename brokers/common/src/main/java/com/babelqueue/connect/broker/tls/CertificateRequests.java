@@ -12,17 +12,18 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notes which broker asks for a client certificate, and gives the one there is, if any. For any
- * thread.
+ * A key manager that reports when a broker requests a client certificate, and supplies the
+ * configured one, if any. Thread-safe.
  */
 final class CertificateRequests extends X509ExtendedKeyManager {
   private final X509ExtendedKeyManager keys;
   private final Consumer<SSLSession> asked;
 
   /**
-   * @param keys the client's own; may be empty
-   * @param asked gets the unfinished session with a broker that asks, on the thread that shakes
-   *     hands
+   * Wraps the client's key manager, which may have no keys.
+   *
+   * @param asked receives the unfinished session of a broker that requests a certificate, on the
+   *     handshake's thread
    */
   CertificateRequests(X509ExtendedKeyManager keys, Consumer<SSLSession> asked) {
     this.keys = keys;

@@ -24,8 +24,8 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * Certificates and a private key in one PEM file, as most authorities and Kubernetes hand them out.
- * Stateless; errors hold nothing of the file.
+ * Reads certificates and a private key from one PEM file, as most authorities and Kubernetes
+ * provide them. Stateless; errors quote nothing of the file.
  */
 final class PemFile {
   private static final Pattern BLOCK =
@@ -45,12 +45,12 @@ final class PemFile {
   }
 
   /**
-   * What the file holds as a store: its key with the chain of all certificates, or without a key
-   * each certificate by itself.
+   * Converts the file to a store: its key with all certificates as the chain, or without a key each
+   * certificate as an entry.
    *
-   * @param password opens an encrypted key, and afterwards the key in the store; may be empty
-   * @throws GeneralSecurityException with an {@link UnrecoverableKeyException} as its cause where
-   *     the password is at fault
+   * @param password decrypts an encrypted key, and protects the key in the store; may be empty
+   * @throws GeneralSecurityException with an {@link UnrecoverableKeyException} as its cause if the
+   *     password is wrong
    */
   static KeyStore read(byte[] file, char[] password) throws GeneralSecurityException, IOException {
     List<Certificate> certificates = new ArrayList<>();
@@ -100,7 +100,7 @@ final class PemFile {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(spec);
       } catch (InvalidKeySpecException e) {
-        // Of another algorithm.
+        // The key has another algorithm; try the next.
       }
     }
     throw new InvalidKeySpecException("a key of none of the algorithms " + ALGORITHMS);
@@ -109,7 +109,7 @@ final class PemFile {
   private static PKCS8EncodedKeySpec decrypted(byte[] key, char[] password)
       throws GeneralSecurityException, IOException {
     EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(key);
-    // Of the newer scheme, PBES2, only the parameters tell the algorithm.
+    // In the newer scheme, PBES2, only the parameters name the algorithm.
     String algorithm =
         info.getAlgName().startsWith("PBEWith")
             ? info.getAlgName()

@@ -25,11 +25,11 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS as one broker's settings ask for it: whether it is on, what its sockets are made of, and
- * which setting to change when a handshake fails. For any thread.
+ * Applies one broker's TLS settings: says whether TLS is on, builds its context, and names the
+ * setting to change when a handshake fails. Thread-safe.
  */
 public final class TlsClient {
-  /** Bounds each wait of a handshake that only looks for the fault. */
+  /** The timeout of each step of a diagnostic handshake. */
   private static final int LIMIT_MS = 1_000;
 
   private static final int ANSWER_MS = 10_000;
@@ -42,15 +42,17 @@ public final class TlsClient {
   private final TlsStore keyStore;
 
   /**
-   * The broker that asked last for a client certificate; null when none did. Written by the threads
-   * that shake hands, read by those that judge.
+   * The broker that last requested a client certificate; null if none did. Written by handshake
+   * threads, and read by {@link #judge}.
    */
   private volatile @Nullable InetSocketAddress asking;
 
   /**
+   * Reads the TLS settings.
+   *
    * @param config parsed with a definition that {@link TlsSettings#define} added the keys to
-   * @param addressKey the setting that says where the broker is
-   * @param addressAsks whether the address itself asks for TLS, as {@code amqps://} does
+   * @param addressKey the setting with the broker's address
+   * @param addressAsks whether the address itself turns on TLS, as {@code amqps://} does
    */
   public TlsClient(
       TlsSettings keys, AbstractConfig config, String addressKey, boolean addressAsks) {
@@ -72,18 +74,18 @@ public final class TlsClient {
     return keys.verify.of(config);
   }
 
-  /** Who is trusted; without a file the JDK's authorities. */
+  /** The trust store; without a file, the JDK's authorities are trusted. */
   public TlsStore trustStore() {
     return trustStore;
   }
 
-  /** Where this client's own certificate is. */
+  /** The store with this client's certificate. */
   public TlsStore keyStore() {
     return keyStore;
   }
 
   /**
-   * Reports settings that mean nothing without another one, and stores that cannot be used.
+   * Reports settings that have no effect without another one, and stores that cannot be used.
    *
    * @param problems takes the key that is missing or wrong, and a message
    */
@@ -111,10 +113,9 @@ public final class TlsClient {
   }
 
   /**
-   * Reports settings about TLS where there is none, since whoever gave them takes the connection
-   * for encrypted.
+   * Reports TLS settings while TLS is off, since the user would assume an encrypted connection.
    *
-   * @param given their keys; may be empty
+   * @param given the keys of the TLS settings that are set; may be empty
    */
   public void checkNeeded(List<String> given, BiConsumer<String, String> problems) {
     if (!given.isEmpty() && !isOn()) {
@@ -159,9 +160,9 @@ public final class TlsClient {
   }
 
   /**
-   * Prepares a call of an http or https address, which trusts whom the connection trusts.
+   * Prepares an http or https request that uses these TLS settings.
    *
-   * @param connectMillis how long it may take to connect; an answer may take ten seconds
+   * @param connectMillis the connect timeout; the read timeout is ten seconds
    * @throws BrokerException naming the setting of a store that cannot be used
    */
   public HttpURLConnection call(String url, int connectMillis) throws IOException, BrokerException {
@@ -177,7 +178,7 @@ public final class TlsClient {
     return call;
   }
 
-  /** Lets a socket refuse a certificate that does not name the host it was made for. */
+  /** Makes a socket refuse a certificate that does not name the host it connects to. */
   public static void verifyHostname(SSLSocket socket) {
     SSLParameters parameters = socket.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -185,10 +186,11 @@ public final class TlsClient {
   }
 
   /**
-   * Judges a failure to connect, or a connection that ended.
+   * Classifies a failed or lost connection, with a diagnostic handshake if needed.
    *
-   * @param failure what the client threw; null is none
-   * @return naming the setting at fault; empty when TLS is not to blame, or it passes by itself
+   * @param failure what the client threw; may be null
+   * @return an error that names the setting at fault; empty if TLS is not to blame, or the failure
+   *     is transient
    */
   public Optional<BrokerException> judge(@Nullable Throwable failure) {
     if (!isOn()) {
@@ -208,11 +210,10 @@ public final class TlsClient {
   }
 
   /**
-   * Shakes hands with a broker for a client that does not tell why it could not. Takes three
-   * seconds at most.
+   * Tries a handshake, for a client that does not report why its own failed. Takes three seconds at
+   * most.
    *
-   * @throws BrokerException naming the setting at fault; what passes by itself is left to the
-   *     client to meet
+   * @throws BrokerException naming the setting at fault; transient failures are left to the client
    */
   public void tryHandshake(String host, int port) throws BrokerException {
     Optional<TlsFault> fault = handshakeFault(host, port);
@@ -222,9 +223,9 @@ public final class TlsClient {
   }
 
   /**
-   * Shakes hands and waits for the answer. A broker that wants a client certificate may say so only
-   * behind the handshake, and closes; a client that has written by then mostly learns that the
-   * connection ended, and not why.
+   * Makes a diagnostic handshake and waits for the broker's reaction. A broker that requires a
+   * client certificate may say so only after the handshake, and then closes. A client that has
+   * written by then usually sees only a closed connection.
    */
   private Optional<TlsFault> handshakeFault(String host, int port) throws BrokerException {
     AtomicBoolean asked = new AtomicBoolean();
@@ -255,7 +256,7 @@ public final class TlsClient {
     }
   }
 
-  /** The setting to change. */
+  /** Returns the key of the setting to change for a fault. */
   public String keyOf(TlsFault fault) {
     return switch (fault.kind()) {
       case UNTRUSTED -> trustStore.locationKey();

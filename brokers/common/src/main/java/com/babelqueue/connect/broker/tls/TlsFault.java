@@ -11,16 +11,16 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a TLS handshake cannot succeed before a person changes something, read from the exceptions of
- * the JDK's TLS, on which all brokers' clients rest.
+ * A TLS handshake failure that a person must fix, read from the exceptions of the JDK's TLS, which
+ * all brokers' clients use.
  *
- * @param kind who does not agree with what
- * @param said the TLS library's own words
+ * @param kind the cause
+ * @param said the TLS library's message
  */
 public record TlsFault(Kind kind, @Nullable String said) {
   private static final String ALERT = "received fatal alert: ";
 
-  /** Alerts with which a broker answers a client's certificate, or that there is none. */
+  /** The alerts with which a broker refuses a client certificate, or its absence. */
   private static final Set<String> ABOUT_CLIENT_CERTIFICATE =
       Set.of(
           "access_denied",
@@ -32,15 +32,15 @@ public record TlsFault(Kind kind, @Nullable String said) {
           "unknown_ca",
           "unsupported_certificate");
 
-  /** Alerts that say that both sides want something else of TLS. */
+  /** The alerts that mean that the two sides have no TLS parameters in common. */
   private static final Set<String> ABOUT_PROTOCOL =
       Set.of("handshake_failure", "insufficient_security", "protocol_version");
 
   /**
-   * Looks through a failure with its causes, and what was suppressed for them.
+   * Finds a TLS fault in a failure, its causes and suppressed exceptions.
    *
-   * @param failure what a client threw; null is none
-   * @return empty when nothing in it is certain, as with a connection that just ended
+   * @param failure what a client threw; may be null
+   * @return empty if nothing points to one, as with a connection that just ended
    */
   public static Optional<TlsFault> in(@Nullable Throwable failure) {
     return Causes.of(failure).stream().map(TlsFault::of).flatMap(Optional::stream).findFirst();
@@ -50,7 +50,7 @@ public record TlsFault(Kind kind, @Nullable String said) {
     String said = String.valueOf(failure.getMessage());
     Kind kind = null;
     if (failure instanceof CertificateException) {
-      // What checks the path throws kinds of its own, or has a cause; what compares names has not.
+      // Path validation throws subclasses or has a cause; the host name check does neither.
       boolean comparesNames =
           failure.getClass() == CertificateException.class && failure.getCause() == null;
       kind = comparesNames ? Kind.OTHER_HOST : Kind.UNTRUSTED;
@@ -73,14 +73,17 @@ public record TlsFault(Kind kind, @Nullable String said) {
     if (said.contains("unrecognized ssl message") || said.startsWith("not an ssl/tls record")) {
       return Kind.NO_TLS;
     }
-    // The JDK's own refusal of what the broker offers; a connection that ends has a cause or, with
-    // netty, a class of its own.
+    // This is the JDK refusing the broker's offer. A closed connection has a cause or, with netty,
+    // a subclass.
     return failure.getClass() == SSLHandshakeException.class && failure.getCause() == null
         ? Kind.PROTOCOL
         : null;
   }
 
-  /** Whether it is what it seems; a broker with TLS 1.2 may mean a client's certificate. */
+  /**
+   * Whether the kind is reliable. With TLS 1.2, a protocol alert may mean a refused client
+   * certificate.
+   */
   boolean isCertain() {
     return kind != Kind.PROTOCOL;
   }
@@ -90,15 +93,15 @@ public record TlsFault(Kind kind, @Nullable String said) {
     return kind != Kind.PROTOCOL && kind != Kind.NO_TLS;
   }
 
-  /** For an operator, as the end of a sentence. */
+  /** Describes the fault for an operator, as the end of a sentence. */
   public String describe() {
-    // The words for a peer without TLS may hold what it sent.
+    // The library's message for a peer without TLS may quote what that peer sent.
     return kind == Kind.NO_TLS ? kind.text : kind.text + " (" + said + ")";
   }
 
-  /** What does not fit. */
+  /** The cause of a failed handshake. */
   public enum Kind {
-    /** No authority that is trusted stands behind the broker's certificate, or it has expired. */
+    /** The broker's certificate is not signed by a trusted authority, or has expired. */
     UNTRUSTED("the broker's certificate is not trusted"),
     /** The broker's certificate does not name the host that was connected to. */
     OTHER_HOST("the broker's certificate is for another host"),

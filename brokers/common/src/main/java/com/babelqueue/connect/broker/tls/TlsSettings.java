@@ -8,10 +8,10 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.types.Password;
 
 /**
- * The TLS settings that look the same for every broker; {@link TlsClient} is what they make.
+ * The TLS settings that all brokers share, which {@link TlsClient} applies.
  *
- * <p>Key names follow Kafka's ({@code ssl.truststore.location} and so on) behind the broker's
- * prefix. Without a trust store the JDK's own authorities are trusted.
+ * <p>Key names follow Kafka's ({@code ssl.truststore.location} and so on) after the broker's
+ * prefix. Without a trust store the JDK's authorities are trusted.
  */
 public final class TlsSettings {
   /** Switches TLS on. */
@@ -25,9 +25,7 @@ public final class TlsSettings {
   private final Setting<String> keyStore;
   private final Setting<Password> keyStorePassword;
 
-  /**
-   * @param prefix the broker's prefix with its dot, such as {@code rabbitmq.}
-   */
+  /** Creates the settings under a broker's prefix, such as {@code rabbitmq.} with its dot. */
   public TlsSettings(String prefix) {
     enabled =
         Setting.flag(prefix + "ssl.enabled", false)
@@ -62,8 +60,8 @@ public final class TlsSettings {
   /**
    * Adds the keys to a definition.
    *
-   * @param address where the broker's address stands
-   * @param scheme a regular expression for the beginning of an address that asks for TLS
+   * @param address the setting with the broker's address
+   * @param scheme a regular expression for the beginning of an address that turns on TLS
    */
   public void define(ConfigDef def, Setting<?> address, String scheme) {
     new ConfigSection(def, "TLS")
@@ -77,12 +75,10 @@ public final class TlsSettings {
             keyStorePassword);
   }
 
-  /** The settings of the trust store. */
   TlsStore trustStore(AbstractConfig config) {
     return new TlsStore(config, trustStore, trustStorePassword);
   }
 
-  /** The settings of the key store. */
   TlsStore keyStore(AbstractConfig config) {
     return new TlsStore(config, keyStore, keyStorePassword);
   }

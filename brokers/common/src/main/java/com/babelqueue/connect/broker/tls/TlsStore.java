@@ -25,10 +25,9 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A trust store or key store as two settings give it: a file, and the password that opens it.
+ * A trust store or key store, given by two settings: a file and its password.
  *
- * <p>An empty value counts as none, since that is what a form in a browser sends. Immutable; for
- * any thread.
+ * <p>An empty value counts as unset, since browser forms send that. Immutable.
  */
 public final class TlsStore {
   private final AbstractConfig config;
@@ -62,7 +61,7 @@ public final class TlsStore {
     return password == null || password.value().isEmpty() ? null : password.value();
   }
 
-  /** Whether the file holds PEM. False where there is none, or it cannot be read. */
+  /** Whether the file is in PEM format; false if there is no file, or it cannot be read. */
   public boolean isPem() {
     try {
       return location() != null && PemFile.is(Files.readAllBytes(Path.of(location())));
@@ -71,7 +70,7 @@ public final class TlsStore {
     }
   }
 
-  /** The kind of store, which the name of its file tells unless it is PEM. */
+  /** The store type for a file that is not PEM: JKS by its extension, otherwise PKCS12. */
   public String type() {
     String location = location();
     return location != null && location.toLowerCase(Locale.ROOT).endsWith(".jks")
@@ -79,7 +78,7 @@ public final class TlsStore {
         : "PKCS12";
   }
 
-  /** Which of the two settings are there. */
+  /** Returns the keys of those of the two settings that are set. */
   List<String> given() {
     return Stream.of(
             location() == null ? null : locationKey(), password() == null ? null : passwordKey())
@@ -88,7 +87,7 @@ public final class TlsStore {
   }
 
   /**
-   * Takes the store for what to trust; without a file it is the JDK's authorities.
+   * Loads this store as a trust store; without a file, the JDK's authorities.
    *
    * @throws BrokerException naming the setting at fault
    */
@@ -105,7 +104,7 @@ public final class TlsStore {
   }
 
   /**
-   * Takes the store for a client's own keys and certificates; without a file it has none.
+   * Loads this store as the client's key store, which is empty without a file.
    *
    * @throws BrokerException naming the setting at fault
    */
@@ -133,7 +132,7 @@ public final class TlsStore {
     return false;
   }
 
-  /** Null without a file. */
+  /** Loads the file; null if none is set. */
   private @Nullable KeyStore load() throws BrokerException {
     if (location() == null) {
       return null;
@@ -149,7 +148,7 @@ public final class TlsStore {
       store.load(new ByteArrayInputStream(file), chars());
       return store;
     } catch (IOException | GeneralSecurityException | InvalidPathException e) {
-      // So the JDK says that it is the password.
+      // This cause is how the JDK reports a wrong password.
       if (e.getCause() instanceof UnrecoverableKeyException) {
         throw BrokerException.misconfigured(
             passwordKey(), "the password does not open the store", e);
@@ -166,7 +165,10 @@ public final class TlsStore {
     }
   }
 
-  /** Only {@link PemFile}'s own messages are sure to hold nothing of the file. */
+  /**
+   * Describes a load failure. Only {@link PemFile}'s messages are quoted, since others may reveal
+   * the file.
+   */
   private static String cause(Exception e) {
     if (e instanceof InvalidKeySpecException) {
       return "it has " + e.getMessage();
@@ -176,7 +178,7 @@ public final class TlsStore {
         : "use a PKCS12, JKS or PEM file; openssl x509 -inform der converts a DER certificate";
   }
 
-  /** A key in a PEM file may have none, and the store in memory then has the empty one. */
+  /** Returns the password, or an empty one, since a PEM key may be unencrypted. */
   private char[] keyPassword() {
     char[] password = chars();
     return password == null ? new char[0] : password;
@@ -186,7 +188,10 @@ public final class TlsStore {
     return password() == null ? null : password().toCharArray();
   }
 
-  /** A PKCS12 store that is opened without its password looks empty. */
+  /**
+   * Returns the error for a missing entry. It blames an unset password, without which a PKCS12
+   * store looks empty.
+   */
   private BrokerException lacks(String what, @Nullable Exception cause) {
     return password() == null
         ? BrokerException.misconfigured(passwordKey(), "without it the store has no " + what, cause)

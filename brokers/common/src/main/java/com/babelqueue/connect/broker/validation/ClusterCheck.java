@@ -15,8 +15,8 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.Config;
 
 /**
- * Tells the command line whether {@code kafka.bootstrap.servers} is another cluster than the one
- * that Connect uses for the connector. The worker compares them, since it has the connector's
+ * Tells the command line whether {@code kafka.bootstrap.servers} is a different cluster from the
+ * one that Connect uses for the connector. The worker compares them, since it has the connector's
  * secrets and network. Stateless.
  */
 public final class ClusterCheck {
@@ -25,12 +25,12 @@ public final class ClusterCheck {
 
   private ClusterCheck() {}
 
-  /** Adds nothing unless the command line asks, and both ids can be read in time. */
+  /** Adds a mismatch to the result, if the command line asks and both ids can be read in time. */
   static void addTo(Config result, AbstractConfig parsed) {
     if (!CheckKey.CLUSTER.isAskedIn(parsed.originals()) || !new KafkaSettings(parsed).isPresent()) {
       return;
     }
-    // The command line's wait also covers the broker's check.
+    // Half the timeout, since the command line's wait also covers the broker's check.
     Duration limit = ConnectionKeys.validateTimeout(parsed).dividedBy(2);
     AtomicBoolean differ = new AtomicBoolean();
     ConnectionCheck.run(

@@ -12,7 +12,7 @@ final class IntendedValues {
 
   private IntendedValues() {}
 
-  /** Reports values that can be parsed but do not do what they say; others are left alone. */
+  /** Reports values that parse, but probably do not mean what the user intended. */
   static void check(ConfigDef def, Map<String, String> props, BiConsumer<String, String> problems) {
     for (ConfigValue value : def.validate(props)) {
       ConfigDef.ConfigKey key = def.configKeys().get(value.name());

@@ -14,7 +14,7 @@ import org.apache.kafka.common.config.ConfigValue;
  * format or a config provider. No message quotes a value. Stateless.
  */
 public final class MisreadValues {
-  /** The variables of our own templates are in lower case. */
+  /** Matches a shell variable, in upper case. Our template variables are in lower case. */
   private static final Pattern VARIABLE =
       Pattern.compile("\\$[{(][A-Z][A-Z0-9_]*[})]|(?<![^:/@])\\$[A-Z][A-Z0-9_]+(?![^:/@])");
 
@@ -28,7 +28,7 @@ public final class MisreadValues {
     return VARIABLE.matcher(value).results().findFirst().map(v -> v.group().replaceAll("\\W", ""));
   }
 
-  /** Whether the whole value stands in quotes, as in JSON. */
+  /** Whether the whole value is in quotes, as in JSON. */
   public static boolean isQuoted(String value) {
     return QUOTED.matcher(value).matches();
   }
@@ -38,7 +38,9 @@ public final class MisreadValues {
     return COMMENT.matcher(value).find();
   }
 
-  /** A warning for each such key of ours, and for any key with a shell variable. */
+  /**
+   * Returns a warning for each of our keys with a misread value, and any key with a shell variable.
+   */
   static Map<String, String> in(Map<String, String> props, ConfigDef def, List<String> prefixes) {
     Map<String, String> found = new TreeMap<>();
     props.forEach(
@@ -54,8 +56,8 @@ public final class MisreadValues {
   }
 
   /**
-   * A message for each placeholder that the worker left as it is, which it does in silence when it
-   * lacks the provider or the provider lacks the key. Validation refuses these.
+   * Returns an error for each placeholder that the worker left unresolved, which it does silently
+   * when it lacks the provider or the provider lacks the key. Validation refuses these.
    */
   static Map<String, String> unresolved(
       ConnectorSettings settings, ConfigDef def, List<String> prefixes) {

@@ -11,9 +11,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Finds out whether anything takes connections at a broker's address. That comes first where a
- * client fills the log with each attempt that fails, some of it at ERROR, while the runtime tells
- * an outage once. Stateless.
+ * Checks that a broker's address accepts connections. It runs before clients that log each failed
+ * attempt, some at ERROR, since the runtime logs an outage only once. Stateless.
  */
 public final class PortCheck {
   private static final Duration LIMIT = Duration.ofSeconds(2);
@@ -21,20 +20,23 @@ public final class PortCheck {
   private PortCheck() {}
 
   /**
-   * Connects to one address after the other until one lets it, and hangs up. Takes two seconds for
-   * each at most.
+   * Tries the addresses in turn until one accepts a connection, and closes that. Takes at most two
+   * seconds for each.
    *
-   * @param setting the key that holds them
-   * @param addresses with none there is nothing to find out
-   * @throws BrokerException an outage, when each of them refuses or is silent; whatever else is
-   *     wrong is left to the client to meet
+   * @param setting the key that holds the addresses
+   * @param addresses an empty list passes
+   * @throws BrokerException an outage, if all refuse or time out; other failures are left to the
+   *     client
    */
   public static void check(String setting, List<InetSocketAddress> addresses)
       throws BrokerException {
     firstOpen(setting, addresses);
   }
 
-  /** The same, and returns the index of the first address that neither refuses nor is silent. */
+  /**
+   * Like {@link #check}, and returns the index of the first address that neither refuses nor times
+   * out.
+   */
   public static int firstOpen(String setting, List<InetSocketAddress> addresses)
       throws BrokerException {
     IOException refusal = null;

@@ -8,8 +8,8 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.transforms.Transformation;
 
 /**
- * Configures this project's transforms of a connector's chain during validation. Connect checks
- * their keys one by one; what needs several of them would fail the task when it starts. Stateless.
+ * Configures this project's transforms during validation. Connect checks their keys only one by
+ * one, so an invalid combination would otherwise fail the task at its start. Stateless.
  */
 final class TransformRules {
 
@@ -21,7 +21,7 @@ final class TransformRules {
     for (String alias : connector.list(Keys.TRANSFORMS)) {
       String prefix = Keys.TRANSFORMS + "." + alias + ".";
       String type = connector.text(prefix + "type");
-      // Connect takes a plugin's simple name, too.
+      // Connect also accepts a plugin's simple name.
       if (type.startsWith(OURS) || (!type.isEmpty() && type.indexOf('.') < 0)) {
         check(
             OURS + type.substring(type.lastIndexOf('.') + 1),
@@ -45,7 +45,7 @@ final class TransformRules {
     } catch (ConfigException e) {
       problems.add(prefix + "type", String.valueOf(e.getMessage()));
     } catch (ReflectiveOperationException | ClassCastException e) {
-      // No transform of ours; Connect says what it thinks of it.
+      // This is not one of our transforms, so Connect validates it.
     }
   }
 }

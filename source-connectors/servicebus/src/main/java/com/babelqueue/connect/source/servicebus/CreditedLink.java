@@ -3,18 +3,18 @@ package com.babelqueue.connect.source.servicebus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has a prefetch window: a queue, whose AMQP links come and go, or a session. Owned by the
- * engine's thread.
+ * A holder of a prefetch window: a queue, whose AMQP link may be reopened, or a session. Owned by
+ * the engine's thread.
  */
 interface CreditedLink {
-  /** Null while it has no link. */
+  /** Returns the open link's stream; null while there is no link. */
   @Nullable MessageStream stream();
 
   /**
-   * Takes back unused credit if that is safe now. The only means is to close the link, since the
-   * SDK cannot drain one.
+   * Revokes unused credit if that is safe now. That closes the link, since the SDK cannot drain
+   * one.
    *
-   * @return whether it did
+   * @return whether the credit was revoked
    */
   boolean takeBack();
 }

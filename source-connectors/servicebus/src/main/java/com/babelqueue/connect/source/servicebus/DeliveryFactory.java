@@ -11,13 +11,11 @@ import com.babelqueue.connect.source.servicebus.Inbox.Arrival;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Turns what came from the SDK into what the engine tracks. Stateless. */
+/** Converts the SDK's messages to the engine's deliveries. Stateless. */
 final class DeliveryFactory {
   private DeliveryFactory() {}
 
-  /**
-   * @param epoch in which the handle is good
-   */
+  /** Creates the delivery of an arrival, whose handle is valid only in the given epoch. */
   static Delivery of(Arrival arrival, long epoch, int deliveryLimit) {
     ServiceBusReceivedMessage message = arrival.message();
     return Delivery.read(
@@ -56,7 +54,10 @@ final class DeliveryFactory {
         .overhead(NativeHeader.sizeOf(headers));
   }
 
-  /** Senders choose the message id. A queue that is made anew counts from 1 again. */
+  /**
+   * Identifies a message by sequence number and enqueue time. Senders choose the message id, and a
+   * recreated queue numbers from 1 again.
+   */
   private static @Nullable String identity(ServiceBusReceivedMessage message) {
     return message.getEnqueuedTime() == null
         ? null

@@ -18,14 +18,17 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * One connection with the links to all entities: opens them while there is demand, and takes what
- * they bring. Owned by the engine's thread, but for {@link #calls} and {@link #signal}.
+ * One connection and its links to all entities: opens them while there is demand, and takes their
+ * messages. Owned by the engine's thread, except for {@link #calls} and {@link #signal}.
  */
 final class EntityLinks implements PushReceiver.Session {
-  /** The SDK closes a link in the background, and does not say when the broker has heard of it. */
+  /**
+   * The time allowed for a link to close. The SDK does that in the background, and does not report
+   * when the broker knows.
+   */
   private static final Duration LINK_CLOSING = Duration.ofSeconds(1);
 
-  /** So often all entities are checked while none of their links begins or ends. */
+  /** The interval at which all entities are checked while no link opens or ends. */
   private static final Duration ROUND = Duration.ofMillis(50);
 
   private static final long CLOSE_MILLIS = 2_000;
@@ -39,10 +42,10 @@ final class EntityLinks implements PushReceiver.Session {
   private final LinkWindows windows;
   private final List<EntitySource> sources = new ArrayList<>();
 
-  /** Ticker value at which all entities were checked. */
+  /** The ticker's value when all entities were last checked. */
   private long advancedAt;
 
-  /** Whether one of them then asked to be checked again soon. */
+  /** Whether an entity then asked to be checked again soon. */
   private boolean dueSoon;
 
   EntityLinks(
@@ -110,7 +113,9 @@ final class EntityLinks implements PushReceiver.Session {
     return inbox.signal();
   }
 
-  /** Gives credit for so much, and waits for the first message. */
+  /**
+   * Grants credit up to these limits, waits for the first message, and returns what has arrived.
+   */
   List<Arrival> take(int maxMessages, long maxBytes, Duration wait)
       throws BrokerException, InterruptedException {
     long end = ticker.getAsLong() + wait.toNanos();
@@ -132,7 +137,10 @@ final class EntityLinks implements PushReceiver.Session {
     return inbox.take(maxMessages, maxBytes);
   }
 
-  /** Not with each call, so that a thousand idle queues cost a busy one no time. */
+  /**
+   * Checks all entities after a change or an interval, so that a thousand idle queues do not slow a
+   * busy one.
+   */
   private void advance(boolean changed, long now) throws BrokerException {
     if (changed || now - advancedAt >= ROUND.toNanos()) {
       advancedAt = now;
@@ -144,7 +152,7 @@ final class EntityLinks implements PushReceiver.Session {
     }
   }
 
-  /** Takes back unused credit, as far as nothing is in transit. */
+  /** Revokes the unused credit of links that have nothing in transit. */
   void suspend() throws BrokerException {
     suspendSources();
     try {
@@ -166,15 +174,18 @@ final class EntityLinks implements PushReceiver.Session {
     return inbox.take(Integer.MAX_VALUE, Long.MAX_VALUE);
   }
 
-  /** Not while messages may be in transit: they would stay locked, and come behind later ones. */
+  /**
+   * Whether an overflow may be requeued now. Messages in transit would stay locked, and lose their
+   * order.
+   */
   @Override
   public boolean mayRequeueOverflow() {
     return inbox.isEmpty() && (config.sessionsEnabled() || !inbox.hasCreditOut());
   }
 
   /**
-   * Ends all credit. What is in transit is waited for, since it would stay locked until its lock
-   * expires.
+   * Revokes all credit. Waits for messages in transit, which would otherwise stay locked until
+   * their locks expire.
    *
    * @return the locks of the messages that an overflow has refused
    */
@@ -182,14 +193,16 @@ final class EntityLinks implements PushReceiver.Session {
     inbox.awaitQuiet(MessageStream.QUIET, wait);
     boolean hadCredit = inbox.hasCreditOut();
     sources.forEach(EntitySource::drain);
-    // What is abandoned sooner may be sent to a link that is being closed, and stay locked.
+    // A message abandoned sooner may be sent to a closing link, and stay locked.
     if (!config.sessionsEnabled() && (hadCredit || inbox.hasOverflowed())) {
       Thread.sleep((inbox.hasOverflowed() ? LINK_CLOSING : MessageStream.QUIET).toMillis());
     }
     return inbox.takeRefused();
   }
 
-  /** Closing waits for the broker's responses; where there is no broker, not for long. */
+  /**
+   * Closes the clients on another thread, waiting at most two seconds for the broker's responses.
+   */
   @Override
   public void close() {
     inbox.close();

@@ -9,12 +9,11 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Leaves an entity alone for a while that gives nothing now, since it is disabled or throttled or
- * its link does not open, so that others go on; the log has a line when that begins and when it is
- * over. Owned by the engine's thread.
+ * Pauses an entity that is disabled or throttled, or whose link does not open, so that the others
+ * continue. Logs the start and the end. Owned by the engine's thread.
  */
 final class EntityPause {
-  /** What Service Bus asks for while it throttles; the SDK does not pause for it. */
+  /** The wait that Service Bus asks for when it throttles; the SDK does not apply it. */
   private static final Duration PAUSE = Duration.ofSeconds(10);
 
   private static final EscapingLogger LOG = EscapingLogger.of(EntityPause.class);
@@ -25,10 +24,10 @@ final class EntityPause {
   private final Duration linkTimeout;
   private final LongSupplier ticker;
 
-  /** Whether the entity has refused and was not read for long since. */
+  /** Whether the entity has failed, and has not been read for long enough since. */
   private boolean refused;
 
-  /** Ticker value at which it is tried again; meaningless unless it refused. */
+  /** The ticker's value at which the entity is tried again; meaningless unless it has failed. */
   private long next;
 
   EntityPause(
@@ -48,7 +47,7 @@ final class EntityPause {
    * Begins a pause.
    *
    * @param attempted what failed, as the beginning of a sentence
-   * @throws BrokerException where the fault is not the entity's alone
+   * @throws BrokerException if the fault affects more than this entity
    */
   void begin(String attempted, Throwable cause) throws BrokerException {
     BrokerException failure = failures.ofReceiver(attempted + " " + entity, cause);
@@ -75,9 +74,10 @@ final class EntityPause {
   }
 
   /**
-   * The entity is being read. Without a message, that counts once a new link would have failed.
+   * Records that the entity is being read. Without a message, that counts only once a new link
+   * would have timed out.
    *
-   * @param delivers whether the new link has brought a message or a session
+   * @param delivers whether the new link has delivered a message or a session
    */
   void reads(boolean delivers) {
     if (!refused) {

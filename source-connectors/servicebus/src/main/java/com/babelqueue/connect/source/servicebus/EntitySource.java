@@ -5,9 +5,9 @@ import com.babelqueue.connect.broker.BrokerException;
 /** Keeps the links of one entity open while there is demand. Owned by the engine's thread. */
 interface EntitySource {
   /**
-   * Opens what should be open and lets go of what has ended.
+   * Opens the links that are needed, and releases those that have ended.
    *
-   * @throws BrokerException when a link failed for good
+   * @throws BrokerException when a link failed permanently
    */
   void advance() throws BrokerException;
 
@@ -16,13 +16,13 @@ interface EntitySource {
     return false;
   }
 
-  /** Takes back unused credit, as far as that voids no lock, until the next {@link #advance}. */
+  /** Revokes unused credit until the next {@link #advance}, where that loses no lock. */
   void suspend();
 
   /** Closes a link that {@link #suspend} or an overflow has left open for messages in transit. */
   default void closeWhenQuiet() {}
 
-  /** The same as {@link #suspend} before the connection ends, when nothing can be waited for. */
+  /** Like {@link #suspend}, but before the connection ends, when nothing can be waited for. */
   default void drain() {
     suspend();
   }

@@ -15,12 +15,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
- * Where the SDK's threads leave the messages of one connection for the engine's thread: a {@link
- * PrefetchBuffer}, the count of what is still in transit, and the locks of what the buffer refused.
- * Thread-safe.
+ * Passes one connection's messages from the SDK's threads to the engine's. It holds a {@link
+ * PrefetchBuffer}, the count of messages in transit, and the locks of those that the buffer
+ * refused. Thread-safe.
  */
 final class Inbox {
-  /** Well within the shortest lock that is recommended; nobody renews those of refused messages. */
+  /**
+   * How long refused messages may wait: well within the shortest recommended lock, since nothing
+   * renews theirs.
+   */
   private static final Duration LONGEST_OVERFLOW = Duration.ofSeconds(15);
 
   private final PrefetchBuffer<Arrival> buffer;
@@ -28,24 +31,22 @@ final class Inbox {
   private final DeliveryLimits limits;
   private final LongSupplier ticker;
 
-  /** Whether a link has begun or ended, or a session was accepted. */
+  /** Whether a link has opened or ended, or a session was accepted. */
   private final AtomicBoolean changed = new AtomicBoolean(true);
 
-  /** Guarded by this, like all that follows. */
+  /** The locks of refused messages. This field and the following are guarded by this. */
   private final List<LockedMessage> refused = new ArrayList<>();
 
-  /** Ticker value of the first refusal. */
+  /** The ticker's value at the first refusal. */
   private long refusedAt;
 
-  /** Ticker value until which another message like the last ones may be in transit. */
+  /** The ticker's value until which another message of the recent size may be in transit. */
   private long busyUntil;
 
-  /** Messages that were asked for and have not arrived. */
+  /** The number of messages that were requested and have not arrived. */
   private int outstanding;
 
-  /**
-   * @param largestMessage the bytes of the largest body that is kept
-   */
+  /** Creates an inbox that keeps bodies of up to {@code largestMessage} bytes. */
   Inbox(ByteBudget budget, long largestMessage, DeliveryLimits limits, LongSupplier ticker) {
     this.buffer = new PrefetchBuffer<>(budget);
     this.largestMessage = largestMessage;
@@ -63,8 +64,8 @@ final class Inbox {
   }
 
   /**
-   * An SDK thread brings a message. One that a requeue would make a dead letter is kept whatever
-   * its size. A session's messages go back uncounted, so none of them needs to be.
+   * Adds a message, on an SDK thread. One that a requeue would dead-letter is kept even beyond the
+   * byte budget. Session messages need no such care, since they return without a counted delivery.
    */
   void add(MessageStream stream, ServiceBusReceivedMessage message) {
     int size = size(message);
@@ -92,7 +93,10 @@ final class Inbox {
     }
   }
 
-  /** A body that cannot be read must not end its link here; the engine handles it as poison. */
+  /**
+   * Returns the body's size, or 0 if it is unreadable. That must not end the link; the engine
+   * handles it as poison.
+   */
   private static int size(ServiceBusReceivedMessage message) {
     try {
       return ServiceBusBinding.body(message).length;
@@ -101,7 +105,7 @@ final class Inbox {
     }
   }
 
-  /** What a link was asked for will not arrive. */
+  /** Records that a link has ended, so its outstanding messages will not arrive. */
   void ended(MessageStream stream) {
     synchronized (this) {
       outstanding -= stream.giveUp();
@@ -109,7 +113,7 @@ final class Inbox {
     signalChange();
   }
 
-  /** What a link still brings is not kept, so its credit is free for others. */
+  /** Ignores a link's further messages, which frees its credit for others. */
   synchronized void ignore(MessageStream stream) {
     outstanding -= stream.ignoreTheRest();
   }
@@ -147,7 +151,7 @@ final class Inbox {
     return onlyChanged.get();
   }
 
-  /** Waits until all that was asked for has arrived, or nothing has for a while. */
+  /** Waits until all requested messages have arrived, or none has for a while. */
   void awaitQuiet(Duration quiet, Duration limit) throws BrokerException, InterruptedException {
     long expected;
     synchronized (this) {
@@ -167,7 +171,9 @@ final class Inbox {
     buffer.removeIf(arrival -> arrival.stream() == stream);
   }
 
-  /** Whether a link may be silent only because its message is behind those of other links. */
+  /**
+   * Whether a link may be silent only because its message is queued behind those of other links.
+   */
   synchronized boolean isConnectionBusy(long now) {
     return busyUntil - now > 0;
   }
@@ -176,12 +182,12 @@ final class Inbox {
     return outstanding > 0;
   }
 
-  /** Messages that were asked for and that the engine has not taken. */
+  /** The number of requested messages that the engine has not taken. */
   synchronized int expected() {
     return outstanding + buffer.size();
   }
 
-  /** The same of one link. */
+  /** The number of one link's requested messages that the engine has not taken. */
   synchronized int expected(MessageStream stream) {
     return stream.outstanding() + stream.waiting();
   }
@@ -212,7 +218,7 @@ final class Inbox {
     return taken;
   }
 
-  /** Ignores whatever still arrives, and leaves the budget to the next connection. */
+  /** Ignores further arrivals, and leaves the budget to the next connection. */
   void close() {
     buffer.close();
   }

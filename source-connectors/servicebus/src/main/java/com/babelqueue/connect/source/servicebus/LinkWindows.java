@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Gives the links of one connection the credit that the {@link CreditAllocator} decides on, within
- * what the engine has free. Owned by the engine's thread.
+ * Grants one connection's links the credit that the {@link CreditAllocator} assigns, within the
+ * engine's free capacity. Owned by the engine's thread.
  */
 final class LinkWindows {
 
@@ -20,12 +20,12 @@ final class LinkWindows {
   private final Inbox inbox;
   private final long maxInFlightBytes;
 
-  /** What the SDK lets one link have in transit. */
+  /** The SDK's limit of messages in transit on one link. */
   private final int mostAsked;
 
   private final Set<CreditedLink> links = new HashSet<>();
 
-  /** Those that may have less credit than their window, in turn; idle links are not among them. */
+  /** The links that may have less credit than their window, in round-robin order; no idle ones. */
   private final Set<CreditedLink> lacking = new LinkedHashSet<>();
 
   LinkWindows(ServiceBusSourceConfig config, CreditAllocator<CreditedLink> allocator, Inbox inbox) {
@@ -52,20 +52,20 @@ final class LinkWindows {
     return allocator.hasWaiting();
   }
 
-  /** Has the next {@link #grant} check a link, which may be a new one without credit. */
+  /** Makes the next {@link #grant} check a link, which may be a new one without credit. */
   void check(CreditedLink link) {
     if (links.contains(link)) {
       lacking.add(link);
     }
   }
 
-  /** The engine has taken a message of this link. */
+  /** Records that the engine has taken a message of this link. */
   void received(CreditedLink link, int bytes, boolean redelivered, long now) {
     allocator.received(link, bytes, redelivered, now);
     check(link);
   }
 
-  /** Adjusts the windows and fills them up, given what the engine has free. */
+  /** Adjusts the windows and refills their credit, within the engine's free capacity. */
   void grant(int freeMessages, long freeBytes, long now) {
     if (freeMessages <= 0) {
       return;
@@ -99,7 +99,7 @@ final class LinkWindows {
       }
       int expected = inbox.expected(stream);
       int missing = Math.min(window(link, stream) - expected, mostAsked - stream.outstanding());
-      // One message may come of each: who is asked first must not keep the others out for ever.
+      // Each link may always get one message, so that the first links cannot starve the others.
       int count = Math.min(missing, Math.max(free, expected == 0 ? 1 : 0));
       if (count > 0) {
         inbox.ask(stream, count, now);
@@ -114,7 +114,9 @@ final class LinkWindows {
     }
   }
 
-  /** All of a session's window may have to wait behind a held message, and others need capacity. */
+  /**
+   * Returns a link's window. A session's is capped, since all of it may wait behind a held message.
+   */
   private int window(CreditedLink link, MessageStream stream) {
     int window = allocator.window(link);
     return stream.isSession()

@@ -10,39 +10,44 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Learns how long locks last from the time until which a message says that it is locked. Of an
- * entity the longest seen counts, since what is seen is shorter by the time the message took; of
- * several entities the shortest. Owned by the engine's thread.
+ * Infers lock durations from the messages' locked-until times. For one entity the longest counts,
+ * since transit shortens what is seen; among entities the shortest. Owned by the engine's thread.
  */
 final class LockDurations {
-  /** Service Bus's own default, halved: until the first message tells, nothing is locked anyway. */
+  /**
+   * The duration assumed until the first message, when nothing is locked yet: half of Service Bus's
+   * default.
+   */
   private static final Duration UNKNOWN = Duration.ofSeconds(30);
 
-  /** A clock that is far off must not make renewals spin. */
+  /** The lower limit, so that a skewed clock cannot make renewals spin. */
   private static final Duration SHORTEST = Duration.ofSeconds(1);
 
   /** Service Bus's longest lock. */
   private static final Duration LONGEST = Duration.ofMinutes(5);
 
-  /** No clock is so far off: a message of a session says that it is locked until the year 9999. */
+  /**
+   * The remaining time above which a lock's end is unknown: session messages report the year 9999.
+   */
   private static final Duration ENDLESS = Duration.ofDays(365);
 
   private final Duration configured;
   private final Clock clock;
   private final Map<EntityPath, Duration> seen = new HashMap<>();
 
-  /** The shortest of those; it is asked for with each message, and there may be a thousand. */
+  /**
+   * The shortest of the durations seen, cached since it is read for each message and there may be a
+   * thousand.
+   */
   private Duration learned = UNKNOWN;
 
-  /**
-   * @param configured zero to learn
-   */
+  /** Uses the configured duration, or infers it if that is zero. */
   LockDurations(Duration configured, Clock clock) {
     this.configured = configured;
     this.clock = clock;
   }
 
-  /** A message came. */
+  /** Records the lock expiry of a received message. */
   void observe(EntityPath entity, @Nullable OffsetDateTime lockedUntil) {
     if (lockedUntil != null && configured.isZero()) {
       Duration lock = left(clock, lockedUntil);
@@ -54,7 +59,10 @@ final class LockDurations {
     }
   }
 
-  /** What is left of a lock, within what Service Bus grants, so that no arithmetic overflows. */
+  /**
+   * Returns the time left of a lock, capped at Service Bus's maximum so that no arithmetic
+   * overflows.
+   */
   static Duration left(Clock clock, OffsetDateTime lockedUntil) {
     Duration left = Duration.between(clock.instant(), lockedUntil.toInstant());
     if (left.compareTo(ENDLESS) > 0) {

@@ -4,9 +4,10 @@ import com.azure.messaging.servicebus.ServiceBusReceivedMessage;
 import com.babelqueue.connect.source.Delivery;
 
 /**
- * What settles a message: the SDK's own object with its lock token, and the link that brought it.
+ * The handle for settling a message: the SDK's object with the lock token, and the link that
+ * delivered it.
  *
- * @param stream may have ended; the lock of a message without session is good all the same
+ * @param stream may have ended; the lock of a message without a session stays valid
  */
 record LockedMessage(ServiceBusReceivedMessage message, MessageStream stream) {
   static LockedMessage of(Delivery delivery) {

@@ -9,25 +9,32 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
- * One session from its accept to its release: keeps it locked, and tells when it may give way to
- * another. Closing its link returns the messages that the engine has not seen, in their order and
- * without counting a delivery. Owned by the engine's thread.
+ * One session from its accept to its release: keeps it locked, and reports when it may yield to
+ * another. Closing its link returns the messages that the engine has not seen, in order and without
+ * counting a delivery. Owned by the engine's thread.
  */
 final class LockedSession implements CreditedLink {
-  /** After so long with credit and without a message, a session has no backlog. */
+  /**
+   * The time with credit and without a message after which a session counts as having no backlog.
+   */
   private static final Duration QUIET = Duration.ofMillis(100);
 
-  /** Long against the round trips that a change of sessions takes. */
+  /**
+   * A busy session's time slice, which is long compared with the round trips of a session change.
+   */
   private static final Duration TURN = Duration.ofSeconds(3);
 
   /**
-   * How long a session that gives way still takes the messages for which it has credit. Service Bus
-   * would charge for them twice otherwise. The SDK cannot take credit back, so without this limit a
-   * trickle of messages could keep the session locked for minutes.
+   * How long a yielding session still takes the messages for which it has credit. Service Bus would
+   * charge for them twice otherwise. The SDK cannot revoke credit, so without this limit a trickle
+   * of messages could keep the session locked for minutes.
    */
   private static final Duration LAST_MESSAGES = Duration.ofSeconds(1);
 
-  /** Between two renewals, whatever this machine's clock says, and after one that failed. */
+  /**
+   * The minimum time between renewals, whatever the local clock says, and the wait after a failed
+   * one.
+   */
   private static final Duration SHORTEST_PAUSE = Duration.ofMillis(500);
 
   private final ServiceBusSourceConfig config;
@@ -36,20 +43,20 @@ final class LockedSession implements CreditedLink {
   private final MessageStream stream;
   private final Disposable renewal;
 
-  /** Ticker value, like all times here. */
+  /** The ticker's value at the accept. All times here are ticker values. */
   private final long acceptedAt;
 
-  /** When it was last seen with something to do. */
+  /** When the session was last seen busy. */
   private long busyAt;
 
-  /** What {@link MessageStream#handedOn()} was then. */
+  /** The value of {@link MessageStream#handedOn()} at {@link #busyAt}. */
   private long handedOnBefore;
 
-  /** Null unless it gives way. */
+  /** When the session began to yield; null unless it does. */
   private @Nullable Long gaveWayAt;
 
   /**
-   * @param open opens the stream of the session that was just accepted
+   * Opens the stream of a newly accepted session with {@code open}, and starts renewing its lock.
    */
   LockedSession(
       Function<CreditedLink, MessageStream> open,
@@ -68,8 +75,8 @@ final class LockedSession implements CreditedLink {
   }
 
   /**
-   * The lock belongs to the session: it has to hold while messages are settled quickly, while none
-   * comes, and while nobody calls this, as long as the link lives.
+   * Renews the session's lock in the background while the link is open, whether or not messages
+   * arrive or the engine calls.
    */
   private Disposable keepLocked(MessageStream link) {
     return Mono.defer(link.client()::renewSessionLock)
@@ -90,13 +97,18 @@ final class LockedSession implements CreditedLink {
     return stream;
   }
 
-  /** Its lock would end with its link, and an idle session is released soon anyway. */
+  /**
+   * Never revokes credit: the lock would end with the link, and an idle session is released soon
+   * anyway.
+   */
   @Override
   public boolean takeBack() {
     return false;
   }
 
-  /** Notes what has happened since the last call. */
+  /**
+   * Updates the session's activity, and stops taking messages once it has yielded for long enough.
+   */
   void advance(long now) {
     if (stream.isBusy() || stream.handedOn() != handedOnBefore) {
       handedOnBefore = stream.handedOn();
@@ -108,15 +120,15 @@ final class LockedSession implements CreditedLink {
     windows.check(this);
   }
 
-  /** Whether a held message holds it up. */
+  /** Whether a held message blocks this session. */
   boolean isPaused() {
     return stream.isPaused();
   }
 
   /**
-   * Whether it may give way because it has nothing to do. One that has brought no message yet waits
+   * Whether the session may yield because it is idle. One that has delivered no message yet waits
    * for the idle timeout: its first message may be slow, and empty sessions must not be accepted in
-   * a quick loop.
+   * a tight loop.
    */
   boolean isQuiet(long now) {
     return config.quietSessionsGiveWay()
@@ -125,14 +137,16 @@ final class LockedSession implements CreditedLink {
         && stream.hasWaitedFor(QUIET, now);
   }
 
-  /** Whether it may give way because it still delivers after a whole turn. */
+  /** Whether the session may yield because it still delivers after a whole time slice. */
   boolean hasHadItsTurn(long now) {
     return stream.handedOn() > 0
         && stream.handedOnAt() - acceptedAt >= TURN.toNanos()
         && now - stream.handedOnAt() < TURN.toNanos();
   }
 
-  /** Frees its slot. It gets no more credit, and is over once its messages are settled. */
+  /**
+   * Yields the session's slot. It gets no more credit, and is over once its messages are settled.
+   */
   void giveWay(long now) {
     gaveWayAt = now;
     windows.remove(this);
@@ -149,14 +163,17 @@ final class LockedSession implements CreditedLink {
         || now - busyAt >= ServiceBusSourceConfig.SESSION_IDLE.of(config).toNanos();
   }
 
-  /** What it brought and nobody took is free again with the session. */
+  /** Releases the session, and with it the messages that the engine has not taken. */
   void release() {
     renewal.dispose();
     stream.leave();
     windows.remove(this);
   }
 
-  /** On the thread that closes the connection; the allocator may belong to the next one by now. */
+  /**
+   * Closes the session on the thread that closes the connection. It leaves the allocator alone,
+   * which may serve the next connection by now.
+   */
   void close() {
     renewal.dispose();
     stream.close();

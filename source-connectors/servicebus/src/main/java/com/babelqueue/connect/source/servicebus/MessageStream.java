@@ -13,23 +13,23 @@ import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
 
 /**
- * One AMQP link, to an entity or to one of its sessions. Only as many messages as were asked for
- * arrive, and none is released by itself.
+ * One AMQP link, to an entity or to one of its sessions. Only the requested number of messages
+ * arrive, and none is released automatically.
  *
- * <p>The SDK's blocking client is no match for this: what comes between two of its receive calls it
- * releases at once, and a message behind that one overtakes it.
+ * <p>The SDK's blocking client cannot do this: it releases a message that arrives between two
+ * receive calls, so the next message overtakes it.
  *
- * <p>The engine's thread asks and closes; the SDK's threads deliver. Credit is counted under the
- * lock of the {@link Inbox}.
+ * <p>The engine's thread requests and closes; the SDK's threads deliver. Credit is counted under
+ * the lock of the {@link Inbox}.
  */
 final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
-  /** After so long without a message, what was asked for is not in transit. */
+  /** The time without a message after which no requested message is assumed to be in transit. */
   static final Duration QUIET = Duration.ofMillis(150);
 
-  /** A slow network or a busy peer, of 100 kB a second. */
+  /** The assumed transfer time on a slow network or busy peer: 100 kB a second. */
   private static final long NANOS_PER_BYTE = 10_000;
 
-  /** Well within the shortest lock that is recommended. */
+  /** The cap on the assumed transit time, well within the shortest recommended lock. */
   private static final Duration LONGEST_TRANSIT = Duration.ofSeconds(5);
 
   private final CreditedLink link;
@@ -37,42 +37,45 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
   private final ServiceBusReceiverAsyncClient client;
   private final Inbox inbox;
 
-  /** Written by an SDK thread or the engine's, read by any, like all that is volatile. */
+  /**
+   * Whether the SDK has subscribed. An SDK thread or the engine's writes the volatile fields, and
+   * any reads them.
+   */
   private volatile boolean subscribed;
 
   private volatile boolean ended;
 
-  /** Null when nothing failed. */
+  /** The error that ended the link; null without one. */
   private volatile @Nullable Throwable failure;
 
-  /** Ticker value of the last request or message. */
+  /** The ticker's value at the last request or message. */
   private volatile long lastActivity;
 
-  /** Ticker value of the last message, or of the request that ended a time without credit. */
+  /** The ticker's value at the last message, or at the request that ended a time without credit. */
   private volatile long waitingSince;
 
   /** The bytes of the last message. */
   private volatile int lastSize;
 
-  /** Messages that were asked for and have not arrived. */
+  /** The number of messages that were requested and have not arrived. */
   private final AtomicInteger outstanding = new AtomicInteger();
 
-  /** Messages in the inbox. */
+  /** The number of this link's messages in the inbox. */
   private final AtomicInteger waiting = new AtomicInteger();
 
-  /** Messages that the engine has and that are not settled. */
+  /** The number of messages that the engine has taken and not settled. */
   private final AtomicInteger unsettled = new AtomicInteger();
 
   /** Whether messages that still arrive are ignored; guarded by the lock of the inbox. */
   private boolean ignoring;
 
-  /** Messages handed to the engine so far; owned by its thread. */
+  /** The number of messages passed to the engine so far; owned by its thread. */
   private long handedOn;
 
-  /** Ticker value at which the last of them was; owned by the engine's thread. */
+  /** The ticker's value when the last message was passed to the engine; owned by its thread. */
   private long handedOnAt;
 
-  /** Whether a held message holds up its session; owned by the engine's thread. */
+  /** Whether a held message blocks this session; owned by the engine's thread. */
   private boolean paused;
 
   private MessageStream(
@@ -115,22 +118,24 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
     return client.getSessionId() != null;
   }
 
-  /** Whether its messages can be settled on it. */
+  /** Whether the link is open, so that its messages can be settled on it. */
   boolean isOpen() {
     return !ended;
   }
 
-  /** Whether it can be given credit: a request made earlier, or after its end, would get lost. */
+  /**
+   * Whether the link can take credit: a request before the subscription or after the end is lost.
+   */
   boolean isReady() {
     return subscribed && !ended;
   }
 
-  /** Why it ended; empty while it has not, or when it ended without an error. */
+  /** The error that ended the link; empty while it is open, or if it ended without one. */
   Optional<Throwable> failure() {
     return Optional.ofNullable(failure);
   }
 
-  /** Whether messages of it wait in the inbox or are unsettled. */
+  /** Whether any of the link's messages are in the inbox or unsettled. */
   boolean isBusy() {
     return waiting() > 0 || unsettled.get() > 0;
   }
@@ -139,7 +144,10 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
     return paused;
   }
 
-  /** A paused link gets no credit, and does not count among the sessions that are read at once. */
+  /**
+   * Pauses or resumes the link. A paused one gets no credit, and does not count as a concurrent
+   * session.
+   */
   void pause(boolean pause) {
     paused = pause;
     inbox.signalChange();
@@ -153,24 +161,24 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
     return handedOnAt;
   }
 
-  /** The engine has one more message. */
+  /** Counts a message as passed to the engine. */
   void handOn(long now) {
     handedOnAt = now;
     handedOn++;
     unsettled.incrementAndGet();
   }
 
-  /** One of the engine's messages is settled, or given up. Any thread. */
+  /** Counts one of the engine's messages as settled or given up. Any thread may call it. */
   void settle() {
     unsettled.decrementAndGet();
   }
 
-  /** Whether nothing is in transit, as far as can be told: large messages take longer to arrive. */
+  /** Whether probably nothing is in transit, allowing more time for large messages. */
   boolean isQuiet(long now) {
     return outstanding() == 0 || now - lastActivity > QUIET.toNanos() + transitNanos(lastSize);
   }
 
-  /** Whether it has had credit for so long, and no message. */
+  /** Whether the link has had credit but no message for the given time. */
   boolean hasWaitedFor(Duration time, long now) {
     return outstanding() > 0 && now - waitingSince >= time.toNanos();
   }
@@ -207,7 +215,7 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
     return Math.min(1, outstanding.getAndUpdate(count -> Math.max(0, count - 1)));
   }
 
-  /** A message has left the inbox. */
+  /** Records that a message has left the inbox. */
   void left() {
     waiting.decrementAndGet();
   }
@@ -222,7 +230,7 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
     return ignoring;
   }
 
-  /** Returns how many messages were outstanding. */
+  /** Marks the link as ended, and returns how many messages were outstanding. */
   int giveUp() {
     ended = true;
     return outstanding.getAndSet(0);
@@ -255,7 +263,7 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
     inbox.ignore(this);
   }
 
-  /** Gives up a session, whose messages are then free in their order. */
+  /** Releases a session, whose messages are then available again in order. */
   void leave() {
     // A message that reached the engine after the link's end could not be settled.
     stopTaking();

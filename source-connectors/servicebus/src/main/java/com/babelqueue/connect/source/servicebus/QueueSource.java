@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entity without sessions: one link, which keeps its order. Locks of messages outlive a link
- * that we close, so that may happen at any time. Owned by the engine's thread.
+ * Reads an entity without sessions on one link, which keeps the order. Message locks outlive a link
+ * that we close, so it may be closed at any time. Owned by the engine's thread.
  */
 final class QueueSource implements EntitySource, CreditedLink {
   private final EntityPath entity;
@@ -19,12 +19,12 @@ final class QueueSource implements EntitySource, CreditedLink {
   private final EntityPause pause;
   private final LongSupplier ticker;
 
-  /** Null while closed. */
+  /** The open link; null while closed. */
   private @Nullable MessageStream stream;
 
   private boolean suspended;
 
-  /** Ticker value; meaningless unless suspended. */
+  /** The ticker's value when the suspension began; meaningless unless suspended. */
   private long suspendedAt;
 
   QueueSource(
@@ -77,7 +77,10 @@ final class QueueSource implements EntitySource, CreditedLink {
     closeWhenQuiet();
   }
 
-  /** What is in transit to a closed link stays locked, and its expiry counts as a delivery. */
+  /**
+   * Closes the link once nothing is in transit: such a message would stay locked, and its expiry
+   * counts as a delivery.
+   */
   @Override
   public void closeWhenQuiet() {
     if (stream == null || stream.outstanding() == 0 || !(suspended || inbox.hasOverflowed())) {

@@ -19,10 +19,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds the queues of a namespace that can be read, with sessions or without as the settings say.
- * Stateless.
- */
+/** Lists a namespace's readable queues whose use of sessions matches the settings. Stateless. */
 final class ServiceBusQueueListing implements QueueListing {
   private static final Set<EntityStatus> READABLE =
       Set.of(EntityStatus.ACTIVE, EntityStatus.SEND_DISABLED);
@@ -81,7 +78,9 @@ final class ServiceBusQueueListing implements QueueListing {
     return queue -> pattern.matches(queue.toLowerCase(Locale.ROOT));
   }
 
-  /** Of a queue that may be given by its URL; in lower case, as spellings are the same. */
+  /**
+   * Returns the name of a queue that may be given as a URL, in lower case since names ignore case.
+   */
   private static String name(@Nullable String queue) {
     return queue == null ? "" : queue.replaceFirst("^[a-z]+://[^/]+/", "").toLowerCase(Locale.ROOT);
   }

@@ -24,26 +24,28 @@ import java.util.stream.Collectors;
  * lock token (ASB-2).
  *
  * <p><b>Handles.</b> Without sessions a lock token outlives a link that we close, and is then used
- * through the entity's management node. After a lost connection Service Bus may honour it or not,
- * so there is one epoch for ever: settling is tried, and a refused token is an unsettled message. A
- * session's lock ends with its link; each open is an epoch then, and what a link brought that
- * closed in between is reported as unsettled.
+ * through the entity's management node. After a lost connection Service Bus may or may not honour
+ * it, so there is only one epoch: settling is tried, and a refused token is an unsettled message. A
+ * session's lock ends with its link, so each connection is an epoch, and the messages of a link
+ * that has closed are reported as unsettled.
  *
  * <p><b>Order.</b> One link keeps the order of a queue or session. Without sessions, a message that
  * is redelivered (lock expired, {@code dropped.records=release}) may follow later ones that were in
- * flight; its {@code bq-attempts} is above 0 then. When a connection is lost, what was on its way
- * stays locked until the lock expires and comes after later messages: only sessions, which begin
- * again at their first unsettled message, keep their order over that.
+ * flight; its {@code bq-attempts} is above 0 then. When a connection is lost, messages in transit
+ * stay locked until their locks expire, and come after later ones. Only sessions, which restart at
+ * their first unsettled message, keep their order then.
  *
- * <p><b>Set aside.</b> Scheduled and deferred messages are not delivered to a link, so they stay
- * where they are until they are due or asked for by whoever deferred them.
+ * <p><b>Scheduled and deferred messages</b> are not delivered to a link, so they stay until they
+ * are due, or requested by whoever deferred them.
  */
 final class ServiceBusReceiver
     extends PushReceiver<ServiceBusSourceConfig, CreditedLink, EntityLinks> {
   /** The reason of a native dead letter (ASB-4, GATE-7); the engine's code is its description. */
   private static final String POISON = "poison";
 
-  /** A lock of which less is left when the engine sees the message is renewed first. */
+  /**
+   * The fraction of its lock that a received message must have left; otherwise it is renewed first.
+   */
   private static final double FRESH = 0.75;
 
   private final Clock clock;
@@ -51,17 +53,17 @@ final class ServiceBusReceiver
 
   private final DeliveryLimits limits;
 
-  /** Owned by the engine's thread. */
+  /** The lock durations seen on this connection; owned by the engine's thread. */
   private LockDurations locks;
 
   /** Whether only settlements follow; written by the engine's thread, read by any. */
   private volatile boolean drained;
 
-  /** Of the latest connection; likewise. */
+  /** The latest connection's unreadable queues; written by the engine's thread, read by any. */
   private volatile UnreadableQueues unreadable = new UnreadableQueues();
 
   ServiceBusReceiver(ServiceBusSourceConfig config, Clock clock, LongSupplier ticker) {
-    // A window covers what is in transit, and as much again that waits in the inbox.
+    // A window covers the messages in transit, and as many again in the inbox.
     super(config, CreditTerms.refilledOnRequest(2 * config.mostAsked()));
     this.clock = clock;
     this.ticker = ticker;
@@ -108,7 +110,7 @@ final class ServiceBusReceiver
       locks.observe(stream.entity(), arrival.message().getLockedUntil());
       stream.handOn(now);
       Delivery delivery = DeliveryFactory.of(arrival, epoch(), limits.of(stream.entity()));
-      // The SDK loads a body that is too large all the same, so few of them may be in transit.
+      // The SDK also loads an oversized body, so its full size must count against the credit.
       windows.received(
           stream.link(),
           Math.max(arrival.size(), delivery.size()),
@@ -130,7 +132,9 @@ final class ServiceBusReceiver
     return all;
   }
 
-  /** The SDK may have kept it for a while; the lock runs since the broker handed it out. */
+  /**
+   * Whether too little of a message's lock is left, since the SDK may have buffered it for a while.
+   */
   private boolean isStale(ServiceBusReceivedMessage message) {
     OffsetDateTime end = message.getLockedUntil();
     return end != null
@@ -142,7 +146,7 @@ final class ServiceBusReceiver
     session().suspend();
   }
 
-  /** Messages that were in transit when the engine stopped receiving. */
+  /** Returns the messages that were in transit when the engine stopped receiving. */
   @Override
   public List<Delivery> late() throws BrokerException {
     return deliveries(session().takeLate());
@@ -153,7 +157,7 @@ final class ServiceBusReceiver
     List<LockedMessage> refused = session().drain(wait);
     drained = true;
     credit.budget().requeued(refused.size());
-    // Those of a session are free, uncounted, with the end of its link.
+    // A session's messages return without a counted delivery when its link closes.
     if (!refused.isEmpty() && !config.sessionsEnabled()) {
       session()
           .calls()
@@ -207,8 +211,8 @@ final class ServiceBusReceiver
   }
 
   /**
-   * Abandons, which counts as a delivery. Messages of a session that ends with this task are free,
-   * uncounted, when its link closes.
+   * Abandons messages, which counts as a delivery. After a drain, session messages instead return
+   * uncounted when their link closes.
    */
   @Override
   public List<Unsettled> release(List<Delivery> deliveries) throws BrokerException {
@@ -231,7 +235,10 @@ final class ServiceBusReceiver
     LockedMessage.of(held).stream().pause(paused);
   }
 
-  /** Abandoned messages would come back at once, in any order, and each with one more delivery. */
+  /**
+   * Releases the whole session, since abandoned messages would return at once, in any order, each
+   * with one more delivery.
+   */
   @Override
   public boolean releaseGroup(Delivery held) {
     LockedMessage.of(held).stream().leave();

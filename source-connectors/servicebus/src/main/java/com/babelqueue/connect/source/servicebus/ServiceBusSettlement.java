@@ -23,30 +23,36 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Tells Service Bus what became of messages: one call for each, since the SDK has no batches, many
- * of them at once.
+ * Settles messages and renews their locks: one call for each, since the SDK has no batches, and
+ * many in parallel.
  *
- * <p>Each thread that calls this waits for all calls of its list; the SDK's threads make them. A
- * call that fails with its link, or gets no answer, is made once more, which then goes through the
- * entity's management node: settling twice does no harm, and the lock is good for it.
+ * <p>Each caller waits for all calls of its list, which the SDK's threads make. A call that fails
+ * with its link, or gets no response, is repeated once through the entity's management node:
+ * settling twice does no harm, and the lock is valid there too.
  */
 final class ServiceBusSettlement {
-  /** How long beyond the SDK's own bound a list of calls may take. */
+  /** The time that a list of calls may take beyond the SDK's timeout. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
-  /** How often a call is made that gets no answer. */
+  /** The number of attempts for a call that gets no response. */
   private static final int ATTEMPTS = 2;
 
-  /** How often the wait for the last attempt begins again, since the connection is only slow. */
+  /** How often the wait for the last attempt is extended while the connection is only slow. */
   private static final int EXTENSIONS = 10;
 
-  /** The standard tier grants new credits each second, and others may use them up soon after. */
+  /**
+   * The pause after throttling. The standard tier grants credits each second, and others may soon
+   * use them up.
+   */
   private static final Duration THROTTLED_PAUSE = Duration.ofMillis(200);
 
-  /** Together less than what is left of a lock of 30 s when its message is settled. */
+  /** The retries of a throttled settlement. They take less than is left of a 30 s lock by then. */
   private static final int THROTTLED_SETTLEMENTS = 50;
 
-  /** Renewals hold up the engine's thread, and the engine repeats them too. */
+  /**
+   * The retries of a throttled renewal: few, since they block the engine's thread, which retries
+   * too.
+   */
   private static final int THROTTLED_RENEWALS = 6;
 
   private static final String SESSION_LOST = "SESSION_LOCK_LOST";
@@ -56,7 +62,7 @@ final class ServiceBusSettlement {
   private final int concurrency;
   private final Duration limit;
 
-  /** How many messages the connection has brought. */
+  /** The number of messages that have arrived on the connection. */
   private final LongSupplier arrivals;
 
   ServiceBusSettlement(
@@ -86,7 +92,7 @@ final class ServiceBusSettlement {
         deliveries, "dead-lettering", (client, message) -> client.deadLetter(message, options));
   }
 
-  /** Renews the locks of messages. A session's own is kept by {@link LockedSession}. */
+  /** Renews the locks of messages. {@link LockedSession} renews a session's lock. */
   List<Unsettled> renew(List<Delivery> deliveries) throws BrokerException {
     List<Unsettled> lost = new ArrayList<>();
     List<Delivery> single = new ArrayList<>();
@@ -99,7 +105,7 @@ final class ServiceBusSettlement {
       }
     }
     if (!single.isEmpty()) {
-      // Through the receiving client, since Service Bus detaches a link without calls.
+      // Renews through the receiving client, since Service Bus detaches a link without calls.
       Map<Delivery, Outcome> outcomes =
           sendWhileThrottled(
               single,
@@ -116,9 +122,9 @@ final class ServiceBusSettlement {
   }
 
   /**
-   * The standard tier throttles whoever reads quickly, settlements included. To give up would have
-   * each message delivered again, which uses up even more of the quota. One call finds out when the
-   * others can follow.
+   * Makes the calls, and retries throttled ones. The standard tier throttles fast readers,
+   * settlements included, and giving up would cause redeliveries that use even more quota. One call
+   * probes when the others can follow.
    */
   private Map<Delivery, Outcome> sendWhileThrottled(
       List<Delivery> deliveries, Call call, int repeats) throws BrokerException {
@@ -147,8 +153,10 @@ final class ServiceBusSettlement {
   }
 
   /**
-   * @param again whether the links of the messages were told before; the SDK takes no second word
-   *     there, so it goes to the entity's management node
+   * Makes the calls, and repeats those without a response.
+   *
+   * @param again whether they were already made on the messages' links. The SDK allows no second
+   *     call there, so it goes to the entity's management node
    */
   private Map<Delivery, Outcome> send(List<Delivery> deliveries, Call call, boolean again)
       throws BrokerException {
@@ -157,7 +165,7 @@ final class ServiceBusSettlement {
     List<Delivery> silent =
         deliveries.stream().filter(delivery -> !outcomes.containsKey(delivery)).toList();
     if (!silent.isEmpty()) {
-      // Calls made while the SDK loses their link are never answered; these go another way.
+      // Calls made while the SDK loses their link get no response; repeat them another way.
       await(calls(silent, call, outcomes, true), () -> arrivals.getAsLong() + outcomes.size());
     }
     return outcomes;
@@ -201,10 +209,10 @@ final class ServiceBusSettlement {
   }
 
   /**
-   * A response comes behind all messages that are in transit, and large ones can take longer than
-   * the limit. Calls that end without one are told apart by their missing outcome.
+   * Waits for the calls; those that time out have no outcome. A response queues behind all messages
+   * in transit, and large ones can take longer than the limit.
    *
-   * @param progress the wait goes on while this grows
+   * @param progress the wait is extended while this grows
    */
   private void await(CompletableFuture<Void> all, LongSupplier progress) throws BrokerException {
     try {
@@ -237,8 +245,8 @@ final class ServiceBusSettlement {
   }
 
   /**
-   * Collects the outcomes. Where some calls succeeded, a failed one counts as an unsettled message:
-   * to report the whole list as failed would make duplicates of what was settled.
+   * Collects the outcomes. If some calls succeeded, a failed one counts as an unsettled message:
+   * reporting the whole list as failed would duplicate what was settled.
    */
   private List<Unsettled> gather(
       List<Delivery> deliveries, Map<Delivery, Outcome> outcomes, String verb)
@@ -295,7 +303,7 @@ final class ServiceBusSettlement {
     }
   }
 
-  /** The link that held the session is gone, and every lock with it. */
+  /** Signals that a session's link has closed, and all its locks are lost. */
   private static final class SessionOverException extends Exception {
     private static final long serialVersionUID = 1L;
   }

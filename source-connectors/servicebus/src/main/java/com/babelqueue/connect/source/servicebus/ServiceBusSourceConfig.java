@@ -31,7 +31,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
                   + " tasks, up to 2,400 a task. A wildcard such as orders-* matches all queues of"
                   + " that name, also later ones, and needs the Manage permission on the namespace.");
 
-  /** Leaves half of the SDK's buffer to what is asked for. */
+  /** The SDK's prefetch. Its maximum leaves half of the SDK's buffer for requested messages. */
   static final Setting<Integer> PREFETCH =
       Setting.integer("servicebus.prefetch", 0, Range.between(0, 128))
           .low(
@@ -40,7 +40,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
                   + " max.in.flight.messages. Their locks are not renewed; a message whose lock has"
                   + " expired is left to its redelivery.");
 
-  /** Up to Service Bus's longest lock. */
+  /** The lock duration, at most Service Bus's longest lock. */
   static final Setting<Duration> LOCK_DURATION =
       Setting.number("servicebus.lock.duration.ms", 0, Range.between(0, 300_000))
           .as(Duration::ofMillis)
@@ -50,7 +50,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
                   + " roughly correct clock on the worker. Locks are renewed until the message is"
                   + " settled.");
 
-  /** Hides some 20 ms a call well enough for all that a link can bring in that time. */
+  /** The settlement concurrency. The default keeps up with a link at about 20 ms a call. */
   private static final Setting<Integer> SETTLE_CONCURRENCY =
       Setting.integer("servicebus.settle.concurrency", 512, Range.between(1, 1_000))
           .low(
@@ -88,22 +88,24 @@ public final class ServiceBusSourceConfig extends SourceConfig {
   /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
-  /** Of the 5,000 AMQP sessions that a connection may have, each entity takes two. */
+  /** The limit of entities per connection: each takes two of its 5,000 AMQP sessions. */
   static final int MOST_ENTITIES = 2_400;
 
-  /** The SDK puts all links to an entity on one AMQP session, which Service Bus ends beyond 256. */
+  /**
+   * The limit of sessions per entity. The SDK puts their links on one AMQP session, which Service
+   * Bus ends beyond 256.
+   */
   static final int MOST_SESSIONS = 250;
 
-  /** So many threads wait for answers, that one which comes late holds up only a part of all. */
+  /**
+   * The number of settling threads, so that one late response delays only part of the settlements.
+   */
   private static final int SETTLE_THREADS = 4;
 
   private final ServiceBusSettings settings;
   private final List<EntityPath> entities;
   private final boolean quietSessionsGiveWay;
 
-  /**
-   * @param props the connector's or the task's settings
-   */
   ServiceBusSourceConfig(Map<String, String> props) {
     super(CONFIG_DEF, props);
     this.settings = new ServiceBusSettings(this);
@@ -154,12 +156,12 @@ public final class ServiceBusSourceConfig extends SourceConfig {
     return new ServiceBusFailures(settings, QUEUES.key(), SESSIONS_ENABLED.key());
   }
 
-  /** How many messages may be on their way on one link: what it can take beyond the prefetch. */
+  /** How many messages may be in transit on one link: the SDK's buffer minus the prefetch. */
   int mostAsked() {
     return Math.max(1, SdkInternals.LINK_BUFFER - PREFETCH.of(this));
   }
 
-  /** Zero where Service Bus decides. */
+  /** The configured lock duration; zero to read it from the messages. */
   Duration lockDuration() {
     return LOCK_DURATION.of(this);
   }
@@ -168,7 +170,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
     return Math.min(SETTLE_THREADS, SETTLE_CONCURRENCY.of(this));
   }
 
-  /** How many messages each of those threads settles at once. */
+  /** How many messages each settling thread settles in parallel. */
   int settledByACall() {
     return SETTLE_CONCURRENCY.of(this) / settleThreads();
   }
@@ -183,7 +185,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
     return quietSessionsGiveWay;
   }
 
-  /** Why one task cannot read so many entities. */
+  /** The error message for a task with too many entities. */
   static String tooManyEntities(int count) {
     return "one task would read "
         + count

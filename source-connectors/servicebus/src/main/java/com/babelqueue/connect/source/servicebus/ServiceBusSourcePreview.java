@@ -15,7 +15,7 @@ import com.babelqueue.connect.source.SourcePreview;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Gives a sample the fields and metadata of a message of Service Bus. Stateless. */
+/** Gives a preview sample the fields and metadata of a Service Bus message. Stateless. */
 public final class ServiceBusSourcePreview extends SourcePreview {
   @Override
   protected void read(SourceConfig config, SampleMessage sample, DeliveryBuilder reading) {

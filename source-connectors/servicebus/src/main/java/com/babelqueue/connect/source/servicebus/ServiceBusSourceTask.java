@@ -9,7 +9,8 @@ import com.babelqueue.connect.source.SourceConfig;
 import java.time.Clock;
 
 /**
- * The task of {@link ServiceBusSourceConnector}: the one source task, with Service Bus below it.
+ * The task of {@link ServiceBusSourceConnector}: the shared source task with a Service Bus
+ * receiver.
  */
 public final class ServiceBusSourceTask extends BridgeSourceTask {
   @Override

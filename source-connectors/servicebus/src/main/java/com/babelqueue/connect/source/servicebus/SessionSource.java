@@ -22,19 +22,17 @@ import reactor.core.Disposable;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * An entity with sessions: a few of them are read at once, each on a link of its own, and all take
- * turns.
+ * Reads an entity with sessions: a few at once, each on its own link, and all take turns.
  *
- * <p>Only an accept tells whether another session waits, and Service Bus does not say which session
- * it will return. So when all slots are taken and a session could give way, one more is accepted
- * first. The old session gives way only if that brings a new one.
+ * <p>Only an accept shows whether another session waits, and Service Bus does not say which session
+ * it will return. So when all slots are taken and a session could yield, one more is accepted
+ * first. The old session yields only if that returns a new one.
  *
- * <p>One accept is in progress at most, since more would multiply the requests of an idle source.
- * Owned by the engine's thread; the SDK's threads bring accepted sessions through {@link
- * #accepted}.
+ * <p>At most one accept is in progress, since more would multiply the requests of an idle source.
+ * Owned by the engine's thread; the SDK's threads pass accepted sessions through {@link #accepted}.
  */
 final class SessionSource implements EntitySource {
-  /** Before a session is asked for again where Service Bus gave none and did not say why. */
+  /** The wait before the next accept, after Service Bus gave no session and no reason. */
   private static final Duration NEXT_ACCEPT = Duration.ofSeconds(1);
 
   private final EntityPath entity;
@@ -46,25 +44,25 @@ final class SessionSource implements EntitySource {
   private final LongSupplier ticker;
   private final EntityPause entityPause;
 
-  /** In the order in which they were accepted. */
+  /** The locked sessions, in the order in which they were accepted. */
   private final List<LockedSession> sessions = new ArrayList<>();
 
-  /** Filled by an SDK thread, emptied by the engine's. */
+  /** The outcome of the latest accept; set by an SDK thread, taken by the engine's. */
   private final AtomicReference<Accepted> accepted = new AtomicReference<>();
 
-  /** Null unless a session is waited for. */
+  /** The accept in progress; null without one. */
   private @Nullable Disposable accepting;
 
-  /** Ticker value at which the latest accept was sent. */
+  /** The ticker's value when the latest accept was sent. */
   private long askedAt;
 
-  /** Whether Service Bus has been seen to end a wait without a session when it was asked to. */
+  /** Whether Service Bus has been seen to end an empty accept at the requested timeout. */
   private boolean punctual;
 
-  /** Before the next accept. */
+  /** The delay before the next accept. */
   private Duration pause = Duration.ZERO;
 
-  /** Written by the engine's thread, read by the SDK's. */
+  /** Whether receiving is suspended; written by the engine's thread, read by the SDK's. */
   private volatile boolean suspended;
 
   SessionSource(
@@ -105,8 +103,9 @@ final class SessionSource implements EntitySource {
   }
 
   /**
-   * Service Bus responds also when it has no session. The SDK cannot close the link of an accept,
-   * which could lock a session for nobody, so the task settles what it has and reconnects.
+   * Fails if an accept is overdue, since Service Bus responds even without a session. The SDK
+   * cannot close the accept's link, which could lock a session for nobody, so the task settles and
+   * reconnects.
    */
   private void requireResponse(long now) throws BrokerException {
     Duration limit =
@@ -121,14 +120,16 @@ final class SessionSource implements EntitySource {
     }
   }
 
-  /** The wait that the request asks for, and the time that any link may take to open. */
+  /** Returns the accept's requested wait plus the time that a link may take to open. */
   private Duration usualLimit() {
     Duration margin =
         Collections.min(List.of(entityPause.linkTimeout(), ServiceBusClients.SESSION_WAIT_MARGIN));
     return config.settings().operationTimeout().plus(margin);
   }
 
-  /** No event tells that a session has become quiet, or that its last message is settled. */
+  /**
+   * Asks to be polled, since no event signals that a session is quiet, or its last message settled.
+   */
   @Override
   public boolean isDueSoon() {
     return sessions.stream().anyMatch(LockedSession::isGivingWay)
@@ -183,7 +184,7 @@ final class SessionSource implements EntitySource {
             .subscribe(this::bring, cause -> bring(new Accepted(null, cause, false)));
   }
 
-  /** An SDK thread brings the outcome. */
+  /** Stores the outcome of an accept, on an SDK thread. */
   private void bring(Accepted result) {
     accepted.set(result);
     if (suspended) {
@@ -192,7 +193,10 @@ final class SessionSource implements EntitySource {
     inbox.signalChange();
   }
 
-  /** Frees a session that nobody wants any more, since nothing would renew its lock. Any thread. */
+  /**
+   * Releases an accepted session that is no longer wanted, since nothing would renew its lock. Any
+   * thread may call it.
+   */
   private void releaseUncollected() {
     Accepted result = accepted.get();
     if (result != null
@@ -227,8 +231,8 @@ final class SessionSource implements EntitySource {
   }
 
   /**
-   * Sessions with unsettled messages stay, since their locks end with their links. An accept in
-   * progress stays too, for the SDK cannot take it back from the broker.
+   * Releases the idle sessions. Those with unsettled messages stay, since their locks end with
+   * their links. So does an accept in progress, which the SDK cannot cancel at the broker.
    */
   @Override
   public void suspend() {
@@ -237,7 +241,7 @@ final class SessionSource implements EntitySource {
     release(session -> !session.stream().isBusy());
   }
 
-  /** On the thread that closes the connection. */
+  /** Closes all sessions, on the thread that closes the connection. */
   @Override
   public void close() {
     if (accepting != null) {
@@ -252,7 +256,7 @@ final class SessionSource implements EntitySource {
     acceptor.close();
   }
 
-  /** The outcome of an accept: a client, why there is none, or nothing to tell. */
+  /** The outcome of an accept: a session's client, a failure, a timeout, or nothing. */
   private record Accepted(
       @Nullable ServiceBusReceiverAsyncClient client,
       @Nullable Throwable failure,

@@ -17,9 +17,8 @@ import software.amazon.awssdk.services.sqs.model.ReceiveMessageRequest;
 import software.amazon.awssdk.services.sqs.model.ReceiveMessageResponse;
 
 /**
- * The receive calls to empty queues, which SQS keeps waiting: each has a connection, and all of
- * them one thread. Other calls take the SDK's blocking client, which needs less processor time.
- * Thread-safe.
+ * Makes the long polls of empty queues: each has a connection, and all share one thread. Other
+ * calls use the SDK's blocking client, which needs less CPU. Thread-safe.
  */
 final class LongPolls implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(LongPolls.class);
@@ -46,7 +45,7 @@ final class LongPolls implements AutoCloseable {
                     .connectionAcquisitionTimeout(settings.requestTimeout())
                     .readTimeout(settings.socketTimeout())
                     .tcpKeepAlive(true))
-            // For time limits and for answers the SDK would make pools of its own.
+            // Without these, the SDK would create its own pools for timeouts and responses.
             .overrideConfiguration(
                 builder.overrideConfiguration().toBuilder()
                     .scheduledExecutorService(loop.eventLoopGroup())
@@ -56,12 +55,12 @@ final class LongPolls implements AutoCloseable {
             .build();
   }
 
-  /** What depends on the answer runs on the one thread, and must not block. */
+  /** Starts a long poll. Dependent stages run on the shared thread, and must not block. */
   CompletableFuture<ReceiveMessageResponse> receive(ReceiveMessageRequest request) {
     return client.receiveMessage(request);
   }
 
-  /** Abandons the calls that are under way. */
+  /** Abandons the calls in flight. */
   @Override
   public void close() {
     if (loop.eventLoopGroup().isShuttingDown()) {

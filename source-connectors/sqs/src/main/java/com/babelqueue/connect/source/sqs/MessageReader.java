@@ -16,13 +16,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import software.amazon.awssdk.services.sqs.model.Message;
 
 /**
- * Reads messages as they were sent, out of whatever they travelled in: a notification of SNS, or an
- * attribute for what SQS has no room for. Immutable; for any thread.
+ * Restores messages as they were sent, unwrapping an SNS notification, or the attribute that packs
+ * what SQS cannot carry. Thread-safe.
  */
 final class MessageReader {
   private static final EscapingLogger LOG = EscapingLogger.of(MessageReader.class);
 
-  /** Set by any thread that receives. */
+  /** Whether the warning about S3 pointers was logged. Any receiving thread sets it. */
   private final AtomicBoolean pointersExplained = new AtomicBoolean();
 
   private final boolean unwrapsSns;
@@ -30,7 +30,9 @@ final class MessageReader {
   private final long largestMessage;
 
   /**
-   * @param writesMetadata whether records get the metadata, which has the trace header too
+   * Creates a reader.
+   *
+   * @param writesMetadata whether records get the metadata, which includes the trace header
    * @param largestMessage the bytes of the largest body that is kept
    */
   MessageReader(boolean unwrapsSns, boolean writesMetadata, long largestMessage) {
@@ -47,7 +49,7 @@ final class MessageReader {
   }
 
   /**
-   * Takes what SQS delivered apart.
+   * Reads a received message into a delivery.
    *
    * @param fifo whether its queue is a FIFO queue; groups of a standard queue have no order
    */

@@ -9,42 +9,40 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Says how long a receive call may wait for messages.
+ * Decides how long a receive call may wait for messages.
  *
- * <p>A task that stops cannot sit a long wait out, and what SQS hands to a call that was given up
- * stays invisible until its visibility timeout is over. That would hit the very messages that a
- * stop hands back, so no call waits long while this task holds messages of the queue. Otherwise a
- * call waits for at least twice the time between the queue's last two arrivals, since AWS charges
- * for each. Any thread.
+ * <p>A stopping task cannot wait for a long poll to end, and messages that SQS gives to an
+ * abandoned call stay invisible until their visibility timeout. That would hit exactly the messages
+ * that a stop requeues, so no call waits long while this task holds messages of the queue.
+ * Otherwise a call waits for at least twice the time between the queue's last two arrivals, since
+ * AWS charges for each call. Thread-safe.
  */
 final class PollWaits {
-  /** What a stop sits out. */
+  /** The wait that is short enough for a stopping task to let it end. */
   private static final Duration SHORT = Duration.ofSeconds(1);
 
   private final Duration longest;
 
-  /** By queue. */
+  /** The last arrival of each queue. */
   private final Map<String, Arrival> arrivals = new ConcurrentHashMap<>();
 
   /**
    * The last response with messages.
    *
    * @param at the ticker's value
-   * @param gap since the one before; zero if that is unknown, or the queue may have more
+   * @param gap the time since the previous one; zero if that is unknown, or the queue may have more
    */
   private record Arrival(long at, Duration gap) {}
 
   /** How many messages of each queue are received and not settled. */
   private final Map<String, Integer> held = new ConcurrentHashMap<>();
 
-  /**
-   * @param longest the longest wait, at least a second
-   */
+  /** Sets the longest wait, which must be at least a second. */
   PollWaits(Duration longest) {
     this.longest = longest;
   }
 
-  /** A response has brought messages; it is full if the call asked for no more. */
+  /** Records a response with messages; {@code full} means as many as the call asked for. */
   void arrived(String queue, boolean full, long now) {
     arrivals.compute(
         queue,
@@ -58,7 +56,7 @@ final class PollWaits {
     return gap(queue).compareTo(SHORT) > 0;
   }
 
-  /** The wanted wait, or a longer one that is likely to see the next message. */
+  /** Returns the wanted wait, extended so that it is likely to see the next message. */
   Duration extended(String queue, Duration wanted) {
     return Collections.max(List.of(wanted, gap(queue).multipliedBy(2)));
   }
@@ -76,7 +74,7 @@ final class PollWaits {
     }
   }
 
-  /** The wanted wait, or what is allowed of it now. */
+  /** Returns the wanted wait, capped at what is allowed now. */
   Duration bounded(String queue, Duration wanted) {
     Duration most = holds(queue) ? SHORT : longest;
     return wanted.compareTo(most) < 0 ? wanted : most;
@@ -87,14 +85,14 @@ final class PollWaits {
     return held.containsKey(queue);
   }
 
-  /** A call has brought so many messages. */
+  /** Counts received messages as held. */
   void received(String queue, int count) {
     if (count > 0) {
       held.merge(queue, count, Integer::sum);
     }
   }
 
-  /** These are deleted, handed back, or left to their visibility timeout. */
+  /** Stops counting messages that are deleted, requeued, or left to their visibility timeout. */
   synchronized void settled(List<Delivery> deliveries) {
     for (Delivery delivery : deliveries) {
       held.computeIfPresent(delivery.queue(), (queue, count) -> count > 1 ? count - 1 : null);

@@ -4,22 +4,30 @@ import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.source.Delivery;
 import java.time.Duration;
 
-/** What settles a message, and how long that holds. Times are ticker values. Thread-safe. */
+/**
+ * A message's receipt handle, and how long the message stays invisible. Times are ticker values.
+ * Thread-safe.
+ */
 final class Receipt {
-  /** SQS hides a message for no longer after its receive, and refuses a renewal beyond that. */
+  /** The longest that SQS hides a message after its receive; it refuses a renewal beyond that. */
   private static final Duration LONGEST_INVISIBLE = Duration.ofHours(12);
 
   private final ResolvedQueue queue;
   private final String handle;
   private final long requestedAt;
 
-  /** Written by the engine's thread, read by those that settle. */
+  /**
+   * When the visibility timeout last began. Written by the engine's thread, read by those that
+   * settle.
+   */
   private volatile long renewedAt;
 
   /**
-   * @param handle SQS's name of this one receive
+   * Creates the receipt of one receive.
+   *
+   * @param handle SQS's receipt handle
    * @param requestedAt when the receive call was made
-   * @param receivedAt when it was answered
+   * @param receivedAt when its response arrived
    */
   Receipt(ResolvedQueue queue, String handle, long requestedAt, long receivedAt) {
     this.queue = queue;
@@ -40,7 +48,10 @@ final class Receipt {
     return handle;
   }
 
-  /** The visibility timeout that SQS grants to a call that arrives by then, in whole seconds. */
+  /**
+   * Returns the visibility timeout, in whole seconds, that SQS grants to a renewal arriving by the
+   * given time.
+   */
   long renewalSeconds(long by) {
     return Math.min(
         queue.visibilityTimeout().toSeconds(),
@@ -52,7 +63,10 @@ final class Receipt {
     return now - renewedAt > queue.visibilityTimeout().toNanos();
   }
 
-  /** Notes a renewal; one that came too late may have met another task's receive. */
+  /**
+   * Records a renewal, unless it began after the expiry, when another task may have received the
+   * message.
+   */
   void renewed(long begun, long answered) {
     if (!hasExpired(begun)) {
       renewedAt = answered;

@@ -31,24 +31,24 @@ import software.amazon.awssdk.services.sqs.model.Message;
 import software.amazon.awssdk.services.sqs.model.MessageSystemAttributeName;
 import software.amazon.awssdk.services.sqs.model.ReceiveMessageRequest;
 
-/** Asks SQS for messages, between a connect and a disconnect. Thread-safe. */
+/** Makes the receive calls of one connection to SQS. Thread-safe. */
 final class ReceiveCalls implements AutoCloseable {
   /** The most messages SQS returns from one call. */
   static final int MAX_RECEIVE = 10;
 
-  /** How many request timeouts a late response is waited for at most. */
+  /** The number of request timeouts that a late response is waited for at most. */
   private static final int LATE_TIMEOUTS = 4;
 
-  /** The SDK has paused and tried again several times before. */
+  /** The pause after a throttled long poll, which the SDK has already retried several times. */
   private static final Duration THROTTLED_PAUSE = Duration.ofSeconds(1);
 
-  /** Before a queue that cannot be read is tried again. */
+  /** The pause before an unreadable queue is tried again. */
   private static final Duration UNREADABLE_PAUSE = Duration.ofSeconds(10);
 
-  /** Before a call that found no capacity for its response asks for capacity again. */
+  /** The pause after a long poll found no capacity for its response. */
   private static final Duration NO_CAPACITY_PAUSE = Duration.ofMillis(200);
 
-  /** The longest wait of a call that keeps capacity from others. */
+  /** The longest wait of a call that has reserved capacity. */
   private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
   /** How long the next call to a quiet queue waits for Kafka to take the last messages. */
@@ -64,7 +64,7 @@ final class ReceiveCalls implements AutoCloseable {
 
   private final ReceiveSizes sizes;
 
-  /** Grows on a network that is too slow even for the smallest calls. */
+  /** The timeout factor, which grows on a network that is too slow even for the smallest calls. */
   private final AdaptiveTimeout timeout;
 
   private final UnreadResponses unread;
@@ -75,11 +75,13 @@ final class ReceiveCalls implements AutoCloseable {
   private final LongSupplier ticker;
   private final MessageReader messages;
 
-  /** Queues that the log says are slowed, and why; it says so once for each cause. */
+  /** The logged cause of each queue's slowdown, so that each is logged only once. */
   private final Map<String, Slowdown> slowed = new ConcurrentHashMap<>();
 
   /**
-   * @param named the queues that no pattern has matched
+   * Prepares the calls.
+   *
+   * @param named the queues that the settings name without a wildcard
    * @param shortestLock the shortest visibility timeout of all queues
    */
   ReceiveCalls(
@@ -115,8 +117,8 @@ final class ReceiveCalls implements AutoCloseable {
   }
 
   /**
-   * Waits for the response. A queue that is throttled or skipped counts as empty. So does a quiet
-   * one that was just emptied, which leaves it to one long poll.
+   * Receives with a blocking call. A throttled or skipped queue counts as empty. So does a quiet
+   * one that was just emptied, which is left to one long poll.
    */
   List<Delivery> receive(ResolvedQueue queue, int max, Duration wait)
       throws BrokerException, InterruptedException {
@@ -142,7 +144,10 @@ final class ReceiveCalls implements AutoCloseable {
     }
   }
 
-  /** The same without a thread that waits; such a queue rests before it is asked again. */
+  /**
+   * Receives without blocking a thread. For a throttled or skipped queue, it completes empty after
+   * a pause.
+   */
   CompletableFuture<List<Delivery>> longPoll(ResolvedQueue queue, int max, Duration wait) {
     Call call = new Call(queue, max, waits.extended(queue.name(), wait), false);
     if (call.count == 0) {
@@ -177,7 +182,9 @@ final class ReceiveCalls implements AutoCloseable {
         .completeOnTimeout(List.of(), pause.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** These are deleted, requeued, or left to their visibility timeout. */
+  /**
+   * Frees the capacity of messages that are deleted, requeued, or left to their visibility timeout.
+   */
   void settled(List<Delivery> deliveries) {
     waits.settled(deliveries);
     budget.settled(deliveries);
@@ -202,13 +209,15 @@ final class ReceiveCalls implements AutoCloseable {
     /** How many messages it asks for; 0 when there is no capacity to make it. */
     private final int count;
 
-    /** Null unless its response had to wait; written by the thread that brings the response. */
+    /**
+     * The response that had to wait for capacity, or null; written by the thread that receives it.
+     */
     private volatile UnreadResponses.@Nullable Response waited;
 
     /** The response's Content-Length, if it has one; written by the same thread. */
     private volatile long announced;
 
-    /** The bytes of the response once it is read; likewise. */
+    /** The size of the response in bytes, once it is read; written by the same thread. */
     private volatile long received;
 
     Call(ResolvedQueue queue, int max, Duration wanted, boolean blocking) {
@@ -227,14 +236,18 @@ final class ReceiveCalls implements AutoCloseable {
       this.transfer = sizes.begin(queue.name(), blocking ? count : 0);
     }
 
-    /** Whether an unread response would send its messages to the dead-letter queue. */
+    /**
+     * Whether the queue allows only one receive, so an unread response would dead-letter its
+     * messages.
+     */
     private boolean hasOneReceive() {
       return queue.maxReceives() == 1;
     }
 
     /**
-     * Giving a call up costs its messages a receive and hides them for the visibility timeout. So a
-     * late response is waited for while their visibility can still be renewed in time.
+     * Returns the call's timeout. Abandoning a call costs its messages a receive and hides them for
+     * the visibility timeout, so a late response is awaited while their visibility can still be
+     * renewed.
      */
     Duration limit() {
       Duration usual = config.settings().requestTimeout();
@@ -258,7 +271,7 @@ final class ReceiveCalls implements AutoCloseable {
           .receiveRequestAttemptId(queue.fifo() ? UUID.randomUUID().toString() : null);
     }
 
-    /** Completes when a response of so many bytes may be read. */
+    /** Returns a future that completes when a response of this length may be read. */
     private CompletableFuture<Void> arriving(long length) {
       announced = length;
       if (waited != null) {
@@ -308,7 +321,7 @@ final class ReceiveCalls implements AutoCloseable {
         sizes.arrived(queue.name(), response.size(), received, full);
       }
       budget.received(deliveries);
-      // A call that does not wait asks some servers only, and messages in flight block their group.
+      // A call without a wait asks only some servers, and messages in flight block their group.
       unread.received(
           queue.name(),
           begun,
@@ -329,7 +342,10 @@ final class ReceiveCalls implements AutoCloseable {
                   reading.deliveryLimit(queue.maxReceives()).keptAtLimit(true)));
     }
 
-    /** Returns where the failure is this queue's alone, and no reason to stop reading others. */
+    /**
+     * Handles a failed call. Throws unless the failure affects only this queue, and reading can
+     * continue.
+     */
     void failed(SdkException cause) throws BrokerException {
       if (reservation.wasAbandoned()) {
         warnOfUnreadResponse();
@@ -351,7 +367,8 @@ final class ReceiveCalls implements AutoCloseable {
         return;
       }
       BrokerException failure = clients.failure("receiving from queue " + queue.name(), cause);
-      // Only a receive shows that it is denied, or the queue's key is: no probe could leave it out.
+      // Only a receive reveals denied access to the queue or its KMS key, so no probe could exclude
+      // it.
       if (!failure.isOfPlace()) {
         throw failure;
       }

@@ -12,37 +12,37 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Leaves responses of SQS unread while the task holds as many bytes as it may (SOURCE-3). When
- * large messages follow small ones, dozens of receive calls are in flight, and each may bring ten
- * MiB; a thousand idle queues may each bring a large message at once. {@link ByteBudget} would
- * refuse those, and an unread response cannot be requeued: its messages stay invisible until their
- * timeout. So it waits instead. Thread-safe.
+ * Leaves SQS responses unread while the task is at its byte limit (SOURCE-3). When large messages
+ * follow small ones, dozens of receive calls are in flight, and each may return ten MiB; a thousand
+ * idle queues may each return a large message at once. {@link ByteBudget} would refuse those, but
+ * an unread response cannot be requeued: its messages stay invisible until their timeout. So the
+ * response waits instead. Thread-safe.
  */
 final class ResponseBudget {
-  /**
-   * Responses of up to so many bytes may use the allowance, so that large ones do not stop them.
-   */
+  /** The size up to which a response may use the allowance, so that large ones do not block it. */
   private static final long SMALL = 256 * 1024;
 
-  /** A response of up to so many bytes holds no message, so its queue need not wait for it. */
+  /** The size up to which a response holds no message, and so never waits. */
   private static final long EMPTY = 64;
 
   private final long usualBytes;
   private final long allowance;
 
-  /** Written by the engine's thread. */
+  /** The current byte limit; written by the engine's thread. */
   private volatile long maxBytes;
 
-  /** Of reservations, and of messages that are not settled; guarded by this. */
+  /** The bytes of reservations and unsettled messages; guarded by this. */
   private long held;
 
   /** How many calls have reserved before they were made; guarded by this. */
   private int reservedAhead;
 
-  /** Oldest first; guarded by this. */
+  /** The reservations that wait for capacity, oldest first; guarded by this. */
   private final Set<Reservation> waiting = new LinkedHashSet<>();
 
   /**
+   * Creates a budget.
+   *
    * @param allowance the {@link ByteBudget#limit} that all sources have beside their limit
    */
   ResponseBudget(long maxInFlightBytes, long allowance) {
@@ -51,7 +51,10 @@ final class ResponseBudget {
     this.allowance = allowance;
   }
 
-  /** Allows a tenth more, as the engine does while paused queues may hold all the rest. */
+  /**
+   * Raises the limit by a tenth, or resets it, as the engine does while paused queues may hold all
+   * the rest.
+   */
   void extend(boolean extended) {
     long limit =
         usualBytes + (extended ? Math.min(usualBytes / 10, Long.MAX_VALUE - usualBytes) : 0);
@@ -61,17 +64,19 @@ final class ResponseBudget {
     }
   }
 
-  /** A call has brought these. */
+  /** Counts received messages against the budget. */
   synchronized void received(List<Delivery> deliveries) {
     held += bytes(deliveries);
   }
 
-  /** These are deleted, requeued, or left to their visibility timeout. */
+  /**
+   * Frees the bytes of messages that are deleted, requeued, or left to their visibility timeout.
+   */
   void settled(List<Delivery> deliveries) {
     free(bytes(deliveries));
   }
 
-  /** Gives up the responses that wait, since their connection ends. */
+  /** Abandons the waiting responses, since their connection ends. */
   synchronized void close() {
     List.copyOf(waiting).forEach(Reservation::giveUp);
   }
@@ -83,7 +88,7 @@ final class ResponseBudget {
   private void free(long bytes) {
     List<CompletableFuture<Void>> admitted = new ArrayList<>();
     synchronized (this) {
-      // What an earlier connection brought is settled over this one.
+      // Messages of an earlier connection are also settled here, and were never counted.
       held = Math.max(0, held - bytes);
       for (Iterator<Reservation> all = waiting.iterator(); all.hasNext() && hasCapacityFor(0); ) {
         Reservation next = all.next();
@@ -100,7 +105,7 @@ final class ResponseBudget {
     return held - (bytes > SMALL ? 0 : allowance) < maxBytes;
   }
 
-  /** The bytes of the response to one call, until it is read. Guarded by its budget. */
+  /** The capacity reserved for one call's response until it is read. Guarded by its budget. */
   final class Reservation implements AutoCloseable {
     private final long patienceNanos;
     private CompletableFuture<Void> turn = new CompletableFuture<>();
@@ -111,8 +116,8 @@ final class ResponseBudget {
     private boolean abandoned;
 
     /**
-     * @param visibilityTimeout of the response's messages. It runs during the wait, and the engine
-     *     renews it after another half
+     * Lets the response wait for a third of its messages' visibility timeout. That runs during the
+     * wait, and the engine renews it only after another half.
      */
     Reservation(Duration visibilityTimeout) {
       this.patienceNanos = visibilityTimeout.toNanos() / 3;
@@ -120,7 +125,7 @@ final class ResponseBudget {
 
     /**
      * Reserves for the largest possible response before the call is made, so that it need not wait.
-     * One such call at a time gets one message in any case, since the engine has asked for it.
+     * One such call at a time always gets one message, since the engine has asked for it.
      *
      * @param each the bytes of the largest message
      * @return how many messages the call may ask for; 0 when it must not be made now
@@ -139,10 +144,10 @@ final class ResponseBudget {
     }
 
     /**
-     * Asks for capacity for a response.
+     * Requests capacity for a response.
      *
-     * @param mayWait false for one that has to be read, however much is held
-     * @return completes when it may be read, and fails when that will not happen
+     * @param mayWait false if the response must be read, even beyond the limit
+     * @return completes when it may be read, and fails if it never will
      */
     CompletableFuture<Void> request(long bytes, boolean mayWait) {
       synchronized (ResponseBudget.this) {
@@ -181,7 +186,8 @@ final class ResponseBudget {
     }
 
     /**
-     * Whether the call ended while it waited for capacity, or its messages might come twice by now.
+     * Whether the call ended while it waited for capacity, or waited so long that its messages may
+     * be redelivered.
      */
     boolean wasAbandoned() {
       synchronized (ResponseBudget.this) {

@@ -18,20 +18,20 @@ import software.amazon.awssdk.services.sqs.model.Message;
 import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 
 /**
- * A message that came through an SNS topic whose subscription has no raw delivery: SNS puts it,
- * with its attributes, into a JSON object of its own.
+ * A message from an SNS subscription without raw delivery, for which SNS wraps body and attributes
+ * in a JSON object.
  *
- * @param message as it was published, with the receipt and metadata of SQS
- * @param metadata what SNS says of it, under names that begin with {@code sns.}
+ * @param message the message as it was published, with the receipt and metadata of SQS
+ * @param metadata SNS's metadata, under names that begin with {@code sns.}
  */
 record SnsNotification(Message message, List<NativeHeader> metadata) {
-  /** The one name of the metadata whose value the publisher chooses. */
+  /** The only metadata header whose value the publisher chooses. */
   static final String SUBJECT = "sns.subject";
 
-  /** In every notification, and in hardly anything else. */
+  /** A field name that every notification has, and hardly any other body. */
   private static final String TOPIC = "TopicArn";
 
-  /** SNS's names, and those of the headers. */
+  /** Maps SNS's field names to header names. */
   private static final Map<String, String> METADATA =
       new TreeMap<>(
           Map.of(
@@ -44,11 +44,7 @@ record SnsNotification(Message message, List<NativeHeader> metadata) {
               "Timestamp",
               "sns.timestamp"));
 
-  /**
-   * Takes a message out of its notification.
-   *
-   * @return empty where it is none
-   */
+  /** Unwraps a message; empty if it is not a notification. */
   static Optional<SnsNotification> in(Message received) {
     if (received.body().contains(TOPIC)) {
       try {
@@ -60,8 +56,7 @@ record SnsNotification(Message message, List<NativeHeader> metadata) {
           return Optional.of(of(received, notification));
         }
       } catch (IllegalArgumentException e) {
-        // No JSON that can be read, or an attribute that SNS never writes: whatever it is, it
-        // stays.
+        // Invalid JSON, or an attribute that SNS never writes: the message stays unchanged.
       }
     }
     return Optional.empty();
@@ -106,7 +101,10 @@ record SnsNotification(Message message, List<NativeHeader> metadata) {
         : attribute.stringValue(value).build();
   }
 
-  /** A JSON escape can make half a surrogate pair, which would reach Kafka as a question mark. */
+  /**
+   * Returns a member's text. Rejects an unpaired surrogate, which would reach Kafka as a question
+   * mark.
+   */
   private static @Nullable String text(JsonMembers members, String name) {
     String text = members.text(name);
     if (text != null && !ExactText.isWellFormed(text)) {

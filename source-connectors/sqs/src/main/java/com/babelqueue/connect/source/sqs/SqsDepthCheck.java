@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads one attribute of each queue. Its client keeps the queues' URLs and an assumed role. For one
- * thread.
+ * Reads the depth attribute of each queue. Its client caches the queues' URLs and an assumed role.
+ * Not thread-safe.
  */
 final class SqsDepthCheck implements DepthCheck {
   private final List<SqsQueue> queues;

@@ -26,21 +26,21 @@ import java.util.stream.Collectors;
 /**
  * Receives from SQS by long polling and settles by receipt handle (SQS-4, SQS-6).
  *
- * <p><b>Handles.</b> A receipt handle belongs to a receive, not to a connection, so there is one
- * epoch for ever and a settlement may follow a reconnect.
+ * <p><b>Handles.</b> A receipt handle belongs to a receive, not to a connection, so there is only
+ * one epoch, and a settlement may follow a reconnect.
  *
- * <p><b>Order.</b> SQS gives standard queues none. Of a FIFO queue it locks a message group while
- * any of its messages is invisible, and hands messages of a group out in order, so they reach the
- * topic in that order, however many calls are under way. When a message is redelivered (its task
- * crashed, or its visibility ran out), later messages of its group that were in flight may already
- * be in the topic. The repeated one follows them with {@code bq-attempts} above 0; nothing
- * overtakes unmarked, and SQS delivers no further message of the group before it.
+ * <p><b>Order.</b> Standard queues have none. A FIFO queue locks a message group while any of its
+ * messages is invisible, and delivers a group in order, so it reaches the topic in order however
+ * many calls are in flight. When a message is redelivered (its task crashed, or its visibility ran
+ * out), later messages of its group that were in flight may already be in the topic. The repeated
+ * one follows them with {@code bq-attempts} above 0; nothing overtakes unmarked, and SQS delivers
+ * no further message of the group before it.
  *
  * <p><b>Rejection</b> leaves a message as it is (SQS-8): its visibility is no longer renewed, SQS
- * delivers it again, and the queue's redrive policy moves it away in the end.
+ * delivers it again, and the queue's redrive policy eventually moves it.
  */
 final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
-  /** So many queues that have messages are asked at once; more take turns. */
+  /** The number of non-empty queues that are polled at once; more take turns. */
   private static final int PULL_THREADS = 16;
 
   static final long ONLY_EPOCH = 0;
@@ -50,12 +50,15 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
 
   private static final Duration FIFO_LINGER = Duration.ofMillis(20);
 
-  /** They wait for no longer than such a part of the visibility timeout. */
+  /** Limits that wait to the visibility timeout divided by this number. */
   private static final int VISIBILITY_PARTS = 20;
 
   private static final EscapingLogger LOG = EscapingLogger.of(SqsReceiver.class);
 
-  /** Written by the engine's thread before pull threads start; they read it. */
+  /**
+   * The current connection. Written by the engine's thread before the pull threads start and read
+   * it.
+   */
   private volatile Session session;
 
   private final AdaptiveTimeout timeout = new AdaptiveTimeout(SqsSettings.MOST_TIMEOUTS);
@@ -120,7 +123,10 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
     }
   }
 
-  /** The offsets no longer name a message that SQS has confirmed to be deleted. */
+  /**
+   * Logs once that exactly-once cannot recognize a standard queue's duplicate of a deleted message,
+   * which the offsets no longer name.
+   */
   private void explainStandardQueues(List<ResolvedQueue> queues) {
     for (ResolvedQueue queue : queues) {
       if (config.isExactlyOnce() && !queue.fifo() && !duplicatesExplained.getAndSet(true)) {
@@ -156,8 +162,8 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
   }
 
   /**
-   * A standard queue has no order. Of a FIFO queue SQS hands out no message of a group while others
-   * of it are in flight, so no two calls share one.
+   * Allows parallel receives from one queue. A standard queue has no order, and a FIFO queue
+   * delivers no message of a group while others of it are in flight.
    */
   @Override
   protected int extraPulls() {
@@ -194,7 +200,10 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
     return config.settleThreads();
   }
 
-  /** Messages of a FIFO queue's group come only when those before them are deleted. */
+  /**
+   * Returns how long a deletion may wait for a batch. It is short for FIFO queues, whose groups
+   * continue only after it.
+   */
   @Override
   public Duration queueLinger(Delivery delivery) {
     ResolvedQueue queue = Receipt.of(delivery).queue();
@@ -224,7 +233,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
   @Override
   public List<Unsettled> release(List<Delivery> deliveries) throws BrokerException {
     session.receives().settled(deliveries);
-    // A task that was frozen must not make visible what its successor has received meanwhile.
+    // A task that was frozen must not release messages that its successor has received meanwhile.
     long now = ticker.getAsLong();
     return session
         .calls()
@@ -233,7 +242,10 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
             receipt -> 0);
   }
 
-  /** The shortest of all queues; each lock is extended by its own queue's timeout. */
+  /**
+   * Returns the shortest visibility timeout of all queues. Each renewal uses its own queue's
+   * timeout.
+   */
   @Override
   public Duration lockDuration() {
     return session.shortestLock();
@@ -262,9 +274,9 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
   }
 
   /**
-   * What lives between a connect and a disconnect.
+   * The state of one connection.
    *
-   * @param queues by what the settings call them
+   * @param queues the queues by their names in the settings
    */
   private record Session(
       SqsClients clients,

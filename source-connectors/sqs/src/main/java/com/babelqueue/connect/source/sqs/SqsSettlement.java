@@ -28,8 +28,8 @@ import software.amazon.awssdk.services.sqs.model.ChangeMessageVisibilityBatchReq
 import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
 
 /**
- * Tells SQS what became of messages: in batches of ten, several of them at once, each entry with a
- * result of its own.
+ * Deletes messages and changes their visibility, in parallel batches of ten with a result for each
+ * entry.
  *
  * <p>Called by several threads, each of which waits for all calls of its list; the calls run on a
  * small pool. A list that fits one batch is sent on the calling thread.
@@ -47,11 +47,13 @@ final class SqsSettlement implements AutoCloseable {
   private final Set<String> named;
   private final Duration timeout;
 
-  /** How long one call may take before it is given up; the client's own bound comes first. */
+  /** The time after which a call is abandoned; the client's own timeouts come first. */
   private final Duration callLimit;
 
   /**
-   * @param named the queues that no pattern has matched
+   * Creates the pool.
+   *
+   * @param named the queues that the settings name without a wildcard
    */
   SqsSettlement(SqsClients clients, SqsSourceConfig config, Set<String> named) {
     this.named = named;
@@ -88,7 +90,7 @@ final class SqsSettlement implements AutoCloseable {
         (queue, batch) -> changeBatch(queue, batch, seconds));
   }
 
-  /** Abandons calls under way. */
+  /** Abandons the calls in flight. */
   @Override
   public void close() {
     pool.shutdownNow();
@@ -133,7 +135,7 @@ final class SqsSettlement implements AutoCloseable {
       if (named.equals(Set.of(queue.name())) || !SqsFailures.isDenied(e)) {
         throw e;
       }
-      // The messages come again by themselves, and the other queues go on.
+      // The messages are redelivered after their timeout, and the other queues continue.
       return entries.stream()
           .map(entry -> BatchResultErrorEntry.builder().id(entry.id()).code("AccessDenied").build())
           .toList();
@@ -154,8 +156,8 @@ final class SqsSettlement implements AutoCloseable {
   }
 
   /**
-   * Repeats what SQS throttles, for one request timeout. A FIFO queue's quota is easily reached,
-   * and a message that is not deleted blocks its group and then comes again.
+   * Sends one batch, and retries throttled entries for one request timeout. A FIFO queue's quota is
+   * easily reached, and an undeleted message blocks its group and is then redelivered.
    */
   private List<Unsettled> sendOne(List<Delivery> batch, String verb, BatchCall call)
       throws BrokerException {
@@ -211,8 +213,8 @@ final class SqsSettlement implements AutoCloseable {
   }
 
   /**
-   * Collects all results. Where some calls succeeded, a failed one counts as so many unsettled
-   * messages: to report the whole list as failed would make duplicates of what was settled.
+   * Collects all results. If some calls succeeded, a failed one's messages count as unsettled:
+   * reporting the whole list as failed would duplicate what was settled.
    */
   private static List<Unsettled> gather(
       List<List<Delivery>> batches, List<Future<List<Unsettled>>> results) throws BrokerException {
@@ -238,7 +240,8 @@ final class SqsSettlement implements AutoCloseable {
   }
 
   /**
-   * Batches of one queue each, at most {@link SqsBinding#MAX_BATCH} long, in the order of the list.
+   * Splits deliveries by queue into batches of at most {@link SqsBinding#MAX_BATCH}, keeping their
+   * order.
    */
   private static List<List<Delivery>> batches(List<Delivery> deliveries) {
     Map<ResolvedQueue, List<Delivery>> byQueue = new LinkedHashMap<>();

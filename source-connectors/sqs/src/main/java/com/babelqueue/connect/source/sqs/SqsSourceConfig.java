@@ -39,7 +39,7 @@ public final class SqsSourceConfig extends SourceConfig {
                   + " after each empty response, unless a task reads more than 16 queues. A message that SQS gives to the long poll of a"
                   + " stopped task stays invisible for the visibility timeout; 1 avoids that.");
 
-  /** SQS's longest visibility timeout: 12 hours. */
+  /** The visibility timeout, at most SQS's limit of 12 hours. */
   static final Setting<Duration> VISIBILITY_TIMEOUT =
       Setting.integer("sqs.visibility.timeout.seconds", 0, Range.between(0, 43_200))
           .as(Duration::ofSeconds)
@@ -57,7 +57,10 @@ public final class SqsSourceConfig extends SourceConfig {
               "Whether a message that came through an SNS topic without raw delivery is taken out of"
                   + " the notification that SNS wrote around it, with its attributes.");
 
-  /** Hides a call to SQS of about 20 ms well enough for some 30,000 messages a second. */
+  /**
+   * The settlement concurrency. At about 20 ms a call, the default suffices for 30,000 messages a
+   * second.
+   */
   static final Setting<Integer> SETTLE_THREADS =
       Setting.integer("sqs.settle.threads", 64, Range.between(1, 256))
           .low(
@@ -68,18 +71,18 @@ public final class SqsSourceConfig extends SourceConfig {
   /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
-  /** With one for each queue enough to hide 20 ms for some 8,000 messages a second. */
+  /**
+   * The receive calls beyond one per queue. At 20 ms a call, they suffice for about 8,000 messages
+   * a second.
+   */
   private static final int EXTRA_RECEIVES = 63;
 
-  /** Calls that receive and settle do not fill the pool; renewals need a connection too. */
+  /** The connections that receives and settlements leave free for renewals. */
   private static final int SPARE_CONNECTIONS = 1;
 
   private final SqsSettings settings;
   private final List<SqsQueue> references;
 
-  /**
-   * @param props the connector's or the task's settings
-   */
   SqsSourceConfig(Map<String, String> props) {
     super(CONFIG_DEF, props);
     this.settings = new SqsSettings(this);
@@ -127,13 +130,13 @@ public final class SqsSourceConfig extends SourceConfig {
     return settings;
   }
 
-  /** How many connections a task needs that reads so many queues. */
+  /** How many connections a task needs for this number of queues. */
   int connectionsFor(int queuesOfTask) {
     return queuesOfTask + settleThreads(queuesOfTask) + SPARE_CONNECTIONS;
   }
 
   /**
-   * How many calls may settle at once; they share what connections the queues leave with further
+   * How many calls may settle at once. They share the connections that the queues leave with extra
    * receives.
    */
   int settleThreads() {
@@ -145,12 +148,15 @@ public final class SqsSourceConfig extends SourceConfig {
         SETTLE_THREADS.of(this), (settings.maxConnections() - queuesOfTask) / 2);
   }
 
-  /** How many receive calls of a task may be under way beyond one for each of its queues. */
+  /** How many receive calls a task may have in flight beyond one for each queue. */
   int extraReceives() {
     return Math.min(EXTRA_RECEIVES, settings.maxConnections() - connectionsFor(queues().size()));
   }
 
-  /** Applies the setting over the queue's own attribute, and refuses a queue that has neither. */
+  /**
+   * Applies the configured visibility timeout, or else the queue's, and refuses a queue if both are
+   * zero.
+   */
   ResolvedQueue withTimeout(ResolvedQueue queue) throws BrokerException {
     Duration timeout =
         VISIBILITY_TIMEOUT.of(this).isZero()

@@ -34,7 +34,7 @@ import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
  */
 public final class SqsSourceConnector extends BridgeSourceConnector {
 
-  /** Renewals are counted in whole seconds, too. */
+  /** The visibility timeout that is too short to renew, since renewals are in whole seconds too. */
   private static final Duration NO_TIME_TO_RENEW = Duration.ofSeconds(1);
 
   @Override
@@ -86,7 +86,8 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
           null);
     }
     try {
-      // Deletes nothing. Without the right, every message would come again and again.
+      // Tests the permission without deleting. Without it, every message would be redelivered for
+      // ever.
       DeleteMessageBatchRequestEntry none =
           DeleteMessageBatchRequestEntry.builder().id("0").receiptHandle("none").build();
       clients.sqs().deleteMessageBatch(request -> request.queueUrl(queue.url()).entries(none));
@@ -99,7 +100,10 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
     return config.withTimeout(queue);
   }
 
-  /** Only a warning, since a source whose Kafka keeps up works without this permission. */
+  /**
+   * Tests the permission to renew. It only warns, since a source whose Kafka keeps up works without
+   * it.
+   */
   private static void checkRenewal(
       SqsSourceConfig config, SqsClients clients, ResolvedQueue queue) {
     try {
@@ -149,7 +153,9 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
     }
   }
 
-  /** Whether a redrive policy may move messages here that have used up so many deliveries. */
+  /**
+   * Whether a redrive policy may move messages here that have already reached the delivery limit.
+   */
   private static boolean getsDeadLettersAbove(int limit, SqsClients clients, ResolvedQueue queue) {
     List<String> origins;
     try {

@@ -17,7 +17,7 @@ import software.amazon.awssdk.services.sqs.model.Message;
 import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 import software.amazon.awssdk.services.sqs.model.MessageSystemAttributeName;
 
-/** Has {@link MessageReader} read a sample as a message of SQS. Stateless. */
+/** Reads a preview sample as an SQS message, through {@link MessageReader}. Stateless. */
 public final class SqsSourcePreview extends SourcePreview {
   @Override
   protected void read(SourceConfig config, SampleMessage sample, DeliveryBuilder reading) {

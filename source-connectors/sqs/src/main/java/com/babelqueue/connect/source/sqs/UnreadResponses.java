@@ -8,16 +8,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Knows which queues have messages in responses that {@link ResponseBudget} left unread. SQS has
- * counted a receive for those, and delivers them again after the visibility timeout. From then on,
- * until they must all have come, no response of their queue is left unread: so flow control costs a
- * message one receive at most. Outlives connections. Thread-safe.
+ * Tracks the queues with messages in responses that {@link ResponseBudget} left unread. SQS has
+ * counted a receive for those, and delivers them again after the visibility timeout. From then
+ * until all must have returned, no response of their queue is left unread, so flow control costs a
+ * message at most one receive. Outlives connections. Thread-safe.
  */
 final class UnreadResponses {
-  /** After so many first deliveries in a row, another consumer must have taken the rest. */
+  /**
+   * The number of first deliveries in a row after which another consumer must have taken the rest.
+   */
   private static final int MOST_OTHERS = 2_000;
 
-  /** By queue name; guarded by this. */
+  /** The unread responses by queue name; guarded by this. */
   private final Map<String, OfQueue> queues = new HashMap<>();
 
   private final ByteBudget budget;
@@ -33,7 +35,7 @@ final class UnreadResponses {
     ofQueue.others = 0;
   }
 
-  /** It was read in time after all. */
+  /** Removes a response that was read in time after all. */
   synchronized void remove(Response response) {
     OfQueue ofQueue = queues.get(response.queue);
     if (ofQueue != null && ofQueue.responses.remove(response) && ofQueue.responses.isEmpty()) {
@@ -41,7 +43,10 @@ final class UnreadResponses {
     }
   }
 
-  /** Nanoseconds until such messages may be visible again; {@link Long#MAX_VALUE} without any. */
+  /**
+   * Nanoseconds until a queue's unread messages may be visible again; {@link Long#MAX_VALUE}
+   * without any.
+   */
   synchronized long nanosToVisible(String queue, long now) {
     OfQueue ofQueue = queues.get(queue);
     return ofQueue == null
@@ -53,9 +58,9 @@ final class UnreadResponses {
   }
 
   /**
-   * Notes what a call has brought.
+   * Records the result of a receive call.
    *
-   * @param begun ticker value at which it was made
+   * @param begun the ticker's value when the call was made
    * @param exhausted whether it proves that the queue has no visible message
    */
   synchronized void received(
@@ -65,7 +70,7 @@ final class UnreadResponses {
       return;
     }
     long again = deliveries.stream().filter(delivery -> delivery.deliveryCount() > 1).count();
-    // Counted as they come again: nobody knows how many an unread response holds.
+    // Requeues are counted on redelivery, since an unread response's message count is unknown.
     budget.requeued(again);
     boolean allVisible =
         ofQueue.responses.stream().allMatch(response -> begun - response.visibleBy > 0);

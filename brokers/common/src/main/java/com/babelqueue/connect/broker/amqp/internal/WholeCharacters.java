@@ -10,18 +10,20 @@ import org.apache.qpid.proton.codec.EncodingCodes;
 import org.apache.qpid.proton.codec.PrimitiveTypeEncoding;
 
 /**
- * Has a decoder read all 32 bits of an AMQP char. The library keeps the lower 16, which makes
- * another character of an emoji. Stateless.
+ * Makes a decoder read all 32 bits of an AMQP char. The library keeps the lower 16, which turns an
+ * emoji into a different character. Stateless.
  */
 public final class WholeCharacters {
   private WholeCharacters() {}
 
-  /** From now on the decoder gives a {@link LabeledValue} where no Java char holds the value. */
+  /**
+   * Patches a decoder to return a {@link LabeledValue} for a character that no Java char can hold.
+   */
   public static void install(DecoderImpl decoder) {
     Object[] encodings = encodings(decoder);
     Object usual = encodings[EncodingCodes.CHAR];
     if (usual instanceof Proxy) {
-      // Connections may share a thread, and so its decoder.
+      // Already installed: connections may share a thread, and so its decoder.
       return;
     }
     encodings[EncodingCodes.CHAR] =
@@ -30,12 +32,12 @@ public final class WholeCharacters {
             (PrimitiveTypeEncoding<?>) usual,
             Map.of(
                 "readValue", none -> character(decoder.getBuffer().getInt()),
-                // So an array of chars is read item by item too.
+                // These two make the decoder read an array of chars item by item.
                 "encodesJavaPrimitive", none -> false,
                 "getTypeClass", none -> Object.class));
   }
 
-  /** What is no Unicode character, such as half a surrogate pair, stays its number. */
+  /** Returns the character, or the number if it is no Unicode character, such as a surrogate. */
   private static Object character(int codePoint) {
     if (!Character.isValidCodePoint(codePoint)
         || Character.getType(codePoint) == Character.SURROGATE) {

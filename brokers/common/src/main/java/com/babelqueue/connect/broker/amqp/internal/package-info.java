@@ -1,4 +1,4 @@
-/** What touches Proton-J's private members. Check it when that library is upgraded. */
+/** Code that uses Proton-J's private members. Check it when that library is upgraded. */
 @NullMarked
 package com.babelqueue.connect.broker.amqp.internal;
 
