@@ -38,7 +38,7 @@ public final class BrokerUri {
           form,
           text.isEmpty()
               ? "it is empty, so fill it in or remove it"
-              : quoted ? "remove the quotes around it" : "it does not begin with such a scheme");
+              : quoted ? "remove the quotes around it" : "its scheme is missing or wrong");
     }
     URI uri;
     try {

@@ -60,7 +60,7 @@ public final class CallPool {
     try {
       return call.get();
     } catch (CancellationException e) {
-      throw BrokerException.outage(what + " had no answer in time", e);
+      throw BrokerException.outage(what + " got no response in time", e);
     } catch (InterruptedException e) {
       throw BrokerException.interrupted(what, e);
     } catch (ExecutionException e) {

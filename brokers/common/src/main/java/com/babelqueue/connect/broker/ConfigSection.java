@@ -85,7 +85,7 @@ public final class ConfigSection {
                 "Allowed names",
                 "The allow-list for dynamic routing: names, or wildcard patterns such as orders-*. Required where "
                     + template
-                    + " takes part of the name from a message. Other names make dead letters."));
+                    + " takes part of the name from a message. Messages for other names are dead-lettered."));
   }
 
   /** Returns a warning for each setting that differs from its default while others disable it. */

@@ -16,14 +16,12 @@ public final class ConnectionKeys {
           .as(Duration::ofMillis)
           .low(
               "First reconnect delay",
-              "The first delay in ms after a lost connection; it doubles, with jitter, up to reconnect.backoff.max.ms.");
+              "The first reconnect delay in ms; it doubles, with jitter, up to reconnect.backoff.max.ms.");
 
   public static final Setting<Duration> RECONNECT_BACKOFF_MAX =
       Setting.number("reconnect.backoff.max.ms", 30_000, Range.atLeast(1))
           .as(Duration::ofMillis)
-          .low(
-              "Longest reconnect delay",
-              "The longest delay in ms between two attempts to reach the broker.");
+          .low("Longest reconnect delay", "The longest reconnect delay in ms.");
 
   public static final Setting<Duration> FATAL_AFTER =
       Setting.number("fatal.after.ms", 300_000, Range.atLeast(0))
@@ -31,13 +29,12 @@ public final class ConnectionKeys {
           .low(
               "Time until a refusal fails the task",
               "How long in ms the broker may keep refusing the configuration (wrong password, "
-                  + "missing queue or permission) before the task fails. Until then the task retries. "
-                  + "An outage never fails a task.");
+                  + "missing queue or permission) before the task stops retrying and fails. An outage never fails a task.");
 
   public static final Setting<Boolean> VALIDATE_CONNECTION =
       Setting.flag("validate.connection", true)
           .low(
-              "Try the broker on validation",
+              "Connect during validation",
               "Whether validation connects to the broker and checks the queues.");
 
   public static final Setting<Duration> VALIDATE_TIMEOUT =
@@ -47,8 +44,8 @@ public final class ConnectionKeys {
               Range.between(100, 60_000))
           .as(Duration::ofMillis)
           .low(
-              "Longest try on validation",
-              "How long in ms validation waits for the broker. A worker that is still loading the client's classes waits longer and tries again, for up to 60 s.");
+              "Validation timeout",
+              "How long in ms validation waits for the broker. A worker that is still loading the client's classes retries for up to 60 s.");
 
   private ConnectionKeys() {}
 

@@ -136,7 +136,7 @@ final class CredentialRotation {
     }
     if (!left.isEmpty() && !left.equals(ignored)) {
       LOG.warn(
-          "Ignored new values of {}: a running task takes over only valid credentials for the same"
+          "Ignored new values of {}: a running task applies only valid credentials for the same"
               + " address. Correct the values, or restart the connector to apply them",
           left);
     }

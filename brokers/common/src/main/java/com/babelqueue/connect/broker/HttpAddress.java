@@ -45,7 +45,8 @@ public final class HttpAddress implements ConfigDef.Validator {
     }
     if (uri.getRawUserInfo() != null) {
       throw new ConfigException(
-          setting + ": user information in a URL is not used; it has settings of its own");
+          setting
+              + ": the URL has a user or password, which would be ignored; use the authentication settings");
     }
     return uri;
   }

@@ -215,7 +215,7 @@ public final class Deduplicator<T> implements AutoCloseable {
   public void close() {
     if (!unwritten.isEmpty()) {
       LOG.warn(
-          "The task stops with {} ids that its idempotency store has not taken; their messages are not recognized as duplicates if they come again. Check the store",
+          "The task stops with {} ids that its idempotency store has not saved; their messages are not recognized as duplicates if they come again. Check the store",
           unwritten.size());
     }
     store.close();

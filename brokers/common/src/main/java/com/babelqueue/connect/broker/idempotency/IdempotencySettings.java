@@ -26,10 +26,8 @@ public final class IdempotencySettings {
   public static final Setting<StoreKind> STORE =
       Setting.oneOf("idempotency.store", StoreKind.NONE)
           .medium(
-              "Remember messages",
-              "Where the ids of delivered messages (an envelope's meta.id, or an ordinary message's "
-                  + "id) are kept for deduplication: none, "
-                  + "memory (per task, lost when it stops) or redis (shared by all tasks). An id is "
+              "Deduplication store",
+              "Where the ids of delivered messages (for envelopes, meta.id) are kept for deduplication. memory is per task and lost when it stops; redis is shared by all tasks. An id is "
                   + "stored only after success; messages without one are never deduplicated. Two tasks "
                   + "that get the same message at the same moment may both deliver it. While the store "
                   + "is unavailable, the task waits.");
@@ -41,7 +39,7 @@ public final class IdempotencySettings {
               Range.between(1, Duration.ofDays(366).toMillis()))
           .as(Duration::ofMillis)
           .medium(
-              "Time to remember",
+              "Deduplication period",
               "How long in ms an id is kept. Make it longer than the broker may take to redeliver "
                   + "a message.");
 
@@ -49,14 +47,14 @@ public final class IdempotencySettings {
       Setting.integer("idempotency.max.entries", 100_000, Range.atLeast(1))
           .low(
               "Messages in memory",
-              "With idempotency.store=memory, how many ids a task keeps, about 150 bytes each. "
+              "How many ids a task's memory store keeps, about 150 bytes each. "
                   + "The oldest are evicted first, which the metric IdempotencyEvictions counts.");
 
   public static final Setting<String> NAMESPACE =
       Setting.text("idempotency.namespace", null, new NonEmptyString())
           .low(
               "Namespace",
-              "With idempotency.store=redis, the middle of the keys "
+              "The namespace in the Redis keys "
                   + "babelqueue:idempotency:<namespace>:<id>; by default the connector's name. "
                   + "Connectors that share it deduplicate each other's messages.");
 

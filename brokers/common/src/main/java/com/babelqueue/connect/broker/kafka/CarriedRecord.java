@@ -77,9 +77,9 @@ public final class CarriedRecord {
             + RecordLocation.of(record)
             + " cannot be carried byte for byte, since "
             + converter
-            + " made a "
+            + " converted it to "
             + from.getClass().getSimpleName()
-            + " of it; use org.apache.kafka.connect.converters.ByteArrayConverter");
+            + "; use org.apache.kafka.connect.converters.ByteArrayConverter");
   }
 
   /** The key; null when the record has none. */

@@ -29,8 +29,7 @@ public final class HeaderRenames {
           .low(
               "Renamed headers",
               "Headers to rename, as old=new, such as ce_*=cloudEvents_*,tenant=x-tenant. A * at the"
-                  + " end of both names stands for the rest of the name. The first entry that matches"
-                  + " counts. Values and types stay; headers.include and headers.exclude see the old"
+                  + " end of both names stands for the rest of the name. The first matching entry applies. Values and types are unchanged; headers.include and headers.exclude see the old"
                   + " name. See docs/headers.md.");
 
   private final List<Rule> rules;

@@ -25,10 +25,7 @@ public enum MessageFormat {
       Setting.oneOf("message.format", BABELQUEUE)
           .high(
               "Message format",
-              "What message bodies are: raw (any bytes, delivered unchanged with all properties and"
-                  + " typed headers), babelqueue (BabelQueue envelopes; anything else is handled"
-                  + " according to poison.policy) or auto (envelopes as with babelqueue, everything"
-                  + " else as with raw). See docs/messages.md.");
+              "The format of message bodies: raw (any bytes, delivered unchanged with all properties and typed headers), babelqueue (BabelQueue envelopes; anything else is handled according to poison.policy) or auto (babelqueue for envelopes, otherwise raw). See docs/messages.md.");
 
   public static final Setting<Boolean> EMPTY_LIST =
       Setting.flag("envelope.accept.empty.list", false)
@@ -41,9 +38,7 @@ public enum MessageFormat {
       Setting.flag("envelope.accept.nonconforming", false)
           .low(
               "Accept nonconforming envelopes",
-              "Whether to accept all that the SDKs' workers give to a handler: also envelopes without trace_id,"
-                  + " data or meta, or with another meta.schema_version. The body is delivered unchanged. The version gate"
-                  + " still applies, and transforms do not take such a body for an acceptable envelope.");
+              "Whether to accept envelopes without trace_id, data or meta, or with another meta.schema_version, as the SDKs' workers do. The body is delivered unchanged. The version gate still applies, and transforms treat such envelopes as invalid.");
 
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}:]*)}");
 

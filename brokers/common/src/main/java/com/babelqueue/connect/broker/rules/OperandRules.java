@@ -55,7 +55,7 @@ final class OperandRules {
 
   private static String ofKey(Step step, Value key) {
     if (step.name().equals("io.debezium.transforms.outbox.EventRouter")) {
-      return "works only in Debezium's own source connector: it ignores other records, and gives a sink's no partition; put it there";
+      return "works only in Debezium's own source connector: it ignores other records, and leaves a sink's records without a partition; move it to that connector";
     }
     boolean debezium = step.isDebeziumsRouter();
     if (debezium && key == Value.MAP) {

@@ -101,7 +101,7 @@ public final class ProducerSettings {
     SourceTopics source = new SourceTopics(settings);
     List<String> queues = settings.queues();
     return kafka.isEventHubs()
-        ? unknown(settings, "Event Hubs does not tell its limits")
+        ? unknown(settings, "Event Hubs does not report its limits")
         : of(settings, queues, TopicLimits.read(kafka, settings, source.named(queues).keySet()));
   }
 
@@ -254,7 +254,7 @@ public final class ProducerSettings {
   /** Explains why the {@link #overrides} do not raise the source's batch size by much. */
   public String whyNoLargerBatch() {
     if (settings.toleratesErrors()) {
-      return "A larger batch is not advised, since  " + RESENT_ALONE + ". Add partitions or tasks.";
+      return "A larger batch is not advised, since " + RESENT_ALONE + ". Add partitions or tasks.";
     }
     return doubt.isEmpty()
         ? "Its topics allow no much larger batch. Add partitions or tasks."

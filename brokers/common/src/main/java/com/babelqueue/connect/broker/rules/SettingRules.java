@@ -51,7 +51,7 @@ public final class SettingRules {
       found.add(
           Finding.warning(
               MessageFormat.SETTING.key(),
-              "message.format is not set, so every message that is no BabelQueue envelope is poison",
+              "message.format is not set, so every message that is not a BabelQueue envelope is poison",
               "Set raw for ordinary messages, babelqueue for envelopes, or auto for both."));
     }
     if (settings.is(Keys.DELIVERY, "effectively-once")

@@ -110,7 +110,7 @@ public final class SourceSettingRules {
         "Every reader of the topic needs isolation.level=read_committed, which is not Kafka's default"
             + " (on a sink: consumer.override.isolation.level). "
             + (abortsInLulls
-                ? "This source aborts a record in every lull, so other readers get duplicates or null"
+                ? "Whenever its queue goes quiet, this source writes a record and aborts it, so other readers get duplicates or null"
                     + " values even without a failure. identical.messages=may-duplicate or"
                     + " transaction.boundary=poll avoids that, with a weaker guarantee after a crash."
                 : "Other readers also get the records that a failure aborts."));

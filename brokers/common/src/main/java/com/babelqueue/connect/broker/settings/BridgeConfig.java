@@ -32,8 +32,7 @@ public abstract class BridgeConfig extends RotatableConfig {
       Setting.flag("poison.sdk.format", false)
           .low(
               "Poison in the SDKs' format",
-              "Whether a body that is no acceptable envelope is written to dead.letter.topic as the BabelQueue SDKs write it:"
-                  + " as JSON with a dead_letter block. Otherwise the body stays unchanged. Headers give the reason either way.");
+              "Whether an invalid envelope goes to dead.letter.topic in the BabelQueue SDKs' format: JSON with a dead_letter block. Otherwise its body is unchanged. Headers give the reason either way.");
 
   /**
    * The name, cached since senders read it for each message and {@link #originals} copies all

@@ -122,7 +122,7 @@ public final class TlsClient {
       problems.accept(
           keys.enabled.key(),
           String.join(", ", given)
-              + " would not be used, and the connection not be encrypted: neither "
+              + " would not be used, and the connection would not be encrypted: neither "
               + keys.enabled
               + " nor "
               + addressKey

@@ -35,9 +35,7 @@ public final class TlsSettings {
                     + "either, the other TLS settings are refused.");
     verify =
         Setting.flag(prefix + "ssl.verify.hostname", true)
-            .low(
-                "Verify host name",
-                "Whether the host name is verified against the broker's certificate.");
+            .low("Verify host name", "Whether the broker's certificate must match its host name.");
     trustStore =
         Setting.text(prefix + "ssl.truststore.location")
             .medium(
@@ -54,7 +52,7 @@ public final class TlsSettings {
                 "A PKCS12, JKS or PEM file with the client's key and certificate, for mutual TLS.");
     keyStorePassword =
         Setting.secret(prefix + "ssl.keystore.password")
-            .low("Key store password", "The password of the key store and of the key in it.");
+            .low("Key store password", "The password of the key store and its key.");
   }
 
   /**

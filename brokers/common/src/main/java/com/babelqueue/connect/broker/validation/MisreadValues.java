@@ -87,7 +87,8 @@ public final class MisreadValues {
       return Optional.empty();
     }
     if (isQuoted(value)) {
-      return Optional.of("has quotes, which are part of the value; remove them unless they belong");
+      return Optional.of(
+          "has quotes, which are part of the value; remove them unless they are intended");
     }
     return hasComment(value)
         ? Optional.of(

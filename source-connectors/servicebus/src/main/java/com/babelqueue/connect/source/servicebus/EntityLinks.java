@@ -217,7 +217,8 @@ final class EntityLinks implements PushReceiver.Session {
       Thread.currentThread().interrupt();
     }
     if (closer.isAlive()) {
-      LOG.debug("{} still waits for the broker and is left to end by itself", closer.getName());
+      LOG.debug(
+          "{} is still waiting for the broker and continues in the background", closer.getName());
     }
   }
 
@@ -226,7 +227,7 @@ final class EntityLinks implements PushReceiver.Session {
       sources.forEach(EntitySource::close);
       settlementClients.close();
     } catch (RuntimeException e) {
-      LOG.debug("A client could not be closed in order", e);
+      LOG.debug("A client did not close cleanly", e);
     }
   }
 }

@@ -27,9 +27,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
           .high(
               "Queues",
               "The queues to read, and subscriptions as TOPIC/subscriptions/NAME; append"
-                  + " /$DeadLetterQueue to read dead letters. They are assigned to at most tasks.max"
-                  + " tasks, up to 2,400 a task. A wildcard such as orders-* matches all queues of"
-                  + " that name, also later ones, and needs the Manage permission on the namespace.");
+                  + " /$DeadLetterQueue to read dead letters. Each of up to tasks.max tasks reads at most 2,400. A wildcard such as orders-* also matches queues created later, and needs the Manage permission on the namespace.");
 
   /** The SDK's prefetch. Its maximum leaves half of the SDK's buffer for requested messages. */
   static final Setting<Integer> PREFETCH =
@@ -37,8 +35,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
           .low(
               "Prefetch",
               "How many messages the SDK prefetches for each queue or session, on top of"
-                  + " max.in.flight.messages. Their locks are not renewed; a message whose lock has"
-                  + " expired is left to its redelivery.");
+                  + " max.in.flight.messages. Their locks are not renewed; a message whose lock expires is redelivered.");
 
   /** The lock duration, at most Service Bus's longest lock. */
   static final Setting<Duration> LOCK_DURATION =
@@ -62,28 +59,21 @@ public final class ServiceBusSourceConfig extends SourceConfig {
       Setting.flag("servicebus.sessions.enabled", false)
           .medium(
               "Sessions",
-              "Whether the queues and subscriptions have sessions. They are then read session by"
-                  + " session, each in its order, and kafka.key=group makes the session id the record"
+              "Whether the queues and subscriptions have sessions. Each session is read in order, and kafka.key=group makes the session id the record"
                   + " key.");
 
   static final Setting<Integer> SESSIONS_MAX =
       Setting.integer("servicebus.sessions.max.concurrent", 8, Range.between(1, 1_000))
           .medium(
               "Concurrent sessions",
-              "How many sessions of one queue or subscription a task reads at once; further"
-                  + " sessions take turns with them. Values"
-                  + " above 250 count as 250, since Service Bus allows 256 links to an entity on a"
-                  + " connection; raise consumers.per.queue for more.");
+              "How many sessions of one queue or subscription a task reads at once; further sessions take turns. Values above 250 count as 250, since Service Bus allows 256 links per entity and connection; raise consumers.per.queue for more.");
 
   static final Setting<Duration> SESSION_IDLE =
       Setting.number("servicebus.session.idle.timeout.ms", 5_000, Range.between(100, 3_600_000))
           .as(Duration::ofMillis)
           .low(
               "Session idle timeout",
-              "After how many ms without a message a session is released, once all its messages"
-                  + " are settled. Keep it below the lock duration. Leaving it out is not the same as"
-                  + " 5000: a session is then released after 100 ms if another one waits for its"
-                  + " place.");
+              "How long in ms an idle session without unsettled messages stays locked. Keep it below the lock duration. Leaving it out is not the same as 5000: a session is then released after 100 ms if another one waits.");
 
   /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();

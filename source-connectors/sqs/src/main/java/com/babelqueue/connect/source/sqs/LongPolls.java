@@ -69,7 +69,7 @@ final class LongPolls implements AutoCloseable {
     try {
       client.close();
     } catch (RuntimeException e) {
-      LOG.debug("Long polls were not ended in good order", e);
+      LOG.debug("The client for long polls did not close cleanly", e);
     }
     Future<?> unused = loop.eventLoopGroup().shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }

@@ -28,7 +28,7 @@ public final class SqsSourceConfig extends SourceConfig {
           .high(
               "Queues",
               "The queues to read, by name, URL or ARN. Each is assigned to one of at most tasks.max tasks. A wildcard such as"
-                  + " orders-* matches the queues of the account and region, including those created later, but by default not those that the broker has configured as dead-letter queues.");
+                  + " orders-* matches the queues of the account and region, including those created later, but by default no dead-letter queues.");
 
   static final Setting<Duration> WAIT =
       Setting.integer("sqs.wait.seconds", 20, Range.between(1, 20))
@@ -45,17 +45,13 @@ public final class SqsSourceConfig extends SourceConfig {
           .as(Duration::ofSeconds)
           .low(
               "Visibility timeout",
-              "How long a received message stays invisible to others, in seconds; 0 takes the queue's"
-                  + " own attribute. It is renewed until the message is settled, so it need not cover"
-                  + " Kafka's delays, only a lost renewal. After a crash, messages come again when it"
-                  + " is over.");
+              "How long a received message stays invisible to others, in seconds; 0 uses the queue's attribute. It is renewed until the message is settled, so it need only cover a lost renewal. After a crash, messages are redelivered when it expires.");
 
   static final Setting<Boolean> UNWRAP_SNS =
       Setting.flag("sqs.unwrap.sns", true)
           .low(
               "Unwrap SNS",
-              "Whether a message that came through an SNS topic without raw delivery is taken out of"
-                  + " the notification that SNS wrote around it, with its attributes.");
+              "Whether to extract the original body and attributes from the notifications of an SNS subscription without raw delivery.");
 
   /**
    * The settlement concurrency. At about 20 ms a call, the default suffices for 30,000 messages a
