@@ -161,7 +161,8 @@ public final class IdempotencySettings {
   public <T> @Nullable Deduplicator<T> deduplicator(LongSupplier ticker) {
     return switch (store()) {
       case NONE -> null;
-      case MEMORY -> new Deduplicator<>(new MemoryStore(ttl(), MAX_ENTRIES.of(config), ticker));
+      case MEMORY ->
+          new Deduplicator<>(new MemoryStore(TTL.of(config), MAX_ENTRIES.of(config), ticker));
       case REDIS -> new Deduplicator<>(redisStore(""));
     };
   }
@@ -175,10 +176,6 @@ public final class IdempotencySettings {
             PREFIX,
             "babelqueue-" + connectorName + "-idempotency" + role,
             namespace == null ? connectorName : namespace,
-            ttl());
-  }
-
-  private Duration ttl() {
-    return TTL.of(config);
+            TTL.of(config));
   }
 }

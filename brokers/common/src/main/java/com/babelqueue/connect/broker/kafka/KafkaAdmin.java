@@ -307,13 +307,11 @@ public final class KafkaAdmin implements AutoCloseable {
   private static TopicFacts factsIn(Map<String, String> topic) {
     boolean compacted =
         topic.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "").contains("compact");
+    String bytes = topic.getOrDefault(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, "");
     return new TopicFacts(
         compacted ? TopicState.COMPACTED : TopicState.OPEN,
         true,
-        Optional.ofNullable(topic.get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG))
-            .filter(bytes -> bytes.matches("[1-9]\\d{0,8}"))
-            .map(Integer::valueOf)
-            .orElse(Integer.MAX_VALUE));
+        bytes.matches("[1-9]\\d{0,8}") ? Integer.parseInt(bytes) : Integer.MAX_VALUE);
   }
 
   /**
@@ -374,9 +372,10 @@ public final class KafkaAdmin implements AutoCloseable {
     Set<String> found = new TreeSet<>();
     for (var topic : settingsOf(topics).entrySet()) {
       Map<String, String> values = values(await("describing topics", topic.getValue()));
-      Optional.ofNullable(values.get(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG))
-          .filter(type -> !type.equals(LOG_APPEND_TIME))
-          .ifPresent(type -> found.add(topic.getKey().name()));
+      String type = values.get(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG);
+      if (type != null && !type.equals(LOG_APPEND_TIME)) {
+        found.add(topic.getKey().name());
+      }
     }
     return List.copyOf(found);
   }

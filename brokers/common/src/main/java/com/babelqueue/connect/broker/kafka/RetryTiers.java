@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
@@ -105,21 +106,16 @@ public final class RetryTiers {
 
   /** The tier of a delayed publish: the shortest that is long enough (DEL-1); empty if none is. */
   public OptionalInt atLeast(Duration requested) {
-    for (int tier = 1; tier <= delays.size(); tier++) {
-      if (delay(tier).compareTo(requested) >= 0) {
-        return OptionalInt.of(tier);
-      }
-    }
-    return OptionalInt.empty();
+    return IntStream.rangeClosed(1, count())
+        .filter(tier -> delay(tier).compareTo(requested) >= 0)
+        .findFirst();
   }
 
   /** The names of every retry topic of a work topic, in the order of the tiers. */
   public List<String> topics(String workTopic) {
-    List<String> topics = new ArrayList<>();
-    for (int tier = 1; tier <= delays.size(); tier++) {
-      topics.add(new RetryTopic(workTopic, tier).name());
-    }
-    return topics;
+    return IntStream.rangeClosed(1, count())
+        .mapToObj(tier -> new RetryTopic(workTopic, tier).name())
+        .toList();
   }
 
   /** Validates a list of retry delays. */

@@ -6,10 +6,8 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.producer.Producer;
-import org.jspecify.annotations.NullMarked;
 
 /** The version of the worker's Kafka client, which decides what its producer is safe with. */
-@NullMarked
 public final class WorkerVersion {
   private static final Pattern VERSION = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.\\d+(.*)");
 

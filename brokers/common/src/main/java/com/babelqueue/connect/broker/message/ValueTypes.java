@@ -97,7 +97,9 @@ final class ValueTypes {
   static @Nullable Object restore(Object carried, @Nullable Object type) {
     Object plain = carried instanceof LabeledValue labeled ? labeled.value() : carried;
     if (type instanceof String name && name.startsWith(BYTES)) {
-      return labeled(name, plain instanceof byte[] ? plain : utf8(NativeText.of(plain)));
+      return labeled(
+          name,
+          plain instanceof byte[] ? plain : NativeText.of(plain).getBytes(StandardCharsets.UTF_8));
     }
     String text = plain instanceof byte[] bytes ? HeaderText.of(bytes) : NativeText.of(plain);
     require(text != null);
@@ -106,10 +108,6 @@ final class ValueTypes {
       return null;
     }
     return typed(type instanceof String ? text : parse(String.valueOf(text)), type);
-  }
-
-  private static byte[] utf8(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
   }
 
   private static @Nullable Object typed(@Nullable Object node, @Nullable Object type) {

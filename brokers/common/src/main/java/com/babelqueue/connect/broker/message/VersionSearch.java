@@ -5,13 +5,11 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * Looks for the name {@code schema_version} in JSON without parsing it. This reads every byte of an
  * ordinary message, so it takes eight at a time. Stateless.
  */
-@NullMarked
 final class VersionSearch {
   private static final byte[] NAME_END = "_version".getBytes(StandardCharsets.US_ASCII);
 

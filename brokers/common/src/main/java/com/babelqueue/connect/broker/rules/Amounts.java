@@ -1,10 +1,8 @@
 package com.babelqueue.connect.broker.rules;
 
 import java.math.BigDecimal;
-import org.jspecify.annotations.NullMarked;
 
 /** Formats sizes and counts for findings. Stateless. */
-@NullMarked
 final class Amounts {
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;

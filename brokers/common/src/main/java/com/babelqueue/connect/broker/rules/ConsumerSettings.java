@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * Recommends the settings of Connect's consumer that keep a sink fast with a distant Kafka. That
@@ -15,7 +14,6 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>It keeps up to two fetches of every partition, so a task's partitions share the larger fetch.
  */
-@NullMarked
 public final class ConsumerSettings {
   public static final String PREFIX = "consumer.override.";
   private static final String RECEIVE_BUFFER = PREFIX + "receive.buffer.bytes";

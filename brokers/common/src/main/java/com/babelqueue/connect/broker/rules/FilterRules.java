@@ -95,12 +95,11 @@ final class FilterRules {
     boolean missingMatches = predicate.is("missing", "", "match");
     // A record that lacks the value may still get the other outcome.
     String setting = predicate.prefix() + "values";
-    if (values.contains("*") && (missingMatches || missingFails)) {
-      return Optional.of(
-              Finding.warning(
-                  setting, "has the value *, which matches everything", "list the wanted values"))
-          .filter(why -> missingMatches || !inverted)
-          .map(why -> drops(!inverted, alias, why));
+    if (values.contains("*") && (missingMatches || (missingFails && !inverted))) {
+      Finding why =
+          Finding.warning(
+              setting, "has the value *, which matches everything", "list the wanted values");
+      return Optional.of(drops(!inverted, alias, why));
     }
     String shape = VARIABLE.matcher(content).replaceAll("*");
     if (values.isEmpty()

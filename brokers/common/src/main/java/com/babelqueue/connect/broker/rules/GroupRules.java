@@ -125,19 +125,22 @@ public final class GroupRules {
             .formatted(KEY);
     if (sessions == null) {
       if (template(sink).isEmpty()) {
+        if (sample.ungrouped() <= sample.keyless()) {
+          return Optional.empty();
+        }
         return ofSingleGroup(sink)
-            .filter(any -> sample.ungrouped() > sample.keyless())
             .map(
-                one ->
+                note ->
                     binary == 0
-                        ? one
-                        : Finding.note(setting, one.cause(), one.remedy() + " " + decode));
+                        ? note
+                        : Finding.note(setting, note.cause(), note.remedy() + " " + decode));
       }
       String cause = "%d of %d recent records would share one message group of %s";
-      return Optional.of(
+      return binary == 0
+          ? Optional.empty()
+          : Optional.of(
               Finding.note(
-                  setting, cause.formatted(binary, sample.size(), destination(sink)), decode))
-          .filter(any -> binary > 0);
+                  setting, cause.formatted(binary, sample.size(), destination(sink)), decode));
     }
     List<String> remedies = new ArrayList<>();
     if (template(sink).isEmpty()) {

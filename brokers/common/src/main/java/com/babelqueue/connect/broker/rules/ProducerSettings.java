@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * Recommends the largest safe settings of Connect's producer for a source. That producer sends one
@@ -21,7 +20,6 @@ import org.jspecify.annotations.NullMarked;
  * however little they hold: one in flight, and one that fills. The producer keeps that heap while
  * it is idle.
  */
-@NullMarked
 public final class ProducerSettings {
   public static final String PREFIX = "producer.override.";
   public static final String BATCH_SIZE = PREFIX + "batch.size";

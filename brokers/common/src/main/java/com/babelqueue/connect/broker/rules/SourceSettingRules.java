@@ -6,14 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * Finds valid source settings that would cause trouble for a later message. The command line's
  * {@code check} and a starting task share these rules, and each collects the facts itself.
  * Stateless.
  */
-@NullMarked
 public final class SourceSettingRules {
   /**
    * The core names of JMS fields. Artemis translates them in a queue's selector, but not in a
@@ -67,14 +65,16 @@ public final class SourceSettingRules {
 
   private static Optional<Finding> ofSelectorName(ConnectorSettings settings, String name) {
     String core = settings.has("artemis.subscription") ? CORE_NAMES.get(name) : null;
+    if (core == null && !name.matches(HIDDEN_FROM_SELECTORS)) {
+      return Optional.empty();
+    }
     String cause =
         "In this selector, Artemis has no value for %s in the messages of some or all producers, so the source gets the wrong messages or none";
     String remedy =
         core == null
             ? "Select by a property that the producers set"
             : "Write " + core + ". Changing the selector drops what waits in the subscription";
-    return Optional.of(Finding.warning("artemis.selector", cause.formatted(name), remedy))
-        .filter(any -> core != null || name.matches(HIDDEN_FROM_SELECTORS));
+    return Optional.of(Finding.warning("artemis.selector", cause.formatted(name), remedy));
   }
 
   /**

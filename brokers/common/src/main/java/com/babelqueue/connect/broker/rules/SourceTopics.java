@@ -12,10 +12,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
-import org.jspecify.annotations.NullMarked;
 
 /** Derives the topics of a source's records and dead letters from its settings. Immutable. */
-@NullMarked
 public final class SourceTopics {
 
   private static final String CREATION = "topic.creation.";
@@ -222,9 +220,8 @@ public final class SourceTopics {
 
   /** The partitions with which Connect would create the topic; empty for the brokers' default. */
   public Optional<Integer> createdPartitions(String topic) {
-    return Optional.of(createdWith(topic, "partitions"))
-        .filter(count -> count.matches("\\d{1,9}"))
-        .map(Integer::valueOf);
+    String count = createdWith(topic, "partitions");
+    return count.matches("\\d{1,9}") ? Optional.of(Integer.valueOf(count)) : Optional.empty();
   }
 
   /** The size limit with which Connect would create the topic; the largest int without one. */

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * The settings of a topic that limit a producer's batches. A missing topic has those with which it
@@ -20,7 +19,6 @@ import org.jspecify.annotations.NullMarked;
  * @param partitions the partition count; for an existing topic, looked up only if the source may
  *     write several at once
  */
-@NullMarked
 public record TopicLimits(
     String topic, boolean exists, int maxBytes, int segmentBytes, String codec, int partitions) {
   static final int UNKNOWN = Integer.MAX_VALUE;

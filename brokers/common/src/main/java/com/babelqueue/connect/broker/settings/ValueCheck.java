@@ -2,7 +2,6 @@ package com.babelqueue.connect.broker.settings;
 
 import com.babelqueue.connect.config.StrictValidator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.kafka.common.config.types.Password;
@@ -46,12 +45,18 @@ public record ValueCheck<T>(
 
   @Override
   public void ensureValid(String key, @Nullable Object value) {
-    Optional.ofNullable(reader.apply(value)).ifPresent(typed -> valid.accept(key, typed));
+    T typed = reader.apply(value);
+    if (typed != null) {
+      valid.accept(key, typed);
+    }
   }
 
   @Override
   public void ensureIntended(String key, Object value) {
-    Optional.ofNullable(reader.apply(value)).ifPresent(typed -> intended.accept(key, typed));
+    T typed = reader.apply(value);
+    if (typed != null) {
+      intended.accept(key, typed);
+    }
   }
 
   @Override

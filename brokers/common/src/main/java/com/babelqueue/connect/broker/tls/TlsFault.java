@@ -59,7 +59,7 @@ public record TlsFault(Kind kind, @Nullable String said) {
     } else if (failure instanceof SSLException) {
       kind = ofTls(failure, said.toLowerCase(Locale.ROOT));
     }
-    return Optional.ofNullable(kind).map(known -> new TlsFault(known, said));
+    return kind == null ? Optional.empty() : Optional.of(new TlsFault(kind, said));
   }
 
   private static @Nullable Kind ofTls(Throwable failure, String said) {

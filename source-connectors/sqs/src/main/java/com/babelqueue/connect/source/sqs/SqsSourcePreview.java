@@ -10,7 +10,6 @@ import com.babelqueue.connect.source.SourcePreview;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.services.sqs.model.Message;
@@ -33,8 +32,10 @@ public final class SqsSourcePreview extends SourcePreview {
     system.put(MessageSystemAttributeName.SENT_TIMESTAMP, time);
     system.put(MessageSystemAttributeName.APPROXIMATE_FIRST_RECEIVE_TIMESTAMP, time);
     system.put(MessageSystemAttributeName.APPROXIMATE_RECEIVE_COUNT, "1");
-    Optional.ofNullable(sample.properties().text(MessageProperty.GROUP))
-        .ifPresent(group -> system.put(MessageSystemAttributeName.MESSAGE_GROUP_ID, group));
+    String group = sample.properties().text(MessageProperty.GROUP);
+    if (group != null) {
+      system.put(MessageSystemAttributeName.MESSAGE_GROUP_ID, group);
+    }
     Map<String, MessageAttributeValue> attributes = new HashMap<>();
     sample.headers().forEach(header -> attributes.put(header.name(), attribute(header.value())));
     MessageReader.of((SqsSourceConfig) config)
