@@ -30,7 +30,7 @@ public final class CallPool {
    */
   public static ExecutorService of(int threads, String name) {
     AtomicInteger number = new AtomicInteger();
-    return new Growing(
+    return new GrowingPool(
         threads, task -> LogContext.thread(task, name + "-" + number.getAndIncrement()));
   }
 
@@ -75,8 +75,8 @@ public final class CallPool {
    * A bounded pool that reuses idle threads first. The JDK's bounded pool starts a thread for each
    * call until it is full, however many are idle, and then keeps them all alive by rotation.
    */
-  private static final class Growing extends ThreadPoolExecutor {
-    private final int most;
+  private static final class GrowingPool extends ThreadPoolExecutor {
+    private final int maxThreads;
 
     /** The calls that wait for a thread. Guarded by itself. */
     private final Queue<Runnable> waiting = new ArrayDeque<>();
@@ -84,16 +84,16 @@ public final class CallPool {
     /** How many threads take calls; guarded by {@link #waiting}. */
     private int working;
 
-    Growing(int most, ThreadFactory threads) {
+    GrowingPool(int maxThreads, ThreadFactory threads) {
       super(
           0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
-      this.most = most;
+      this.maxThreads = maxThreads;
     }
 
     @Override
     public void execute(Runnable call) {
       synchronized (waiting) {
-        if (working == most && !isShutdown()) {
+        if (working == maxThreads && !isShutdown()) {
           waiting.add(call);
           return;
         }

@@ -46,6 +46,8 @@ public final class ConfigErrors {
 
   /** The entries that have an error. */
   public static List<ConfigValue> in(Config result) {
-    return result.configValues().stream().filter(one -> !one.errorMessages().isEmpty()).toList();
+    return result.configValues().stream()
+        .filter(value -> !value.errorMessages().isEmpty())
+        .toList();
   }
 }

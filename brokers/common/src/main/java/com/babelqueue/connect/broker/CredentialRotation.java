@@ -26,16 +26,16 @@ final class CredentialRotation {
   private static final EscapingLogger LOG = EscapingLogger.of(CredentialRotation.class);
 
   /** The minimum time between reads: many writes fail together, and a provider may be remote. */
-  private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long MIN_READ_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** Matches the connector's authentication settings, besides those of type password. */
-  private static final Pattern OWN =
+  private static final Pattern AUTH_KEYS =
       Pattern.compile(
           ".*\\.(username|access\\.key\\.id|(oauth2|servicebus)\\.client\\.id"
               + "|(truststore|keystore|certificate)\\.location)");
 
   /** Matches the authentication settings that are passed through to a client. */
-  private static final Pattern PASSED =
+  private static final Pattern CLIENT_AUTH_KEYS =
       Pattern.compile("kafka\\.client\\.(sasl|ssl)\\..*|\\w+\\.client\\..*(?i:password)");
 
   private static final Pattern ADDRESS = Pattern.compile(".*\\.(uri|connection\\.string)");
@@ -58,7 +58,7 @@ final class CredentialRotation {
 
   // Guarded by this.
   private final Map<String, String> inUse;
-  private long readAt;
+  private long lastReadNanos;
   private Set<String> ignored = Set.of();
   private boolean unreadable;
 
@@ -72,7 +72,7 @@ final class CredentialRotation {
     this.inUse = new HashMap<>(started);
     this.resolved = resolved;
     this.ticker = ticker;
-    this.readAt = ticker.getAsLong() - PAUSE_NANOS;
+    this.lastReadNanos = ticker.getAsLong() - MIN_READ_INTERVAL_NANOS;
   }
 
   /**
@@ -91,11 +91,11 @@ final class CredentialRotation {
    * thrown.
    */
   synchronized int reread() {
-    if (ticker.getAsLong() - readAt < PAUSE_NANOS) {
+    if (ticker.getAsLong() - lastReadNanos < MIN_READ_INTERVAL_NANOS) {
       return version;
     }
     try {
-      takeOver(resolved.get());
+      applyChanges(resolved.get());
       unreadable = false;
     } catch (RuntimeException e) {
       if (!unreadable) {
@@ -107,11 +107,11 @@ final class CredentialRotation {
       }
       unreadable = true;
     }
-    readAt = ticker.getAsLong();
+    lastReadNanos = ticker.getAsLong();
     return version;
   }
 
-  private void takeOver(Map<String, String> latest) {
+  private void applyChanges(Map<String, String> latest) {
     Map<String, Object> next = new HashMap<>(values);
     Set<String> taken = new TreeSet<>();
     Set<String> left = new TreeSet<>();
@@ -153,9 +153,10 @@ final class CredentialRotation {
     }
     ConfigKey defined = definition.configKeys().get(key);
     if (defined == null) {
-      return PASSED.matcher(key).matches() ? text : null;
+      return CLIENT_AUTH_KEYS.matcher(key).matches() ? text : null;
     }
-    boolean isCredential = defined.type == ConfigDef.Type.PASSWORD || OWN.matcher(key).matches();
+    boolean isCredential =
+        defined.type == ConfigDef.Type.PASSWORD || AUTH_KEYS.matcher(key).matches();
     if (!isCredential || movesAddress(key, text)) {
       return null;
     }

@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OAuth2Login {
   /** A token's lifetime in seconds if the provider states none. */
-  private static final long USUAL_LIFE = 300;
+  private static final long DEFAULT_LIFETIME_SECONDS = 300;
 
   /** The time in seconds at which a longer or unlimited token lifetime is capped. */
-  private static final long LONGEST_LIFE = 86_400;
+  private static final long MAX_LIFETIME_SECONDS = 86_400;
 
   /** The number of bytes read of an error response, which is a short JSON object. */
   private static final int ERROR_BYTES = 1_000;
@@ -51,8 +51,8 @@ public final class OAuth2Login {
 
   // Guarded by this; times as of System.nanoTime.
   private String token = "";
-  private long received;
-  private long life;
+  private long receivedNanos;
+  private long lifetimeNanos;
 
   /** Whether id and secret were form-encoded when the provider last accepted them. */
   private boolean formEncoded;
@@ -92,12 +92,12 @@ public final class OAuth2Login {
    * @throws BrokerException an outage, or naming the setting that the provider refuses
    */
   public synchronized String token() throws BrokerException {
-    long age = System.nanoTime() - received;
-    if (token.isEmpty() || age >= life / 5 * 4) {
+    long age = System.nanoTime() - receivedNanos;
+    if (token.isEmpty() || age >= lifetimeNanos / 5 * 4) {
       try {
         renew();
       } catch (BrokerException e) {
-        if (token.isEmpty() || age >= life) {
+        if (token.isEmpty() || age >= lifetimeNanos) {
           throw e;
         }
       }
@@ -107,7 +107,8 @@ public final class OAuth2Login {
 
   /** How long to wait before the next call of {@link #token()}. */
   public synchronized Duration pause() {
-    return Duration.ofNanos(Math.max(life / 20, received + life / 5 * 4 - System.nanoTime()));
+    return Duration.ofNanos(
+        Math.max(lifetimeNanos / 20, receivedNanos + lifetimeNanos / 5 * 4 - System.nanoTime()));
   }
 
   /**
@@ -176,15 +177,16 @@ public final class OAuth2Login {
   }
 
   private void read(InputStream body) throws IOException, BrokerException {
-    JsonNode answer = JSON.readTree(body);
-    String fresh = answer.path("access_token").asText("");
+    JsonNode response = JSON.readTree(body);
+    String fresh = response.path("access_token").asText("");
     if (fresh.isEmpty()) {
       throw outage("responded without a token");
     }
     token = fresh;
-    received = System.nanoTime();
-    long seconds = answer.path("expires_in").asLong(USUAL_LIFE);
-    life = Duration.ofSeconds(Math.max(1, Math.min(LONGEST_LIFE, seconds))).toNanos();
+    receivedNanos = System.nanoTime();
+    long seconds = response.path("expires_in").asLong(DEFAULT_LIFETIME_SECONDS);
+    lifetimeNanos =
+        Duration.ofSeconds(Math.max(1, Math.min(MAX_LIFETIME_SECONDS, seconds))).toNanos();
   }
 
   private BrokerException refused(@Nullable InputStream body) throws IOException {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public record ProtocolCheck(
     String setting, List<InetSocketAddress> addresses, WireProtocol expected) {
   /** How long a server has to accept a connection, and to respond. */
-  private static final Duration RESPONSE_LIMIT = Duration.ofMillis(1_400);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(1_400);
 
   /** The time that a server has to respond to the expected protocol before others are tried. */
   private static final Duration HEAD_START = Duration.ofMillis(400);
@@ -34,7 +34,7 @@ public record ProtocolCheck(
    * The limit for delays that socket timeouts do not cover, such as a name lookup. Each request has
    * a separate timeout, so that a busy worker cannot use it up before sending.
    */
-  private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
   /** Returns a check for an http or https URL with a host. */
   public static ProtocolCheck ofUrl(String setting, String url) {
@@ -114,7 +114,7 @@ public record ProtocolCheck(
     Set<WireProtocol> others = EnumSet.complementOf(EnumSet.of(expected));
     others.forEach(other -> ask(address, other, responses));
     Set<WireProtocol> spoken = EnumSet.noneOf(WireProtocol.class);
-    long deadline = System.nanoTime() + LONGEST_WAIT.toNanos();
+    long deadline = System.nanoTime() + MAX_WAIT.toNanos();
     int open = others.size() + (first == null ? 1 : 0);
     for (; open > 0 && !spoken.contains(expected); open--) {
       Optional<WireProtocol> next =
@@ -136,7 +136,7 @@ public record ProtocolCheck(
   }
 
   private static Optional<WireProtocol> response(InetSocketAddress address, WireProtocol protocol) {
-    try (Socket socket = ProtocolProbe.connect(address, RESPONSE_LIMIT)) {
+    try (Socket socket = ProtocolProbe.connect(address, RESPONSE_TIMEOUT)) {
       return ProtocolProbe.ask(socket, address, protocol).protocol();
     } catch (IOException e) {
       return Optional.empty();

@@ -15,43 +15,44 @@ public final class SideBySide {
   private static final int THREADS = 64;
 
   /** The time to wait for the calls in flight after one has failed. */
-  private static final long END_SECONDS = 2;
+  private static final long SHUTDOWN_SECONDS = 2;
 
   private SideBySide() {}
 
   /**
    * Makes one call for each item, and returns when all calls have ended.
    *
-   * @param all at least one item
+   * @param items at least one item
    * @param name the prefix of the thread names
    * @return the results, in the order of the items
    * @throws BrokerException the failure of the first item that has one
    */
-  public static <T, R> List<R> ask(List<T> all, String name, Question<T, R> question)
+  public static <T, R> List<R> ask(List<T> items, String name, Question<T, R> question)
       throws BrokerException {
-    return ask(all, THREADS, name, question);
+    return ask(items, THREADS, name, question);
   }
 
   /**
    * Makes one call for each item, for a broker that limits concurrent calls.
    *
-   * @param most the limit, at least 1
+   * @param maxConcurrent the limit, at least 1
    */
-  public static <T, R> List<R> ask(List<T> all, int most, String name, Question<T, R> question)
+  public static <T, R> List<R> ask(
+      List<T> items, int maxConcurrent, String name, Question<T, R> question)
       throws BrokerException {
-    List<R> answers = new ArrayList<>(all.size());
-    if (all.size() == 1) {
-      answers.add(question.ask(all.get(0)));
-      return answers;
+    List<R> results = new ArrayList<>(items.size());
+    if (items.size() == 1) {
+      results.add(question.ask(items.get(0)));
+      return results;
     }
-    ExecutorService pool = CallPool.of(Math.min(all.size(), most), name);
+    ExecutorService pool = CallPool.of(Math.min(items.size(), maxConcurrent), name);
     try {
-      List<Future<R>> asked =
-          all.stream().map(one -> pool.submit(() -> question.ask(one))).toList();
-      for (Future<R> answer : asked) {
-        answers.add(CallPool.answer(answer, "asking about queues"));
+      List<Future<R>> futures =
+          items.stream().map(item -> pool.submit(() -> question.ask(item))).toList();
+      for (Future<R> answer : futures) {
+        results.add(CallPool.answer(answer, "asking about queues"));
       }
-      return answers;
+      return results;
     } finally {
       end(pool);
     }
@@ -60,7 +61,7 @@ public final class SideBySide {
   private static void end(ExecutorService pool) {
     pool.shutdownNow();
     try {
-      pool.awaitTermination(END_SECONDS, TimeUnit.SECONDS);
+      pool.awaitTermination(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -75,6 +76,6 @@ public final class SideBySide {
      * @throws BrokerException when the queue does not exist, may not be used, or the broker cannot
      *     be reached
      */
-    R ask(T one) throws BrokerException;
+    R ask(T item) throws BrokerException;
   }
 }

@@ -49,13 +49,15 @@ public enum WireProtocol {
   }
 
   static Optional<WireProtocol> ofResponse(CharSequence head) {
-    return Stream.of(values()).filter(one -> one.response.matcher(head).lookingAt()).findFirst();
+    return Stream.of(values())
+        .filter(protocol -> protocol.response.matcher(head).lookingAt())
+        .findFirst();
   }
 
   /** Whether more bytes could turn these into the response of a known protocol. */
   static boolean isIncomplete(CharSequence head) {
     return Stream.of(values())
-        .map(one -> one.response.matcher(head))
+        .map(protocol -> protocol.response.matcher(head))
         .anyMatch(match -> !match.lookingAt() && match.hitEnd());
   }
 

@@ -29,7 +29,7 @@ final class AmqpDecimals {
   /** The five bits after the sign that mark an infinity, and those that mark NaN. */
   private static final int INFINITY = 0b11110;
 
-  private static final int NO_NUMBER = 0b11111;
+  private static final int NAN = 0b11111;
 
   private AmqpDecimals() {}
 
@@ -84,7 +84,7 @@ final class AmqpDecimals {
       return new LabeledValue(
           label,
           switch (field(encoded, bits - 1, 5).intValue()) {
-            case NO_NUMBER -> "NaN";
+            case NAN -> "NaN";
             case INFINITY -> negative ? "-Infinity" : "Infinity";
             default -> negative ? magnitude(encoded).negate() : magnitude(encoded);
           });
@@ -113,7 +113,7 @@ final class AmqpDecimals {
         return magnitude != null && number.signum() < 0 ? magnitude.setBit(bits - 1) : magnitude;
       }
       return switch (value instanceof String text ? text : "") {
-        case "NaN" -> BigInteger.valueOf(NO_NUMBER).shiftLeft(bits - 6);
+        case "NaN" -> BigInteger.valueOf(NAN).shiftLeft(bits - 6);
         case "Infinity" -> BigInteger.valueOf(INFINITY).shiftLeft(bits - 6);
         case "-Infinity" -> BigInteger.valueOf(INFINITY).shiftLeft(bits - 6).setBit(bits - 1);
         default -> null;

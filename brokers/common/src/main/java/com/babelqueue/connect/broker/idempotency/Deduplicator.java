@@ -53,7 +53,7 @@ public final class Deduplicator<T> implements AutoCloseable {
   private final Set<String> unwritten = new LinkedHashSet<>();
 
   /** The messages that wait behind each id in flight, in arrival order. */
-  private final Map<String, Deque<T>> underWay = new HashMap<>();
+  private final Map<String, Deque<T>> inFlight = new HashMap<>();
 
   private int waiting;
 
@@ -112,9 +112,9 @@ public final class Deduplicator<T> implements AutoCloseable {
   }
 
   private Verdict runOrWait(@Nullable String id, T message) {
-    Deque<T> followers = underWay.get(id);
+    Deque<T> followers = inFlight.get(id);
     if (followers == null) {
-      underWay.put(id, new ArrayDeque<>(1));
+      inFlight.put(id, new ArrayDeque<>(1));
       return Verdict.RUN;
     }
     followers.addLast(message);
@@ -129,7 +129,7 @@ public final class Deduplicator<T> implements AutoCloseable {
    *     run, and the others are now duplicates
    */
   public List<T> succeeded(@Nullable String id) {
-    Deque<T> followers = isId(id) ? underWay.remove(id) : null;
+    Deque<T> followers = isId(id) ? inFlight.remove(id) : null;
     if (followers == null) {
       return List.of();
     }
@@ -144,13 +144,13 @@ public final class Deduplicator<T> implements AutoCloseable {
    * @return the next message with that id, which must run now; null if none waits
    */
   public @Nullable T failed(@Nullable String id) {
-    Deque<T> followers = isId(id) ? underWay.get(id) : null;
+    Deque<T> followers = isId(id) ? inFlight.get(id) : null;
     if (followers == null) {
       return null;
     }
     T next = followers.pollFirst();
     if (next == null) {
-      underWay.remove(id);
+      inFlight.remove(id);
     } else {
       waiting--;
     }
@@ -159,7 +159,7 @@ public final class Deduplicator<T> implements AutoCloseable {
 
   /** Removes waiting messages that now belong to another task. */
   public void removeWaiting(Predicate<T> condition) {
-    for (Deque<T> followers : underWay.values()) {
+    for (Deque<T> followers : inFlight.values()) {
       int before = followers.size();
       followers.removeIf(condition);
       waiting -= before - followers.size();

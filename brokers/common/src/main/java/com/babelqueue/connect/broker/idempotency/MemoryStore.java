@@ -17,22 +17,22 @@ import java.util.function.LongSupplier;
 final class MemoryStore implements IdempotencyStore {
   private static final EscapingLogger LOG = EscapingLogger.of(MemoryStore.class);
 
-  private final long life;
+  private final long ttl;
   private final int maxEntries;
   private final LongSupplier ticker;
 
   /** The time in ns at which each id was stored, oldest first. */
-  private final Map<String, Long> told = new LinkedHashMap<>();
+  private final Map<String, Long> storedAt = new LinkedHashMap<>();
 
   private long evicted;
 
   /**
-   * @param life how long an id is remembered
+   * @param ttl how long an id is remembered
    * @param maxEntries at least 1
    * @param ticker nanoseconds from an arbitrary origin, such as {@link System#nanoTime}
    */
-  MemoryStore(Duration life, int maxEntries, LongSupplier ticker) {
-    this.life = life.toNanos();
+  MemoryStore(Duration ttl, int maxEntries, LongSupplier ticker) {
+    this.ttl = ttl.toNanos();
     this.maxEntries = maxEntries;
     this.ticker = ticker;
   }
@@ -42,7 +42,7 @@ final class MemoryStore implements IdempotencyStore {
     removeExpired();
     Set<String> seen = new HashSet<>();
     for (String id : ids) {
-      if (told.containsKey(id)) {
+      if (storedAt.containsKey(id)) {
         seen.add(id);
       }
     }
@@ -54,11 +54,11 @@ final class MemoryStore implements IdempotencyStore {
     removeExpired();
     long now = ticker.getAsLong();
     for (String id : ids) {
-      told.remove(id);
-      told.put(id, now);
+      storedAt.remove(id);
+      storedAt.put(id, now);
     }
-    Iterator<Long> oldest = told.values().iterator();
-    for (int excess = told.size() - maxEntries; excess > 0; excess--) {
+    Iterator<Long> oldest = storedAt.values().iterator();
+    for (int excess = storedAt.size() - maxEntries; excess > 0; excess--) {
       long age = now - oldest.next();
       oldest.remove();
       if (evicted++ == 0) {
@@ -66,7 +66,7 @@ final class MemoryStore implements IdempotencyStore {
             "The idempotency store is full with {} ids and evicts them after {} s instead of {} s, so later duplicates pass (see the metric IdempotencyEvictions). Raise idempotency.max.entries, lower idempotency.ttl.ms or set idempotency.store=redis",
             maxEntries,
             Duration.ofNanos(age).toSeconds(),
-            Duration.ofNanos(life).toSeconds());
+            Duration.ofNanos(ttl).toSeconds());
       }
     }
   }
@@ -78,19 +78,19 @@ final class MemoryStore implements IdempotencyStore {
 
   private void removeExpired() {
     long now = ticker.getAsLong();
-    Iterator<Long> oldest = told.values().iterator();
-    while (oldest.hasNext() && now - oldest.next() >= life) {
+    Iterator<Long> oldest = storedAt.values().iterator();
+    while (oldest.hasNext() && now - oldest.next() >= ttl) {
       oldest.remove();
     }
   }
 
   @Override
   public void forget(String id) {
-    told.remove(id);
+    storedAt.remove(id);
   }
 
   @Override
   public void close() {
-    told.clear();
+    storedAt.clear();
   }
 }

@@ -26,8 +26,8 @@ public interface SharedStores {
    *
    * @param client the connections' name at the server unless the settings give one
    * @param namespace stores with the same namespace share their ids
-   * @param life how long an id is remembered, at least 1 ms
+   * @param ttl how long an id is remembered, at least 1 ms
    */
   IdempotencyStore open(
-      AbstractConfig config, String prefix, String client, String namespace, Duration life);
+      AbstractConfig config, String prefix, String client, String namespace, Duration ttl);
 }

@@ -122,7 +122,7 @@ final class BootstrapCheck {
 
   private Result probe(String address) {
     try (Socket plain = ProtocolProbe.connect(socketAddress(address), limit)) {
-      talk(address, plain);
+      handshake(address, plain);
       return new Result(address, null);
     } catch (BrokerException e) {
       return new Result(address, e);
@@ -144,7 +144,7 @@ final class BootstrapCheck {
     }
   }
 
-  private void talk(String address, Socket plain) throws BrokerException {
+  private void handshake(String address, Socket plain) throws BrokerException {
     String advice =
         tls == null
             ? "check that it is Kafka's port, and whether " + PROTOCOL + " must be SSL or SASL_SSL"
@@ -155,7 +155,7 @@ final class BootstrapCheck {
         advice = "check that it is Kafka's port, and whether it demands a client certificate";
       }
       ByteBuffer versions = versions(address, socket);
-      if (!usesSasl() && takesOurMetadataRequest(versions)) {
+      if (!usesSasl() && supportsMetadataVersion(versions)) {
         // A SASL listener answers ApiVersions for anybody, and disconnects at any other request.
         advice =
             "if it demands authentication, set %s=SASL_%s, %ssasl.mechanism and %ssasl.jaas.config"
@@ -234,7 +234,7 @@ final class BootstrapCheck {
    * Whether an ApiVersions response includes our Metadata version. After an error code and a count,
    * it lists the key and version range of each request.
    */
-  private static boolean takesOurMetadataRequest(ByteBuffer versions) {
+  private static boolean supportsMetadataVersion(ByteBuffer versions) {
     for (int at = 6; at + 6 <= versions.limit(); at += 6) {
       if (versions.getShort(at) == METADATA) {
         return versions.getShort(at + 2) <= METADATA_VERSION

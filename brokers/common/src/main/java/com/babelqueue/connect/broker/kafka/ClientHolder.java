@@ -100,9 +100,9 @@ final class ClientHolder<C extends ClientHolder.Client> implements AutoCloseable
   }
 
   <T> T run(Request<C, T> request) throws BrokerException, InterruptedException {
-    C asked = get();
+    C active = get();
     try {
-      T result = request.at(asked);
+      T result = request.at(active);
       authenticated = true;
       failing = false;
       return result;

@@ -94,7 +94,7 @@ public final class KafkaAdmin implements AutoCloseable {
       try {
         return get();
       } catch (BrokerException e) {
-        return instead(e, !e.isRetriable(), fallback);
+        return resultIfExpected(e, !e.isRetriable(), fallback);
       }
     }
   }
@@ -106,14 +106,14 @@ public final class KafkaAdmin implements AutoCloseable {
 
   private final class Connection extends ClientHolder.Client {
     private final List<Long> credentials = settings.credentialsAndStores();
-    private final boolean ofTask;
+    private final boolean keptByTask;
     private final Map<String, Object> properties;
     private final Admin admin;
 
-    Connection(String clientId, boolean ofTask) throws BrokerException {
-      this.ofTask = ofTask;
+    Connection(String clientId, boolean keptByTask) throws BrokerException {
+      this.keptByTask = keptByTask;
       Map<String, Object> own = settings.adminProperties(clientId);
-      if (ofTask) {
+      if (keptByTask) {
         own.putIfAbsent("retry.backoff.ms", TASK_BACKOFF_MS);
         own.putIfAbsent("retry.backoff.max.ms", TASK_BACKOFF_MS);
       }
@@ -132,7 +132,7 @@ public final class KafkaAdmin implements AutoCloseable {
 
     @Override
     boolean isQuietWhenRefused() {
-      return ofTask;
+      return keptByTask;
     }
 
     @Override
@@ -146,11 +146,11 @@ public final class KafkaAdmin implements AutoCloseable {
       KafkaSettings settings,
       String clientId,
       Duration timeout,
-      boolean ofTask,
+      boolean keptByTask,
       LongSupplier ticker) {
     this.settings = settings;
     this.timeout = timeout;
-    clients = new ClientHolder<>(() -> new Connection(clientId, ofTask), ticker);
+    clients = new ClientHolder<>(() -> new Connection(clientId, keptByTask), ticker);
   }
 
   /** Connects with a timeout of a few seconds. */
@@ -195,7 +195,7 @@ public final class KafkaAdmin implements AutoCloseable {
     return await(
         "describing the cluster",
         admin().describeCluster().clusterId().thenApply(id -> Objects.requireNonNullElse(id, "")),
-        e -> instead(e, isWithheld(e), ""));
+        e -> resultIfExpected(e, isWithheld(e), ""));
   }
 
   /** Whether the brokers create a topic on first use; empty if this user cannot read that. */
@@ -226,7 +226,7 @@ public final class KafkaAdmin implements AutoCloseable {
         e ->
             e.getCause() instanceof InvalidRequestException
                 ? ifHidden
-                : instead(e, isWithheld(e), Map.of()));
+                : resultIfExpected(e, isWithheld(e), Map.of()));
   }
 
   /**
@@ -244,7 +244,7 @@ public final class KafkaAdmin implements AutoCloseable {
               e ->
                   isMissing(e)
                       ? Optional.empty()
-                      : instead(e, isWithheld(e), Optional.of(Map.of())));
+                      : resultIfExpected(e, isWithheld(e), Optional.of(Map.of())));
       values.ifPresent(all -> found.put(name, all));
     }
     return found;
@@ -330,7 +330,7 @@ public final class KafkaAdmin implements AutoCloseable {
                         allowed == null || allowed.contains(AclOperation.WRITE)
                             ? TopicState.OPEN
                             : TopicState.FORBIDDEN),
-            KafkaAdmin::stateBy);
+            KafkaAdmin::stateOnFailure);
     if (state != TopicState.OPEN) {
       return TopicFacts.unseen(state == TopicState.MISSING ? stateOfNew(topic) : state);
     }
@@ -353,17 +353,17 @@ public final class KafkaAdmin implements AutoCloseable {
     return await(
         "trying to create topic " + topic,
         admin().createTopics(List.of(wanted), options).all().thenApply(done -> TopicState.OPEN),
-        KafkaAdmin::stateBy);
+        KafkaAdmin::stateOnFailure);
   }
 
-  private static TopicState stateBy(BrokerException e) throws BrokerException {
+  private static TopicState stateOnFailure(BrokerException e) throws BrokerException {
     Throwable cause = e.getCause();
     if (isMissing(e)) {
       return cause instanceof InvalidTopicException ? TopicState.ILLEGAL : TopicState.MISSING;
     }
     return cause instanceof AuthorizationException || cause instanceof PolicyViolationException
         ? TopicState.FORBIDDEN
-        : instead(e, cause instanceof TopicExistsException, TopicState.OPEN);
+        : resultIfExpected(e, cause instanceof TopicExistsException, TopicState.OPEN);
   }
 
   /** Returns those of the existing topics that use the producers' timestamps. */
@@ -432,7 +432,7 @@ public final class KafkaAdmin implements AutoCloseable {
     await(
         "creating topic " + topic,
         admin().createTopics(List.of(wanted)).all().thenApply(done -> topic),
-        e -> instead(e, e.getCause() instanceof TopicExistsException, topic));
+        e -> resultIfExpected(e, e.getCause() instanceof TopicExistsException, topic));
   }
 
   /** Requests an offset of each partition. The result keeps the partitions' order. */
@@ -482,7 +482,9 @@ public final class KafkaAdmin implements AutoCloseable {
               await(
                   "describing group " + group.getKey(),
                   group.getValue().thenApply(found -> List.copyOf(found.members())),
-                  e -> instead(e, e.getCause() instanceof GroupIdNotFoundException, List.of())));
+                  e ->
+                      resultIfExpected(
+                          e, e.getCause() instanceof GroupIdNotFoundException, List.of())));
     }
     return responses;
   }
@@ -539,7 +541,7 @@ public final class KafkaAdmin implements AutoCloseable {
     return !failure.isRetriable() && !(failure.getCause() instanceof AuthenticationException);
   }
 
-  private static <T> T instead(BrokerException failure, boolean expected, T result)
+  private static <T> T resultIfExpected(BrokerException failure, boolean expected, T result)
       throws BrokerException {
     if (!expected) {
       throw failure;

@@ -134,28 +134,28 @@ final class KafkaClients {
    * secret.
    */
   static BrokerException rejected(RuntimeException failure) {
-    String said =
+    String message =
         Causes.of(failure).stream()
             .map(cause -> String.valueOf(cause.getMessage()))
             .collect(Collectors.joining("\n"));
-    Matcher invalid = INVALID.matcher(said);
+    Matcher invalid = INVALID.matcher(message);
     String setting = "*";
     String advice;
     if (invalid.find()) {
       setting = invalid.group(1);
       advice = "correct the value of " + setting;
-    } else if (said.contains("No serviceName defined")) {
+    } else if (message.contains("No serviceName defined")) {
       setting = "sasl.mechanism";
       advice = "sasl.mechanism is GSSAPI unless it is set; set it, to SCRAM-SHA-512 for example";
-    } else if (said.contains("No LoginModule found")) {
+    } else if (message.contains("No LoginModule found")) {
       setting = "sasl.jaas.config";
       advice = "the login module of sasl.jaas.config is not on the class path; add its jar";
-    } else if (said.contains("JAAS")) {
+    } else if (message.contains("JAAS")) {
       setting = "sasl.jaas.config";
       advice =
           "sasl.jaas.config is missing or malformed; write it as MODULE required username=\"...\""
               + " password=\"...\"; with the semicolon at its end";
-    } else if (said.matches("(?si).*(key ?store|trust ?store|PEM).*")) {
+    } else if (message.matches("(?si).*(key ?store|trust ?store|PEM).*")) {
       setting = "ssl.*";
       advice = "a trust store or key store cannot be loaded; check its location, type and password";
     } else {

@@ -39,33 +39,33 @@ final class KafkaFailures {
   }
 
   private static BrokerException classify(String attempted, Throwable failure) {
-    String said = attempted + " failed: " + failure.getMessage();
+    String message = attempted + " failed: " + failure.getMessage();
     if (failure instanceof RecordTooLargeException
         || failure instanceof RecordBatchTooLargeException) {
       return BrokerException.misconfigured(
           KafkaSettings.CLIENT_PREFIX + "max.request.size",
-          said + "; raise it, or the topic's max.message.bytes",
+          message + "; raise it, or the topic's max.message.bytes",
           failure);
     }
     Optional<TlsFault> tls = TlsFault.in(failure);
     if (tls.isPresent()) {
       return BrokerException.misconfigured(
           KafkaSettings.CLIENT_PREFIX + setting(tls.get()),
-          said + ": " + tls.get().describe(),
+          message + ": " + tls.get().describe(),
           failure);
     }
     if (failure instanceof AuthenticationException || failure instanceof AuthorizationException) {
-      return BrokerException.misconfigured(KafkaSettings.CLIENT_PREFIX + "*", said, failure);
+      return BrokerException.misconfigured(KafkaSettings.CLIENT_PREFIX + "*", message, failure);
     }
     // Some failures are transient although Kafka's clients do not class them as retriable.
-    boolean passes =
+    boolean isTransient =
         !(failure instanceof ApiException)
             || failure instanceof RetriableException
             || failure instanceof UnknownServerException
             || failure instanceof OutOfOrderSequenceException;
-    return passes
-        ? BrokerException.outage(said, failure)
-        : BrokerException.misconfigured(KafkaSettings.BOOTSTRAP_SERVERS, said, failure);
+    return isTransient
+        ? BrokerException.outage(message, failure)
+        : BrokerException.misconfigured(KafkaSettings.BOOTSTRAP_SERVERS, message, failure);
   }
 
   /** Waits for an admin client's response, and classifies its failure. */

@@ -81,7 +81,7 @@ public final class KafkaSettings {
   /**
    * The client settings that users cannot set, since retries and dead letters rely on them (REI-6).
    */
-  private static final Set<String> OURS =
+  private static final Set<String> RESERVED =
       Set.of(
           ProducerConfig.BOOTSTRAP_SERVERS_CONFIG,
           ProducerConfig.ACKS_CONFIG,
@@ -157,7 +157,7 @@ public final class KafkaSettings {
   List<Long> credentialsAndStores() {
     return Stream.concat(
             Stream.of((long) credentialsVersion()),
-            passed().entrySet().stream()
+            clientSettings().entrySet().stream()
                 .filter(setting -> setting.getKey().endsWith("store.location"))
                 .map(store -> new File(String.valueOf(store.getValue()).strip()).lastModified()))
         .toList();
@@ -180,8 +180,8 @@ public final class KafkaSettings {
    * @param problems takes the key at fault and a message
    */
   public void check(BiConsumer<String, String> problems) {
-    for (String name : passed().keySet()) {
-      if (OURS.contains(name)) {
+    for (String name : clientSettings().keySet()) {
+      if (RESERVED.contains(name)) {
         problems.accept(
             CLIENT_PREFIX + name,
             "is fixed by the connector, so that no record is lost; remove it");
@@ -196,7 +196,7 @@ public final class KafkaSettings {
       }
     }
     if (!isEncrypted()) {
-      passed().keySet().stream()
+      clientSettings().keySet().stream()
           .filter(name -> name.startsWith("ssl."))
           .findFirst()
           .ifPresent(
@@ -211,7 +211,7 @@ public final class KafkaSettings {
   }
 
   private boolean isEncrypted() {
-    return String.valueOf(passed().get(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG))
+    return String.valueOf(clientSettings().get(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG))
         .strip()
         .toUpperCase(Locale.ROOT)
         .endsWith("SSL");
@@ -219,7 +219,7 @@ public final class KafkaSettings {
 
   /** The properties of an admin client, which are also the base for producers and consumers. */
   Map<String, Object> adminProperties(String clientId) {
-    Map<String, Object> properties = passed();
+    Map<String, Object> properties = clientSettings();
     properties.put(
         CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, config.getString(BOOTSTRAP_SERVERS));
     properties.put(CommonClientConfigs.CLIENT_ID_CONFIG, clientId);
@@ -248,7 +248,7 @@ public final class KafkaSettings {
     return properties;
   }
 
-  private Map<String, Object> passed() {
+  private Map<String, Object> clientSettings() {
     return new TreeMap<>(config.originalsWithPrefix(CLIENT_PREFIX));
   }
 }

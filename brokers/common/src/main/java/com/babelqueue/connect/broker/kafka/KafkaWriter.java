@@ -58,7 +58,7 @@ public final class KafkaWriter implements AutoCloseable {
     /**
      * Whether the producer must be replaced, since it is closed or may be the cause of failures.
      */
-    private volatile boolean doubtful;
+    private volatile boolean stale;
 
     private volatile boolean refused;
 
@@ -86,7 +86,7 @@ public final class KafkaWriter implements AutoCloseable {
      */
     void writeEnded() {
       if (inFlight.decrementAndGet() == 0 && refused) {
-        doubtful = true;
+        stale = true;
         LogContext.thread(() -> close(Duration.ZERO), "babelqueue-close-kafka").start();
       }
     }
@@ -102,7 +102,7 @@ public final class KafkaWriter implements AutoCloseable {
           if (isPositive("failed-(re)?authentication-total")) {
             close(CLOSE_LIMIT);
             loginFailed = !refused;
-            doubtful = true;
+            stale = true;
           }
         }
       } catch (InterruptedException e) {
@@ -118,7 +118,7 @@ public final class KafkaWriter implements AutoCloseable {
 
     @Override
     boolean isStale() {
-      return doubtful;
+      return stale;
     }
 
     /** Closes the producer in the background, where its writes in flight may still finish. */
@@ -202,31 +202,32 @@ public final class KafkaWriter implements AutoCloseable {
       result.accept(refusal);
       return;
     }
-    Connection taker = connection();
+    Connection connection = connection();
     Thread writing = Thread.currentThread();
-    AtomicBoolean answered = new AtomicBoolean();
-    taker.inFlight.incrementAndGet();
+    AtomicBoolean completed = new AtomicBoolean();
+    connection.inFlight.incrementAndGet();
     try {
       // The callback gets the same result as the future.
       Future<RecordMetadata> ignored =
-          taker.producer.send(
+          connection.producer.send(
               returns.prepare(record),
               (metadata, failure) -> {
 
                 // A timeout on the writing thread normally means only that the topic was not found.
                 if (failure instanceof TimeoutException
-                    && (Thread.currentThread() != writing || taker.mayHaveLostBrokers())) {
-                  taker.doubtful = true;
+                    && (Thread.currentThread() != writing || connection.mayHaveLostBrokers())) {
+                  connection.stale = true;
                 }
-                if (answered.compareAndSet(false, true)) {
-                  BrokerException judged = failure == null ? null : judge(taker, topic, failure);
-                  taker.writeEnded();
-                  result.accept(judged);
+                if (completed.compareAndSet(false, true)) {
+                  BrokerException classified =
+                      failure == null ? null : classify(connection, topic, failure);
+                  connection.writeEnded();
+                  result.accept(classified);
                 }
               });
     } catch (org.apache.kafka.common.errors.InterruptException e) {
-      if (answered.compareAndSet(false, true)) {
-        taker.writeEnded();
+      if (completed.compareAndSet(false, true)) {
+        connection.writeEnded();
       }
       Thread.currentThread().interrupt();
       throw BrokerException.outage(attempted + " was interrupted", e);
@@ -234,27 +235,28 @@ public final class KafkaWriter implements AutoCloseable {
       // Record errors go to the callback. A producer that throws is permanently broken, and may
       // still have accepted the record.
       connections.close();
-      if (answered.compareAndSet(false, true)) {
-        BrokerException judged = judge(taker, topic, e);
-        taker.writeEnded();
-        throw judged;
+      if (completed.compareAndSet(false, true)) {
+        BrokerException classified = classify(connection, topic, e);
+        connection.writeEnded();
+        throw classified;
       }
     }
   }
 
-  private BrokerException judge(Connection taker, String topic, Exception failure) {
+  private BrokerException classify(Connection connection, String topic, Exception failure) {
     // A producer that was refused its id throws an exception with the refusal as its cause.
     Optional<Throwable> refusal =
         Causes.of(failure).stream()
             .filter(
                 e -> e instanceof AuthorizationException || e instanceof AuthenticationException)
             .findFirst();
-    BrokerException judged = KafkaFailures.of("writing to topic " + topic, refusal.orElse(failure));
+    BrokerException classified =
+        KafkaFailures.of("writing to topic " + topic, refusal.orElse(failure));
     if (refusal.isPresent()) {
-      taker.refused = true;
-      refusals.add(topic, judged);
+      connection.refused = true;
+      refusals.add(topic, classified);
     }
-    return judged;
+    return classified;
   }
 
   /** Whether a write failed because the record is too large for its topic. */

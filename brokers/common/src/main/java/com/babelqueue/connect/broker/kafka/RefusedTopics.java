@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RefusedTopics implements AutoCloseable {
   /** The time after which a refusal is checked again. */
-  private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long RECHECK_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final KafkaSettings settings;
   private final KafkaAdmin lookups;
@@ -51,8 +51,8 @@ final class RefusedTopics implements AutoCloseable {
     // Refusals expire, since only a write is conclusive: not every authorizer lists what it allows.
     refusals.values().removeIf(old -> now - old.writtenAt() >= ClientHolder.RENEWAL.toNanos());
     Refusal refusal = refusals.get(topic);
-    if (refusal != null && now - refusal.confirmedAt() >= PAUSE_NANOS) {
-      if (stands(topic, refusal.cause())) {
+    if (refusal != null && now - refusal.confirmedAt() >= RECHECK_NANOS) {
+      if (stillApplies(topic, refusal.cause())) {
         refusals.put(topic, new Refusal(refusal.cause(), refusal.writtenAt(), now));
       } else {
         refusals.remove(topic);
@@ -68,12 +68,12 @@ final class RefusedTopics implements AutoCloseable {
   /**
    * Whether the refusal still applies. False for a different failure, which the next write reports.
    */
-  private boolean stands(String topic, BrokerException refusal) throws BrokerException {
-    boolean ofLogin = refusal.getCause() instanceof AuthenticationException;
+  private boolean stillApplies(String topic, BrokerException refusal) throws BrokerException {
+    boolean authenticationFailed = refusal.getCause() instanceof AuthenticationException;
     try {
-      return lookups.factsForWriter(topic).state() == TopicState.FORBIDDEN && !ofLogin;
+      return lookups.factsForWriter(topic).state() == TopicState.FORBIDDEN && !authenticationFailed;
     } catch (BrokerException e) {
-      return ofLogin && e.getCause() instanceof AuthenticationException;
+      return authenticationFailed && e.getCause() instanceof AuthenticationException;
     } catch (InterruptedException e) {
       throw BrokerException.interrupted("writing to topic " + topic, e);
     }

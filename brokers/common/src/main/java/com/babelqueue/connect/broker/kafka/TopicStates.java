@@ -18,22 +18,22 @@ import java.util.function.LongSupplier;
  */
 public final class TopicStates implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(TopicStates.class);
-  private static final long FRESH_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final long TTL_NANOS = Duration.ofSeconds(30).toNanos();
 
   /** The size of the cache, since messages may name any number of topics. */
-  private static final int MOST_TOPICS = 1_000;
+  private static final int MAX_TOPICS = 1_000;
 
   private final TopicFacts.Lookup lookup;
   private final Runnable disconnect;
   private final OutageLog outage = new OutageLog(LOG, "Still cannot check topics");
   private final Runnable refused;
   private final LongSupplier ticker;
-  private final Map<String, Seen> seen = BoundedMap.byInsertion(MOST_TOPICS);
+  private final Map<String, Cached> cache = BoundedMap.byInsertion(MAX_TOPICS);
 
-  private boolean away;
+  private boolean unavailable;
   private boolean closed;
 
-  /** Ticker value of the next attempt; meaningless unless {@link #away}. */
+  /** Ticker value of the next attempt; meaningless unless {@link #unavailable}. */
   private long retryAt;
 
   /** Creates a cache that connects on first use. */
@@ -61,25 +61,25 @@ public final class TopicStates implements AutoCloseable {
   /** The facts of a topic, at most half a minute old. Takes seconds at worst, and never throws. */
   public synchronized TopicFacts of(String topic) {
     long now = ticker.getAsLong();
-    Seen last = seen.get(topic);
-    if (last != null && now - last.at < FRESH_NANOS) {
+    Cached last = cache.get(topic);
+    if (last != null && now - last.at < TTL_NANOS) {
       return last.facts;
     }
-    if (closed || (away && now - retryAt < 0)) {
+    if (closed || (unavailable && now - retryAt < 0)) {
       return TopicFacts.UNKNOWN;
     }
-    TopicFacts facts = look(topic);
+    TopicFacts facts = lookUp(topic);
     if (!facts.equals(TopicFacts.UNKNOWN)) {
-      seen.remove(topic);
-      seen.put(topic, new Seen(facts, now));
+      cache.remove(topic);
+      cache.put(topic, new Cached(facts, now));
     }
     return facts;
   }
 
-  private TopicFacts look(String topic) {
+  private TopicFacts lookUp(String topic) {
     try {
       TopicFacts facts = lookup.of(topic);
-      away = false;
+      unavailable = false;
       outage.end();
       return facts;
     } catch (BrokerException e) {
@@ -91,8 +91,8 @@ public final class TopicStates implements AutoCloseable {
       if (!e.isRetriable()) {
         refused.run();
       }
-      away = true;
-      retryAt = ticker.getAsLong() + FRESH_NANOS;
+      unavailable = true;
+      retryAt = ticker.getAsLong() + TTL_NANOS;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -105,5 +105,5 @@ public final class TopicStates implements AutoCloseable {
     disconnect.run();
   }
 
-  private record Seen(TopicFacts facts, long at) {}
+  private record Cached(TopicFacts facts, long at) {}
 }

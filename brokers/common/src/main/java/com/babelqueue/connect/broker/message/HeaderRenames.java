@@ -169,14 +169,14 @@ public final class HeaderRenames {
         return null;
       }
       String renamed = to + name.substring(from.length());
-      return reaches(from, name) && reaches(to, renamed) ? renamed : null;
+      return mayCover(from, name) && mayCover(to, renamed) ? renamed : null;
     }
 
     /**
      * Whether a wildcard may cover a name. It must not let a producer's header become a property or
      * an instruction by accident.
      */
-    private static boolean reaches(String prefix, String name) {
+    private static boolean mayCover(String prefix, String name) {
       return !name.isBlank()
           && !CarrierHeaders.isReserved(name)
           && (prefix.startsWith(MessageProperty.HEADER_PREFIX)

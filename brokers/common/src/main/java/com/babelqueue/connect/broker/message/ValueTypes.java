@@ -31,7 +31,7 @@ final class ValueTypes {
   private static final String BASE64 = "base64";
 
   /** The maximum length of a number, since parsing takes quadratic time. */
-  private static final int LONGEST_NUMBER = 1_000;
+  private static final int MAX_NUMBER_LENGTH = 1_000;
 
   private static final Map<Class<?>, String> NAMES =
       Map.ofEntries(
@@ -163,7 +163,7 @@ final class ValueTypes {
   }
 
   static String digits(String text) {
-    require(text.length() <= LONGEST_NUMBER);
+    require(text.length() <= MAX_NUMBER_LENGTH);
     return text;
   }
 

@@ -26,20 +26,20 @@ public final class MetricsRegistration implements AutoCloseable {
   private static final Pattern PLAIN = Pattern.compile("[\\w-%. \t]*");
 
   /** The metrics registered under each name, since an MBean server does not reveal their owner. */
-  private static final Map<ObjectName, Object> SHOWN = new ConcurrentHashMap<>();
+  private static final Map<ObjectName, Object> REGISTERED = new ConcurrentHashMap<>();
 
   /**
    * Unregisters a failed task's metrics when it is garbage collected, since Connect does not notify
    * it of a deletion or move.
    */
-  private static final Cleaner FORGOTTEN = Cleaner.create();
+  private static final Cleaner CLEANER = Cleaner.create();
 
   private final Object metrics;
   private final Cleanable removal;
 
   private MetricsRegistration(Object metrics, Runnable removal) {
     this.metrics = metrics;
-    this.removal = FORGOTTEN.register(this, removal);
+    this.removal = CLEANER.register(this, removal);
   }
 
   /**
@@ -66,7 +66,7 @@ public final class MetricsRegistration implements AutoCloseable {
         server.unregisterMBean(name);
       }
       server.registerMBean(metrics, name);
-      SHOWN.put(name, metrics);
+      REGISTERED.put(name, metrics);
       return new MetricsRegistration(metrics, () -> remove(server, name, metrics));
     } catch (JMException e) {
       LOG.warn(
@@ -84,7 +84,7 @@ public final class MetricsRegistration implements AutoCloseable {
   public static <T> SortedMap<Integer, T> shown(String connector, Class<T> type) {
     String wanted = quoted(PrintableText.of(connector));
     SortedMap<Integer, T> found = new TreeMap<>();
-    SHOWN.forEach(
+    REGISTERED.forEach(
         (name, metrics) -> {
           if (type.isInstance(metrics) && wanted.equals(name.getKeyProperty("connector"))) {
             found.put(Integer.valueOf(name.getKeyProperty("task")), type.cast(metrics));
@@ -107,7 +107,7 @@ public final class MetricsRegistration implements AutoCloseable {
 
   private static void remove(MBeanServer server, ObjectName name, Object metrics) {
     try {
-      if (SHOWN.remove(name, metrics)) {
+      if (REGISTERED.remove(name, metrics)) {
         server.unregisterMBean(name);
       }
     } catch (JMException e) {

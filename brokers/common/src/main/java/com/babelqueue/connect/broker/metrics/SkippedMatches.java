@@ -14,16 +14,16 @@ import java.util.stream.Stream;
  * @param names the first names in sorted order, escaped and shortened
  */
 public record SkippedMatches(SkipReason reason, long count, List<String> names) {
-  private static final int MOST_NAMES = 20;
+  private static final int MAX_NAMES = 20;
 
   /** The length at which a name is cut off. Only Redis and Pulsar allow much longer names. */
-  private static final int LONGEST_NAME = 260;
+  private static final int MAX_NAME_LENGTH = 260;
 
   /** Groups skipped queues by reason, in the order of the reasons. */
   public static List<SkippedMatches> of(Map<String, SkipReason> queues) {
     Map<SkipReason, List<String>> names = new EnumMap<>(SkipReason.class);
     queues.forEach(
-        (queue, reason) -> names.computeIfAbsent(reason, any -> new ArrayList<>()).add(queue));
+        (queue, reason) -> names.computeIfAbsent(reason, ignored -> new ArrayList<>()).add(queue));
     return names.entrySet().stream()
         .map(all -> new SkippedMatches(all.getKey(), all.getValue().size(), first(all.getValue())))
         .toList();
@@ -54,14 +54,14 @@ public record SkippedMatches(SkipReason reason, long count, List<String> names) 
   }
 
   private static List<String> first(Collection<String> queues) {
-    return queues.stream().sorted().limit(MOST_NAMES).map(SkippedMatches::shown).toList();
+    return queues.stream().sorted().limit(MAX_NAMES).map(SkippedMatches::shown).toList();
   }
 
   private static String shown(String queue) {
     String text = PrintableText.of(queue);
-    return text.length() <= LONGEST_NAME
+    return text.length() <= MAX_NAME_LENGTH
         ? text
-        : PrintableText.of(text.substring(0, LONGEST_NAME)) + "...";
+        : PrintableText.of(text.substring(0, MAX_NAME_LENGTH)) + "...";
   }
 
   /** Formats the names as a line, without the reason. */

@@ -63,7 +63,7 @@ public record TaskDetails(Map<Loss, Long> losses, List<SkippedMatches> skipped) 
 
   private static <E extends Enum<E>> E named(String name, E unknown) {
     return Stream.of(unknown.getDeclaringClass().getEnumConstants())
-        .filter(one -> one.name().equals(name))
+        .filter(constant -> constant.name().equals(name))
         .findFirst()
         .orElse(unknown);
   }

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.LongAdder;
 /** Counts events per topic, in the form that JMX shows. Thread-safe. */
 public final class TopicCounters {
   /** The limit of separate counters, since messages may name any number of topics. */
-  private static final int MOST_TOPICS = 1_000;
+  private static final int MAX_TOPICS = 1_000;
 
   private static final String OTHERS = "(others)";
 
@@ -19,7 +19,7 @@ public final class TopicCounters {
   public void increment(String topic) {
     LongAdder counter = counters.get(topic);
     if (counter == null) {
-      String name = counters.size() < MOST_TOPICS ? topic : OTHERS;
+      String name = counters.size() < MAX_TOPICS ? topic : OTHERS;
       counter = counters.computeIfAbsent(name, key -> new LongAdder());
     }
     counter.increment();

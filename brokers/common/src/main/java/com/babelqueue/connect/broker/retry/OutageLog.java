@@ -17,28 +17,28 @@ import java.util.concurrent.TimeUnit;
  */
 public final class OutageLog {
   /** The limit of warnings per minute, for refusals that keep naming new queues. */
-  private static final int MOST_CAUSES = 4;
+  private static final int MAX_CAUSES = 4;
 
   private final EscapingLogger log;
-  private final String still;
+  private final String linePrefix;
 
   /** The causes logged in this minute; empty outside an outage. */
   private final Set<String> causes = new HashSet<>();
 
-  private long beganAt;
+  private long startNanos;
 
-  private long minuteAt;
+  private long minuteStartNanos;
 
   private int attempts;
   private boolean repeated;
 
   /**
-   * Creates a log whose lines begin with {@code still}, such as "Task orders-0 still cannot use its
-   * broker".
+   * Creates a log whose lines begin with {@code linePrefix}, such as "Task orders-0 still cannot
+   * use its broker".
    */
-  public OutageLog(EscapingLogger log, String still) {
+  public OutageLog(EscapingLogger log, String linePrefix) {
     this.log = log;
-    this.still = still;
+    this.linePrefix = linePrefix;
   }
 
   /**
@@ -52,23 +52,23 @@ public final class OutageLog {
     String cause = causeOf(failure);
     boolean first = !isOn();
     if (first) {
-      beganAt = now;
+      startNanos = now;
       attempts = 0;
       repeated = false;
     }
     attempts++;
-    if (first || now - minuteAt >= RepeatedWarnings.INTERVAL.toNanos()) {
-      minuteAt = now;
+    if (first || now - minuteStartNanos >= RepeatedWarnings.INTERVAL.toNanos()) {
+      minuteStartNanos = now;
       causes.clear();
     }
-    if (causes.size() == MOST_CAUSES || !causes.add(cause)) {
-      log.debug("{}: {}", still, failure.getMessage());
+    if (causes.size() == MAX_CAUSES || !causes.add(cause)) {
+      log.debug("{}: {}", linePrefix, failure.getMessage());
     } else if (!first) {
       repeated = true;
       log.warn(
           "{} after {} s and {} attempts: {}",
-          still,
-          TimeUnit.NANOSECONDS.toSeconds(now - beganAt),
+          linePrefix,
+          TimeUnit.NANOSECONDS.toSeconds(now - startNanos),
           attempts,
           failure.getMessage());
     }

@@ -25,7 +25,7 @@ public final class ConsumerSettings {
   /**
    * A task's total fetch size: half the heap that the tuning guide plans for its fetched records.
    */
-  private static final int FETCH_OF_TASK = 8 << 20;
+  private static final int TASK_FETCH_BYTES = 8 << 20;
 
   private final ConnectorSettings settings;
 
@@ -72,7 +72,7 @@ public final class ConsumerSettings {
     return new ConsumerSettings(
         settings,
         partitions,
-        FETCH_OF_TASK / partitions > DEFAULT_FETCH
+        TASK_FETCH_BYTES / partitions > DEFAULT_FETCH
             ? ""
             : "a task reads "
                 + Amounts.partitions(partitions)
@@ -97,7 +97,7 @@ public final class ConsumerSettings {
     Map<String, String> overrides = new LinkedHashMap<>();
     overrides.put(RECEIVE_BUFFER, KafkaSettings.GROWING_BUFFER);
     if (obstacle.isEmpty()) {
-      overrides.put(FETCH, Long.toString(FETCH_OF_TASK / partitions));
+      overrides.put(FETCH, Long.toString(TASK_FETCH_BYTES / partitions));
     }
     overrides.keySet().removeIf(settings::has);
     return overrides;
@@ -110,7 +110,7 @@ public final class ConsumerSettings {
       sentences.add(
           obstacle.isEmpty()
               ? "The fetch assumes that a task reads %s, and takes up to %s of its heap. Lower it when you add partitions or topics, or reduce tasks.max."
-                  .formatted(Amounts.partitions(partitions), Amounts.bytes(2L * FETCH_OF_TASK))
+                  .formatted(Amounts.partitions(partitions), Amounts.bytes(2L * TASK_FETCH_BYTES))
               : "The fetch keeps its size, since " + obstacle + ".");
     }
     if (!settings.has(RECEIVE_BUFFER)) {

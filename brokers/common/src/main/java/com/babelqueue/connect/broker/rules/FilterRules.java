@@ -67,7 +67,11 @@ final class FilterRules {
 
   private static Optional<Finding> ofContent(String alias, Step predicate, RecordParts parts) {
     List<String> variables =
-        VARIABLE.matcher(predicate.get("content", "")).results().map(one -> one.group(1)).toList();
+        VARIABLE
+            .matcher(predicate.get("content", ""))
+            .results()
+            .map(match -> match.group(1))
+            .toList();
     boolean fails = predicate.is("missing", "", "fail");
     boolean drops = predicate.is("missing", "", "match") != predicate.is("invert", "", "true");
     // Only a warning, since an envelope has the value in its body and can pass.

@@ -43,8 +43,8 @@ public record Finding(String setting, String cause, String remedy, Severity seve
   /** Adds the refusals among these to a validation's errors. */
   public static void refuse(List<Finding> findings, ConfigErrors errors) {
     findings.stream()
-        .filter(one -> one.severity == Severity.REFUSAL)
-        .forEach(one -> errors.add(one.setting, one.line()));
+        .filter(finding -> finding.severity == Severity.REFUSAL)
+        .forEach(finding -> errors.add(finding.setting, finding.line()));
   }
 
   public boolean isProblem() {

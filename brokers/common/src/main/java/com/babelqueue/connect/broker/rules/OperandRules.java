@@ -32,7 +32,7 @@ final class OperandRules {
         warnings.add(
             Finding.warning(step.prefix() + "type", step.name() + " " + parts[0], parts[1]));
       }
-      key = step.name().equals("ValueToKey") && value == Value.MAP ? value : keyBehind(step, key);
+      key = step.name().equals("ValueToKey") && value == Value.MAP ? value : keyAfter(step, key);
       value = step.apply(value);
     }
   }
@@ -75,7 +75,7 @@ final class OperandRules {
         : "";
   }
 
-  private static Value keyBehind(Step step, Value key) {
+  private static Value keyAfter(Step step, Value key) {
     boolean casts = step.name().matches("(Cast|TimestampConverter)\\$Key");
     return step.isForeign() || step.has(Trait.SETS_KEY) || casts ? Value.UNKNOWN : key;
   }

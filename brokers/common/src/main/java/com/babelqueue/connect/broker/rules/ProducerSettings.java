@@ -73,24 +73,24 @@ public final class ProducerSettings {
   private final int largestRecord;
 
   /** Why the recommendation falls back to the examples' values; empty if it does not. */
-  private final String doubt;
+  private final String fallbackReason;
 
   private ProducerSettings(
       ConnectorSettings settings,
       Collection<String> queues,
       List<TopicLimits> topics,
-      String doubt) {
+      String fallbackReason) {
     SourceTopics source = new SourceTopics(settings);
     Collection<String> deadLetters = source.deadLetters(queues);
     this.settings = settings;
     this.topics = topics;
     this.spread = source.maySpread();
     List<TopicLimits> targets =
-        topics.stream().filter(one -> !deadLetters.contains(one.topic())).toList();
-    this.partitions = targets.stream().mapToLong(one -> spread ? one.partitions() : 1).sum();
+        topics.stream().filter(topic -> !deadLetters.contains(topic.topic())).toList();
+    this.partitions = targets.stream().mapToLong(topic -> spread ? topic.partitions() : 1).sum();
     this.largestRecord =
         targets.stream().mapToInt(TopicLimits::maxBytes).max().orElse(TopicLimits.UNKNOWN);
-    this.doubt = doubt.isEmpty() ? doubtOfTopics() : doubt;
+    this.fallbackReason = fallbackReason.isEmpty() ? fallbackReasonOfTopics() : fallbackReason;
   }
 
   /** Looks up the topics of a source. */
@@ -124,21 +124,21 @@ public final class ProducerSettings {
     return new ProducerSettings(settings, List.of(), List.of(), reason);
   }
 
-  private String doubtOfTopics() {
-    for (TopicLimits one : topics) {
-      if (one.maxBytes() == TopicLimits.UNKNOWN
-          || (spread && one.partitions() == TopicLimits.UNKNOWN)) {
-        return one.exists()
+  private String fallbackReasonOfTopics() {
+    for (TopicLimits topic : topics) {
+      if (topic.maxBytes() == TopicLimits.UNKNOWN
+          || (spread && topic.partitions() == TopicLimits.UNKNOWN)) {
+        return topic.exists()
             ? "Kafka does not describe topic "
-                + one.topic()
+                + topic.topic()
                 + "; grant Describe and DescribeConfigs on it"
             : "topic "
-                + one.topic()
+                + topic.topic()
                 + " is missing, and its future limits are unknown; create it, or grant DescribeConfigs on the cluster";
       }
-      if (!ownCodec().equals(NONE) && !one.keeps(ownCodec())) {
+      if (!ownCodec().equals(NONE) && !topic.keeps(ownCodec())) {
         return "the compression.type or segment.bytes of topic "
-            + one.topic()
+            + topic.topic()
             + " may refuse large compressed batches";
       }
     }
@@ -179,11 +179,11 @@ public final class ProducerSettings {
   }
 
   private boolean choosesCodec() {
-    return doubt.isEmpty() && !settings.has(COMPRESSION);
+    return fallbackReason.isEmpty() && !settings.has(COMPRESSION);
   }
 
   private boolean topicsKeepCodec() {
-    return topics.stream().allMatch(one -> one.keeps(CODEC));
+    return topics.stream().allMatch(topic -> topic.keeps(CODEC));
   }
 
   private boolean addsCodec() {
@@ -203,9 +203,9 @@ public final class ProducerSettings {
         topics.stream()
             .mapToLong(TopicLimits::maxBytes)
             .filter(bytes -> bytes >= ownRecordLimit())
-            .reduce(doubt.isEmpty() ? largestRecord : DEFAULT_REQUEST, Math::min);
-    long room = compressed ? Math.max(CODEC_FRAMING, limit / 1_000) : 0;
-    return Math.max(SMALLEST_RECORD_LIMIT, limit - room);
+            .reduce(fallbackReason.isEmpty() ? largestRecord : DEFAULT_REQUEST, Math::min);
+    long margin = compressed ? Math.max(CODEC_FRAMING, limit / 1_000) : 0;
+    return Math.max(SMALLEST_RECORD_LIMIT, limit - margin);
   }
 
   /** The source's {@code max.record.bytes}; unlimited if a config provider hides it. */
@@ -218,7 +218,7 @@ public final class ProducerSettings {
   private long batch() {
     long written = Math.max(1, partitions);
     long wanted;
-    if (!doubt.isEmpty()) {
+    if (!fallbackReason.isEmpty()) {
       wanted = EXAMPLE_BATCH;
     } else if (buffer() / written < EXAMPLE_BATCH) {
       // The examples' batch would exhaust the buffer, which is slower than no override at all.
@@ -240,7 +240,7 @@ public final class ProducerSettings {
     // A larger request is meant for single large messages, and every reader would need the memory.
     long request = Math.min(DEFAULT_REQUEST, number(PREFIX + "max.request.size", DEFAULT_REQUEST));
     return topics.stream()
-        .mapToLong(one -> Math.min(one.maxBytes(), one.segmentBytes()))
+        .mapToLong(topic -> Math.min(topic.maxBytes(), topic.segmentBytes()))
         .reduce(Math.min(buffer(), request), Math::min);
   }
 
@@ -254,16 +254,16 @@ public final class ProducerSettings {
     if (settings.toleratesErrors()) {
       return "A larger batch is not advised, since " + RESENT_ALONE + ". Add partitions or tasks.";
     }
-    return doubt.isEmpty()
+    return fallbackReason.isEmpty()
         ? "Its topics allow no much larger batch. Add partitions or tasks."
-        : "Whether a larger batch is safe is unknown, since " + doubt + ".";
+        : "Whether a larger batch is safe is unknown, since " + fallbackReason + ".";
   }
 
   /** Describes what the {@link #overrides} assume, in sentences. */
   public String assumptions() {
-    if (settings.toleratesErrors() || !doubt.isEmpty()) {
+    if (settings.toleratesErrors() || !fallbackReason.isEmpty()) {
       return "The batch is at most the examples', since "
-          + (settings.toleratesErrors() ? RESENT_ALONE : doubt)
+          + (settings.toleratesErrors() ? RESENT_ALONE : fallbackReason)
           + ".";
     }
     return "These assume that every topic of the source takes batches of "
@@ -288,7 +288,7 @@ public final class ProducerSettings {
     // Compression at least halves usual text.
     long carried = batch() * (addsCodec() ? 2 : 1);
     return carried >= own * MUCH_FASTER
-        || (doubt.isEmpty() && own > batch() && own * partitions > buffer());
+        || (fallbackReason.isEmpty() && own > batch() && own * partitions > buffer());
   }
 
   /** Returns a warning if a topic would refuse a batch of the source's configured size. */
@@ -296,16 +296,18 @@ public final class ProducerSettings {
     long own = number(BATCH_SIZE, 0);
     return topics.stream()
         .min(Comparator.comparingInt(TopicLimits::maxBytes))
-        .filter(one -> own > (ownCodec().equals(NONE) ? one.maxBytes() : one.maxBytes() * 9L / 10))
+        .filter(
+            topic ->
+                own > (ownCodec().equals(NONE) ? topic.maxBytes() : topic.maxBytes() * 9L / 10))
         .map(
-            one ->
+            topic ->
                 Finding.warning(
                     BATCH_SIZE,
-                    (own > one.maxBytes() ? "A full batch is" : "A compressed batch can be")
+                    (own > topic.maxBytes() ? "A full batch is" : "A compressed batch can be")
                         + " above max.message.bytes="
-                        + one.maxBytes()
+                        + topic.maxBytes()
                         + " of topic "
-                        + one.topic()
+                        + topic.topic()
                         + ", which stalls a worker before Kafka 4.2 and slows a later one",
                     "Set "
                         + BATCH_SIZE

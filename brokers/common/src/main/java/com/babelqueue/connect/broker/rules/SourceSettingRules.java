@@ -102,14 +102,14 @@ public final class SourceSettingRules {
     if (!settings.isExactlyOnceSource()) {
       return Optional.empty();
     }
-    boolean abortsInLulls =
+    boolean abortsWhenQuiet =
         settings.is(Keys.BOUNDARY, "connector")
             && !settings.is(Keys.IDENTICAL_MESSAGES, "may-duplicate")
             && !settings.broker().numbersMessages(settings);
     return Optional.of(
         "Every reader of the topic needs isolation.level=read_committed, which is not Kafka's default"
             + " (on a sink: consumer.override.isolation.level). "
-            + (abortsInLulls
+            + (abortsWhenQuiet
                 ? "Whenever its queue goes quiet, this source writes a record and aborts it, so other readers get duplicates or null"
                     + " values even without a failure. identical.messages=may-duplicate or"
                     + " transaction.boundary=poll avoids that, with a weaker guarantee after a crash."

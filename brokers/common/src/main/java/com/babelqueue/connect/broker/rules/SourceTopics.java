@@ -36,7 +36,7 @@ public final class SourceTopics {
    * Whether {@code poison.policy} makes the source write dead letters; a transform may do so
    * anyway.
    */
-  private boolean takePoison() {
+  private boolean deadLettersPoison() {
     return !settings.is(Keys.POISON_POLICY, "reject", "fail");
   }
 
@@ -92,7 +92,7 @@ public final class SourceTopics {
             .allMatch(
                 topics ->
                     topics.containsValue(Keys.KAFKA_TOPIC)
-                        && (!takePoison() || topics.containsValue(Keys.DEAD_LETTER_TOPIC)));
+                        && (!deadLettersPoison() || topics.containsValue(Keys.DEAD_LETTER_TOPIC)));
   }
 
   /** The {@link #named} topics without those of ordinary records. */
@@ -149,7 +149,7 @@ public final class SourceTopics {
     String queue = sanitized ? TopicTemplate.legalized(name) : name;
     String topic = settings.text(Keys.KAFKA_TOPIC).replace(QUEUE, queue);
     Map<String, String> topics = new TreeMap<>();
-    if (takePoison()) {
+    if (deadLettersPoison()) {
       boolean chosenByMessage = topic.matches(".*\\$\\{[^:}]*}.*");
       add(topics, Keys.DEAD_LETTER_TOPIC, chosenByMessage ? queue : topic, queue);
     }

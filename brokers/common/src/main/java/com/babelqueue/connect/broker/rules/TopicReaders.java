@@ -40,7 +40,7 @@ public final class TopicReaders {
     Set<String> found = new TreeSet<>();
     for (var group : kafka.members(kafka.groups()).entrySet()) {
       if (group.getValue().orElse(List.of()).stream()
-          .anyMatch(one -> isTask.test(one.clientId()))) {
+          .anyMatch(member -> isTask.test(member.clientId()))) {
         found.add(group.getKey());
       }
     }

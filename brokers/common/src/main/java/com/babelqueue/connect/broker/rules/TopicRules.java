@@ -30,16 +30,16 @@ import org.jspecify.annotations.Nullable;
 public final class TopicRules {
 
   /** A topic that the connector writes. The severity applies if it accepts no record at all. */
-  private record Written(String topic, String setting, Severity severity) {}
+  private record WrittenTopic(String topic, String setting, Severity severity) {}
 
   private final ConnectorSettings settings;
-  private final List<Written> written;
+  private final List<WrittenTopic> written;
 
   /** The source's topics; null for a sink. */
   private final @Nullable SourceTopics source;
 
   private TopicRules(
-      ConnectorSettings settings, List<Written> written, @Nullable SourceTopics source) {
+      ConnectorSettings settings, List<WrittenTopic> written, @Nullable SourceTopics source) {
     this.settings = settings;
     this.written = written.stream().distinct().toList();
     this.source = source;
@@ -55,13 +55,13 @@ public final class TopicRules {
     Map<String, String> fixed =
         settings.transforms().mayRoute() ? Map.of() : source.named(List.of());
     Severity ofFixed = fixed.containsValue(Keys.KAFKA_TOPIC) ? Severity.REFUSAL : Severity.PROBLEM;
-    List<Written> written = new ArrayList<>();
+    List<WrittenTopic> written = new ArrayList<>();
     source
         .named(queues)
         .forEach(
             (topic, setting) -> {
               boolean needed = fixed.containsKey(topic) && !setting.startsWith("transforms.");
-              written.add(new Written(topic, setting, needed ? ofFixed : Severity.WARNING));
+              written.add(new WrittenTopic(topic, setting, needed ? ofFixed : Severity.WARNING));
             });
     return new TopicRules(settings, written, source);
   }
@@ -69,29 +69,32 @@ public final class TopicRules {
   /** Returns the rules for the dead-letter and retry topics of a sink that reads these topics. */
   public static TopicRules ofSink(ConnectorSettings settings, Collection<String> read) {
     return new TopicRules(
-        settings, read.stream().flatMap(topic -> besides(settings, topic).stream()).toList(), null);
+        settings,
+        read.stream().flatMap(topic -> retryAndDeadLetterTopics(settings, topic).stream()).toList(),
+        null);
   }
 
   /** Returns the rules for the topics to which a re-injector returns retries. */
   public static TopicRules ofReinjector(ConnectorSettings settings, Collection<String> work) {
     return new TopicRules(
         settings,
-        work.stream().map(topic -> new Written(topic, Keys.TOPICS, Severity.PROBLEM)).toList(),
+        work.stream().map(topic -> new WrittenTopic(topic, Keys.TOPICS, Severity.PROBLEM)).toList(),
         null);
   }
 
-  private static List<Written> besides(ConnectorSettings sink, String topic) {
-    List<Written> written = new ArrayList<>();
+  private static List<WrittenTopic> retryAndDeadLetterTopics(ConnectorSettings sink, String topic) {
+    List<WrittenTopic> written = new ArrayList<>();
     if (sink.has(KafkaSettings.BOOTSTRAP_SERVERS) && ConverterRules.firstDecoding(sink).isEmpty()) {
       String work = RetryTopic.workTopicOf(topic);
       String usual = sink.deadLetterTopic(Keys.DEAD_LETTER_TOPIC, work);
       // A sink never writes a dead letter to the topic that it came from.
       String letters =
           usual.equals(topic) ? sink.deadLetterTopic(Keys.DEAD_LETTER_TOPIC, topic) : usual;
-      written.add(new Written(letters, Keys.DEAD_LETTER_TOPIC, Severity.REFUSAL));
+      written.add(new WrittenTopic(letters, Keys.DEAD_LETTER_TOPIC, Severity.REFUSAL));
       for (int tier = 1; tier <= sink.list(Keys.RETRY_TIERS).size(); tier++) {
         written.add(
-            new Written(new RetryTopic(work, tier).name(), Keys.RETRY_TIERS, Severity.PROBLEM));
+            new WrittenTopic(
+                new RetryTopic(work, tier).name(), Keys.RETRY_TIERS, Severity.PROBLEM));
       }
     }
     return written;
@@ -99,7 +102,7 @@ public final class TopicRules {
 
   /** The topics that the connector writes. */
   public List<String> topics() {
-    return written.stream().map(Written::topic).toList();
+    return written.stream().map(WrittenTopic::topic).toList();
   }
 
   /** Returns all findings about the written topics. */
@@ -126,13 +129,13 @@ public final class TopicRules {
   private List<Finding> atLeast(Severity least, Lookup kafka)
       throws BrokerException, InterruptedException {
     List<Finding> found = new ArrayList<>();
-    for (Written one : written) {
-      if (one.severity().compareTo(least) >= 0) {
-        TopicFacts facts = kafka.of(one.topic());
-        unwritable(one, facts.state()).ifPresent(found::add);
+    for (WrittenTopic target : written) {
+      if (target.severity().compareTo(least) >= 0) {
+        TopicFacts facts = kafka.of(target.topic());
+        unwritable(target, facts.state()).ifPresent(found::add);
         if (source != null) {
-          compacted(source, one, facts).ifPresent(found::add);
-          tooSmall(source, one, facts).ifPresent(found::add);
+          compacted(source, target, facts).ifPresent(found::add);
+          tooSmall(source, target, facts).ifPresent(found::add);
         }
       }
     }
@@ -140,38 +143,38 @@ public final class TopicRules {
     return found;
   }
 
-  private Optional<Finding> unwritable(Written one, TopicState state) {
+  private Optional<Finding> unwritable(WrittenTopic target, TopicState state) {
     // Workers have always accepted a sink that may not write its dead letters.
     Severity severity =
-        source == null && state != TopicState.MISSING ? Severity.PROBLEM : one.severity();
+        source == null && state != TopicState.MISSING ? Severity.PROBLEM : target.severity();
     BiFunction<String, String, Optional<Finding>> finding =
-        (message, remedy) -> Optional.of(new Finding(one.setting(), message, remedy, severity));
+        (message, remedy) -> Optional.of(new Finding(target.setting(), message, remedy, severity));
     return switch (state) {
       case MISSING ->
           finding.apply(
               "Kafka has no topic "
-                  + one.topic()
+                  + target.topic()
                   + ", so the first record for it can hold up all others",
               source == null
                   ? "Create it."
                   : "Create it, or set topic.creation.default.partitions and topic.creation.default.replication.factor.");
       case ILLEGAL ->
-          finding.apply("Kafka refuses the name of topic " + one.topic(), "Choose another.");
+          finding.apply("Kafka refuses the name of topic " + target.topic(), "Choose another.");
       case FORBIDDEN ->
           finding.apply(
-              "The user of kafka.client.* may not write topic " + one.topic(),
+              "The user of kafka.client.* may not write topic " + target.topic(),
               "Grant Write on it, and create it if it is missing.");
       default -> Optional.empty();
     };
   }
 
-  private Optional<Finding> compacted(SourceTopics source, Written one, TopicFacts facts) {
-    boolean created = source.isCreatedCompacted(one.topic());
+  private Optional<Finding> compacted(SourceTopics source, WrittenTopic target, TopicFacts facts) {
+    boolean created = source.isCreatedCompacted(target.topic());
     if (facts.exists() ? facts.state() != TopicState.COMPACTED : !created) {
       return Optional.empty();
     }
-    String fact = subject(one, facts) + " is compacted, so it ";
-    if (one.setting().equals(Keys.KAFKA_TOPIC)) {
+    String fact = subject(target, facts) + " is compacted, so it ";
+    if (target.setting().equals(Keys.KAFKA_TOPIC)) {
       if (settings.is(Keys.KAFKA_KEY, Keys.QUEUE_AS_KEY) && !settings.transforms().maySetKey()) {
         return Optional.of(
             warning(
@@ -188,7 +191,7 @@ public final class TopicRules {
         return Optional.of(
             Finding.note(Keys.KAFKA_KEY, fact + cause, "For those, set kafka.key.fallback."));
       }
-      Severity severity = facts.exists() ? one.severity() : Severity.WARNING;
+      Severity severity = facts.exists() ? target.severity() : Severity.WARNING;
       return source.areKeyless()
           ? Optional.of(
               new Finding(
@@ -200,18 +203,18 @@ public final class TopicRules {
     }
     return Optional.of(
         warning(
-            one.setting(),
+            target.setting(),
             fact
                 + "keeps only the last dead letter of each key"
                 + (created || source.canBeLookedUp() ? "" : ", and refuses those without a key"),
             "Give it cleanup.policy=delete."));
   }
 
-  private Optional<Finding> tooSmall(SourceTopics source, Written one, TopicFacts facts) {
+  private Optional<Finding> tooSmall(SourceTopics source, WrittenTopic target, TopicFacts facts) {
     long largest = settings.number(Keys.MAX_RECORD_BYTES, Keys.DEFAULT_MAX_RECORD_BYTES).orElse(0);
-    int created = source.createdMaxBytes(one.topic());
+    int created = source.createdMaxBytes(target.topic());
     int limit = facts.exists() ? facts.maxBytes() : created;
-    boolean ofLetters = !one.setting().equals(Keys.KAFKA_TOPIC);
+    boolean ofLetters = !target.setting().equals(Keys.KAFKA_TOPIC);
     // A task splits a dead letter to fit any limit that it knows.
     if (limit >= largest || (ofLetters && (created <= limit || source.canBeLookedUp()))) {
       return Optional.empty();
@@ -224,13 +227,13 @@ public final class TopicRules {
         warning(
             Keys.MAX_RECORD_BYTES,
             "%s takes %d bytes, so a message between that and %d %s"
-                .formatted(subject(one, facts), limit, largest, outcome),
+                .formatted(subject(target, facts), limit, largest, outcome),
             "Set %s=%d, or raise the topic's max.message.bytes."
                 .formatted(Keys.MAX_RECORD_BYTES, limit)));
   }
 
-  private static String subject(Written one, TopicFacts facts) {
-    return "Topic " + one.topic() + (facts.exists() ? "" : ", if Connect creates it,");
+  private static String subject(WrittenTopic target, TopicFacts facts) {
+    return "Topic " + target.topic() + (facts.exists() ? "" : ", if Connect creates it,");
   }
 
   /** Warns of trouble with the retries and dead letters of a topic that a sink reads. */

@@ -26,8 +26,8 @@ public final class TransformChain {
     UNKNOWN
   }
 
-  private static final String OURS = "com.babelqueue.connect.transforms.";
-  private static final String CONNECTS = "org.apache.kafka.connect.transforms.";
+  private static final String OUR_PACKAGE = "com.babelqueue.connect.transforms.";
+  private static final String KAFKA_PACKAGE = "org.apache.kafka.connect.transforms.";
 
   private final List<Step> steps;
 
@@ -58,7 +58,7 @@ public final class TransformChain {
             Finding.refusal(
                 step.prefix + "type",
                 step.name() + " needs a map or Struct and would fail on every record",
-                "put " + OURS + "ParseJson before it"));
+                "put " + OUR_PACKAGE + "ParseJson before it"));
       }
       value = step.apply(value);
     }
@@ -113,7 +113,7 @@ public final class TransformChain {
    * them or route them back. A source itself keeps Connect's transforms from doing so.
    */
   List<String> endangerDeadLetters(boolean sink) {
-    return behindRouting()
+    return afterRouting()
         .filter(step -> !step.has("predicate"))
         .filter(step -> step.isForeign() || (sink && step.has(Trait.NEEDS_FIELDS)))
         .map(Step::prefix)
@@ -122,13 +122,13 @@ public final class TransformChain {
 
   /** Returns the prefixes of the filters that may drop an earlier transform's dead letters. */
   List<String> filterDeadLetters() {
-    return behindRouting()
+    return afterRouting()
         .filter(step -> step.name().equals("Filter") && !step.filtersByContent())
         .map(Step::prefix)
         .toList();
   }
 
-  private Stream<Step> behindRouting() {
+  private Stream<Step> afterRouting() {
     return steps.stream().dropWhile(step -> !step.makesDeadLetters()).skip(1);
   }
 
@@ -250,7 +250,7 @@ public final class TransformChain {
      * others.
      */
     String name() {
-      return get("type", "").replace(OURS, "").replace(CONNECTS, "");
+      return get("type", "").replace(OUR_PACKAGE, "").replace(KAFKA_PACKAGE, "");
     }
 
     /** Whether this transform is neither ours nor Kafka's. */

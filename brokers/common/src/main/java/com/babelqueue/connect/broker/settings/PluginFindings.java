@@ -52,7 +52,13 @@ public final class PluginFindings {
   public static ConfigValue answer(Collection<Finding> findings) {
     return CheckKey.WARNINGS.answer(
         findings.stream()
-            .map(one -> Stream.of(one.severity().name(), one.setting(), one.cause(), one.remedy()))
+            .map(
+                finding ->
+                    Stream.of(
+                        finding.severity().name(),
+                        finding.setting(),
+                        finding.cause(),
+                        finding.remedy()))
             .map(fields -> fields.map(PrintableText::of).collect(Collectors.joining("\t")))
             .toList());
   }
@@ -68,7 +74,7 @@ public final class PluginFindings {
 
   private static Finding.Severity severity(String name) {
     return Stream.of(Finding.Severity.values())
-        .filter(one -> one.name().equals(name))
+        .filter(severity -> severity.name().equals(name))
         .findFirst()
         .orElse(Finding.Severity.WARNING);
   }

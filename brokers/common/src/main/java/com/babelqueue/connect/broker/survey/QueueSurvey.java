@@ -34,20 +34,23 @@ public final class QueueSurvey {
    */
   public static final int MOST_DESCRIBED = 100;
 
-  private static final int MOST_SUBSCRIPTIONS = 50;
+  private static final int MAX_SUBSCRIPTIONS = 50;
 
   /**
    * The length above which a queue is left out of a result. Only Redis, Artemis and Pulsar allow
    * longer names.
    */
-  private static final int LONGEST_NAME = 500;
+  private static final int MAX_NAME_LENGTH = 500;
 
   /** Sorts subscriptions that may cause a warning first, so that the limit drops none of them. */
   private static final Comparator<Subscription> NOTABLE_FIRST =
-      Comparator.<Subscription, Boolean>comparing(one -> !one.ours)
+      Comparator.<Subscription, Boolean>comparing(subscription -> !subscription.ours)
           .thenComparing(
-              one -> one.ofSource == null && !one.hasSessions() && !"Key_Shared".equals(one.type))
-          .thenComparing(one -> one.name);
+              subscription ->
+                  subscription.ofSource == null
+                      && !subscription.hasSessions()
+                      && !"Key_Shared".equals(subscription.type))
+          .thenComparing(subscription -> subscription.name);
 
   private static final EscapingLogger LOG = EscapingLogger.of(QueueSurvey.class);
 
@@ -64,10 +67,10 @@ public final class QueueSurvey {
       throw new CancellationException();
     }
     if (queue.subscriptions != null) {
-      int more = queue.subscriptions.size() - MOST_SUBSCRIPTIONS;
+      int more = queue.subscriptions.size() - MAX_SUBSCRIPTIONS;
       queue.moreSubscriptions = more > 0 ? more : null;
       queue.subscriptions =
-          queue.knownSubscriptions().sorted(NOTABLE_FIRST).limit(MOST_SUBSCRIPTIONS).toList();
+          queue.knownSubscriptions().sorted(NOTABLE_FIRST).limit(MAX_SUBSCRIPTIONS).toList();
     }
     queues.put(queue.name, queue);
   }
@@ -108,8 +111,8 @@ public final class QueueSurvey {
   /** The queues that are skipped for this reason; for null, those that are not skipped. */
   public synchronized List<String> names(@Nullable SkipReason why) {
     return queues.values().stream()
-        .filter(one -> one.skipReason == why)
-        .map(one -> one.name)
+        .filter(queue -> queue.skipReason == why)
+        .map(queue -> queue.name)
         .toList();
   }
 
@@ -151,10 +154,10 @@ public final class QueueSurvey {
       missing =
           queues.values().stream()
               .filter(
-                  one ->
-                      (one.state == State.MISSING || one.state == State.CREATED)
-                          && !QueueFacts.PATTERN.equals(one.kind))
-              .map(one -> one.name)
+                  queue ->
+                      (queue.state == State.MISSING || queue.state == State.CREATED)
+                          && !QueueFacts.PATTERN.equals(queue.kind))
+              .map(queue -> queue.name)
               .toList();
     }
     if (!missing.isEmpty()) {
@@ -186,7 +189,7 @@ public final class QueueSurvey {
     ended = true;
     Map<Boolean, List<QueueFacts>> bySkip =
         queues.values().stream()
-            .collect(Collectors.partitioningBy(one -> one.state == State.SKIPPED));
+            .collect(Collectors.partitioningBy(queue -> queue.state == State.SKIPPED));
     List<QueueFacts> used = bySkip.getOrDefault(false, List.of());
     List<QueueFacts> skipped = bySkip.getOrDefault(true, List.of());
     return new SurveyResult(
@@ -194,10 +197,10 @@ public final class QueueSurvey {
             .flatMap(
                 part ->
                     part.stream()
-                        .filter(one -> one.name.length() <= LONGEST_NAME)
+                        .filter(queue -> queue.name.length() <= MAX_NAME_LENGTH)
                         .limit(MOST_LISTED))
             .toList(),
-        used.stream().filter(one -> !QueueFacts.PATTERN.equals(one.kind)).count(),
+        used.stream().filter(queue -> !QueueFacts.PATTERN.equals(queue.kind)).count(),
         skipped.size(),
         unseen.stream().distinct().toList());
   }

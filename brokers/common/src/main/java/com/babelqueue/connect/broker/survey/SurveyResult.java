@@ -82,7 +82,7 @@ public record SurveyResult(
         .answersIn(validation)
         .forEach(
             (name, count) ->
-                queues.computeIfAbsent(name, any -> new QueueFacts(name, null)).consumers =
+                queues.computeIfAbsent(name, ignored -> new QueueFacts(name, null)).consumers =
                     Integer.valueOf(count));
     if (CheckKey.SESSIONS.answerIn(validation).isPresent()) {
       queues.values().forEach(queue -> queue.sessions = true);

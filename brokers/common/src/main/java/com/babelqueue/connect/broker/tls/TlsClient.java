@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TlsClient {
   /** The timeout of each step of a diagnostic handshake. */
-  private static final int LIMIT_MS = 1_000;
+  private static final int HANDSHAKE_TIMEOUT_MS = 1_000;
 
-  private static final int ANSWER_MS = 10_000;
+  private static final int READ_TIMEOUT_MS = 10_000;
 
   private final TlsSettings keys;
   private final AbstractConfig config;
@@ -45,7 +45,7 @@ public final class TlsClient {
    * The broker that last requested a client certificate; null if none did. Written by handshake
    * threads, and read by {@link #judge}.
    */
-  private volatile @Nullable InetSocketAddress asking;
+  private volatile @Nullable InetSocketAddress certificateRequester;
 
   /**
    * Reads the TLS settings.
@@ -139,7 +139,7 @@ public final class TlsClient {
     return context(
         session -> {
           if (session != null && session.getPeerHost() != null) {
-            asking =
+            certificateRequester =
                 InetSocketAddress.createUnresolved(session.getPeerHost(), session.getPeerPort());
           }
         });
@@ -174,7 +174,7 @@ public final class TlsClient {
       }
     }
     call.setConnectTimeout(connectMillis);
-    call.setReadTimeout(ANSWER_MS);
+    call.setReadTimeout(READ_TIMEOUT_MS);
     return call;
   }
 
@@ -196,17 +196,17 @@ public final class TlsClient {
     if (!isOn()) {
       return Optional.empty();
     }
-    Optional<TlsFault> told = TlsFault.in(failure);
-    InetSocketAddress broker = asking;
-    if (broker != null && told.filter(TlsFault::isCertain).isEmpty()) {
+    Optional<TlsFault> reported = TlsFault.in(failure);
+    InetSocketAddress broker = certificateRequester;
+    if (broker != null && reported.filter(TlsFault::isCertain).isEmpty()) {
       try {
         Optional<TlsFault> found = handshakeFault(broker.getHostString(), broker.getPort());
-        told = found.isPresent() ? found : told;
+        reported = found.isPresent() ? found : reported;
       } catch (BrokerException e) {
         return Optional.of(e);
       }
     }
-    return told.map(fault -> blame(fault, failure));
+    return reported.map(fault -> blame(fault, failure));
   }
 
   /**
@@ -230,17 +230,17 @@ public final class TlsClient {
   private Optional<TlsFault> handshakeFault(String host, int port) throws BrokerException {
     AtomicBoolean asked = new AtomicBoolean();
     SSLContext context = context(session -> asked.set(true));
-    boolean agreed = false;
+    boolean handshakeDone = false;
     try (Socket plain = new Socket()) {
-      plain.connect(new InetSocketAddress(host, port), LIMIT_MS);
-      plain.setSoTimeout(LIMIT_MS);
+      plain.connect(new InetSocketAddress(host, port), HANDSHAKE_TIMEOUT_MS);
+      plain.setSoTimeout(HANDSHAKE_TIMEOUT_MS);
       SSLSocket socket =
           (SSLSocket) context.getSocketFactory().createSocket(plain, host, port, true);
       if (verifiesHostname()) {
         verifyHostname(socket);
       }
       socket.startHandshake();
-      agreed = true;
+      handshakeDone = true;
       if (asked.get()) {
         socket.shutdownOutput();
         socket.getInputStream().readNBytes(1);
@@ -249,10 +249,10 @@ public final class TlsClient {
     } catch (SocketTimeoutException e) {
       return Optional.empty();
     } catch (IOException e) {
-      Optional<TlsFault> told = TlsFault.in(e);
-      return asked.get() && !agreed && told.filter(TlsFault::isCertain).isEmpty()
+      Optional<TlsFault> reported = TlsFault.in(e);
+      return asked.get() && !handshakeDone && reported.filter(TlsFault::isCertain).isEmpty()
           ? Optional.of(new TlsFault(TlsFault.Kind.CLIENT_CERTIFICATE, e.getMessage()))
-          : told;
+          : reported;
     }
   }
 

@@ -13,7 +13,7 @@ import org.apache.kafka.connect.transforms.Transformation;
  */
 final class TransformRules {
 
-  private static final String OURS = "com.babelqueue.connect.transforms.";
+  private static final String OUR_PACKAGE = "com.babelqueue.connect.transforms.";
 
   private TransformRules() {}
 
@@ -22,9 +22,9 @@ final class TransformRules {
       String prefix = Keys.TRANSFORMS + "." + alias + ".";
       String type = connector.text(prefix + "type");
       // Connect also accepts a plugin's simple name.
-      if (type.startsWith(OURS) || (!type.isEmpty() && type.indexOf('.') < 0)) {
+      if (type.startsWith(OUR_PACKAGE) || (!type.isEmpty() && type.indexOf('.') < 0)) {
         check(
-            OURS + type.substring(type.lastIndexOf('.') + 1),
+            OUR_PACKAGE + type.substring(type.lastIndexOf('.') + 1),
             prefix,
             connector.withPrefix(prefix),
             problems);

@@ -16,5 +16,5 @@ interface CreditedLink {
    *
    * @return whether the credit was revoked
    */
-  boolean takeBack();
+  boolean revokeCredit();
 }

@@ -29,7 +29,7 @@ final class EntityLinks implements PushReceiver.Session {
   private static final Duration LINK_CLOSING = Duration.ofSeconds(1);
 
   /** The interval at which all entities are checked while no link opens or ends. */
-  private static final Duration ROUND = Duration.ofMillis(50);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
   private static final long CLOSE_MILLIS = 2_000;
   private static final EscapingLogger LOG = EscapingLogger.of(EntityLinks.class);
@@ -126,12 +126,12 @@ final class EntityLinks implements PushReceiver.Session {
       left = end - now;
       if (inbox.hasOverflowed()) {
         suspendSources();
-        left = Math.min(left, ROUND.toNanos());
+        left = Math.min(left, CHECK_INTERVAL.toNanos());
       } else {
         advance(changed, now);
         windows.grant(maxMessages, maxBytes, now);
         left = windows.hasWaiting() ? Math.min(left, CreditAllocator.TURN.toNanos()) : left;
-        left = dueSoon ? Math.min(left, advancedAt + ROUND.toNanos() - now) : left;
+        left = dueSoon ? Math.min(left, advancedAt + CHECK_INTERVAL.toNanos() - now) : left;
       }
     } while (inbox.await(Duration.ofNanos(left)) && left > 0);
     return inbox.take(maxMessages, maxBytes);
@@ -142,7 +142,7 @@ final class EntityLinks implements PushReceiver.Session {
    * busy one.
    */
   private void advance(boolean changed, long now) throws BrokerException {
-    if (changed || now - advancedAt >= ROUND.toNanos()) {
+    if (changed || now - advancedAt >= CHECK_INTERVAL.toNanos()) {
       advancedAt = now;
       dueSoon = false;
       for (EntitySource source : sources) {
@@ -165,7 +165,7 @@ final class EntityLinks implements PushReceiver.Session {
 
   private void suspendSources() {
     sources.forEach(EntitySource::suspend);
-    advancedAt = ticker.getAsLong() - ROUND.toNanos();
+    advancedAt = ticker.getAsLong() - CHECK_INTERVAL.toNanos();
   }
 
   /** Takes all that has arrived, without giving credit. */

@@ -28,7 +28,7 @@ final class EntityPause {
   private boolean refused;
 
   /** The ticker's value at which the entity is tried again; meaningless unless it has failed. */
-  private long next;
+  private long retryAt;
 
   EntityPause(
       EntityPath entity,
@@ -62,11 +62,11 @@ final class EntityPause {
           failure.getMessage());
     }
     refused = true;
-    next = ticker.getAsLong() + PAUSE.toNanos();
+    retryAt = ticker.getAsLong() + PAUSE.toNanos();
   }
 
   boolean isOver() {
-    return !refused || ticker.getAsLong() - next >= 0;
+    return !refused || ticker.getAsLong() - retryAt >= 0;
   }
 
   Duration linkTimeout() {
@@ -83,7 +83,7 @@ final class EntityPause {
     if (!refused) {
       return;
     }
-    long reading = ticker.getAsLong() - next;
+    long reading = ticker.getAsLong() - retryAt;
     if (delivers || reading > linkTimeout.plus(PAUSE).toNanos()) {
       unreadable.remove(entity.toString());
     }

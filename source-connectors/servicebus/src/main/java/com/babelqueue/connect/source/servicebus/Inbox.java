@@ -24,7 +24,7 @@ final class Inbox {
    * How long refused messages may wait: well within the shortest recommended lock, since nothing
    * renews theirs.
    */
-  private static final Duration LONGEST_OVERFLOW = Duration.ofSeconds(15);
+  private static final Duration MAX_OVERFLOW_TIME = Duration.ofSeconds(15);
 
   private final PrefetchBuffer<Arrival> buffer;
   private final long largestMessage;
@@ -208,7 +208,7 @@ final class Inbox {
 
   /** Whether the locks of refused messages may expire soon. */
   synchronized boolean isOverflowOverdue(long now) {
-    return !refused.isEmpty() && now - refusedAt >= LONGEST_OVERFLOW.toNanos();
+    return !refused.isEmpty() && now - refusedAt >= MAX_OVERFLOW_TIME.toNanos();
   }
 
   /** The locks of the messages that were refused since the last call. */

@@ -21,7 +21,7 @@ final class LinkWindows {
   private final long maxInFlightBytes;
 
   /** The SDK's limit of messages in transit on one link. */
-  private final int mostAsked;
+  private final int maxOutstanding;
 
   private final Set<CreditedLink> links = new HashSet<>();
 
@@ -31,7 +31,7 @@ final class LinkWindows {
   LinkWindows(ServiceBusSourceConfig config, CreditAllocator<CreditedLink> allocator, Inbox inbox) {
     this.inbox = inbox;
     this.maxInFlightBytes = SourceConfig.MAX_IN_FLIGHT_BYTES.of(config);
-    this.mostAsked = config.mostAsked();
+    this.maxOutstanding = config.maxOutstanding();
     this.allocator = allocator;
     allocator.restart(List.of());
   }
@@ -79,7 +79,7 @@ final class LinkWindows {
       if (grant.window() > 0) {
         allocator.granted(link, grant.window(), now);
         lacking.add(link);
-      } else if (stream == null || stream.outstanding() == 0 || link.takeBack()) {
+      } else if (stream == null || stream.outstanding() == 0 || link.revokeCredit()) {
         allocator.ended(link);
       }
     }
@@ -98,7 +98,8 @@ final class LinkWindows {
         continue;
       }
       int expected = inbox.expected(stream);
-      int missing = Math.min(window(link, stream) - expected, mostAsked - stream.outstanding());
+      int missing =
+          Math.min(window(link, stream) - expected, maxOutstanding - stream.outstanding());
       // Each link may always get one message, so that the first links cannot starve the others.
       int count = Math.min(missing, Math.max(free, expected == 0 ? 1 : 0));
       if (count > 0) {

@@ -21,10 +21,10 @@ final class LockDurations {
   private static final Duration UNKNOWN = Duration.ofSeconds(30);
 
   /** The lower limit, so that a skewed clock cannot make renewals spin. */
-  private static final Duration SHORTEST = Duration.ofSeconds(1);
+  private static final Duration MIN_LOCK = Duration.ofSeconds(1);
 
   /** Service Bus's longest lock. */
-  private static final Duration LONGEST = Duration.ofMinutes(5);
+  private static final Duration MAX_LOCK = Duration.ofMinutes(5);
 
   /**
    * The remaining time above which a lock's end is unknown: session messages report the year 9999.
@@ -68,7 +68,7 @@ final class LockDurations {
     if (left.compareTo(ENDLESS) > 0) {
       return UNKNOWN;
     }
-    return left.isNegative() ? Duration.ZERO : left.compareTo(LONGEST) > 0 ? LONGEST : left;
+    return left.isNegative() ? Duration.ZERO : left.compareTo(MAX_LOCK) > 0 ? MAX_LOCK : left;
   }
 
   Duration shortest() {
@@ -76,6 +76,6 @@ final class LockDurations {
       return configured;
     }
 
-    return learned.compareTo(SHORTEST) < 0 ? SHORTEST : learned;
+    return learned.compareTo(MIN_LOCK) < 0 ? MIN_LOCK : learned;
   }
 }

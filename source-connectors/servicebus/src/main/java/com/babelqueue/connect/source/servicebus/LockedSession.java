@@ -22,7 +22,7 @@ final class LockedSession implements CreditedLink {
   /**
    * A busy session's time slice, which is long compared with the round trips of a session change.
    */
-  private static final Duration TURN = Duration.ofSeconds(3);
+  private static final Duration TIME_SLICE = Duration.ofSeconds(3);
 
   /**
    * How long a yielding session still takes the messages for which it has credit. Service Bus would
@@ -35,7 +35,7 @@ final class LockedSession implements CreditedLink {
    * The minimum time between renewals, whatever the local clock says, and the wait after a failed
    * one.
    */
-  private static final Duration SHORTEST_PAUSE = Duration.ofMillis(500);
+  private static final Duration MIN_RENEWAL_INTERVAL = Duration.ofMillis(500);
 
   private final ServiceBusSourceConfig config;
   private final LinkWindows windows;
@@ -49,11 +49,11 @@ final class LockedSession implements CreditedLink {
   /** When the session was last seen busy. */
   private long busyAt;
 
-  /** The value of {@link MessageStream#handedOn()} at {@link #busyAt}. */
-  private long handedOnBefore;
+  /** The value of {@link MessageStream#delivered()} at {@link #busyAt}. */
+  private long deliveredBefore;
 
   /** When the session began to yield; null unless it does. */
-  private @Nullable Long gaveWayAt;
+  private @Nullable Long yieldedAt;
 
   /**
    * Opens the stream of a newly accepted session with {@code open}, and starts renewing its lock.
@@ -81,8 +81,10 @@ final class LockedSession implements CreditedLink {
   private Disposable keepLocked(MessageStream link) {
     return Mono.defer(link.client()::renewSessionLock)
         .map(until -> lockDuration(until).dividedBy(2))
-        .onErrorReturn(SHORTEST_PAUSE)
-        .flatMap(half -> Mono.delay(half.compareTo(SHORTEST_PAUSE) < 0 ? SHORTEST_PAUSE : half))
+        .onErrorReturn(MIN_RENEWAL_INTERVAL)
+        .flatMap(
+            half ->
+                Mono.delay(half.compareTo(MIN_RENEWAL_INTERVAL) < 0 ? MIN_RENEWAL_INTERVAL : half))
         .repeat(link::isOpen)
         .subscribe();
   }
@@ -102,7 +104,7 @@ final class LockedSession implements CreditedLink {
    * anyway.
    */
   @Override
-  public boolean takeBack() {
+  public boolean revokeCredit() {
     return false;
   }
 
@@ -110,11 +112,11 @@ final class LockedSession implements CreditedLink {
    * Updates the session's activity, and stops taking messages once it has yielded for long enough.
    */
   void advance(long now) {
-    if (stream.isBusy() || stream.handedOn() != handedOnBefore) {
-      handedOnBefore = stream.handedOn();
+    if (stream.isBusy() || stream.delivered() != deliveredBefore) {
+      deliveredBefore = stream.delivered();
       busyAt = now;
     }
-    if (gaveWayAt != null && now - gaveWayAt >= LAST_MESSAGES.toNanos()) {
+    if (yieldedAt != null && now - yieldedAt >= LAST_MESSAGES.toNanos()) {
       stream.stopTaking();
     }
     windows.check(this);
@@ -131,35 +133,35 @@ final class LockedSession implements CreditedLink {
    * a tight loop.
    */
   boolean isQuiet(long now) {
-    return config.quietSessionsGiveWay()
-        && stream.handedOn() > 0
+    return config.quietSessionsYield()
+        && stream.delivered() > 0
         && !stream.isBusy()
         && stream.hasWaitedFor(QUIET, now);
   }
 
   /** Whether the session may yield because it still delivers after a whole time slice. */
   boolean hasHadItsTurn(long now) {
-    return stream.handedOn() > 0
-        && stream.handedOnAt() - acceptedAt >= TURN.toNanos()
-        && now - stream.handedOnAt() < TURN.toNanos();
+    return stream.delivered() > 0
+        && stream.deliveredAt() - acceptedAt >= TIME_SLICE.toNanos()
+        && now - stream.deliveredAt() < TIME_SLICE.toNanos();
   }
 
   /**
    * Yields the session's slot. It gets no more credit, and is over once its messages are settled.
    */
-  void giveWay(long now) {
-    gaveWayAt = now;
+  void yieldSlot(long now) {
+    yieldedAt = now;
     windows.remove(this);
   }
 
-  boolean isGivingWay() {
-    return gaveWayAt != null;
+  boolean isYielding() {
+    return yieldedAt != null;
   }
 
   /** Whether it is time for {@link #release}. */
   boolean isOver(long now) {
     return !stream.isOpen()
-        || (isGivingWay() && !stream.isBusy())
+        || (isYielding() && !stream.isBusy())
         || now - busyAt >= ServiceBusSourceConfig.SESSION_IDLE.of(config).toNanos();
   }
 

@@ -30,7 +30,7 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
   private static final long NANOS_PER_BYTE = 10_000;
 
   /** The cap on the assumed transit time, well within the shortest recommended lock. */
-  private static final Duration LONGEST_TRANSIT = Duration.ofSeconds(5);
+  private static final Duration MAX_TRANSIT = Duration.ofSeconds(5);
 
   private final CreditedLink link;
   private final EntityPath entity;
@@ -70,10 +70,10 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
   private boolean ignoring;
 
   /** The number of messages passed to the engine so far; owned by its thread. */
-  private long handedOn;
+  private long delivered;
 
   /** The ticker's value when the last message was passed to the engine; owned by its thread. */
-  private long handedOnAt;
+  private long deliveredAt;
 
   /** Whether a held message blocks this session; owned by the engine's thread. */
   private boolean paused;
@@ -153,18 +153,18 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
     inbox.signalChange();
   }
 
-  long handedOn() {
-    return handedOn;
+  long delivered() {
+    return delivered;
   }
 
-  long handedOnAt() {
-    return handedOnAt;
+  long deliveredAt() {
+    return deliveredAt;
   }
 
   /** Counts a message as passed to the engine. */
-  void handOn(long now) {
-    handedOnAt = now;
-    handedOn++;
+  void countDelivered(long now) {
+    deliveredAt = now;
+    delivered++;
     unsettled.incrementAndGet();
   }
 
@@ -185,7 +185,7 @@ final class MessageStream extends BaseSubscriber<ServiceBusReceivedMessage> {
 
   /** How long a message of this size may take to arrive. */
   static long transitNanos(int size) {
-    return Math.min(LONGEST_TRANSIT.toNanos(), size * NANOS_PER_BYTE);
+    return Math.min(MAX_TRANSIT.toNanos(), size * NANOS_PER_BYTE);
   }
 
   int outstanding() {

@@ -62,7 +62,7 @@ final class QueueSource implements EntitySource, CreditedLink {
     if (stream == null) {
       stream = MessageStream.open(this, entity, clients.get(), inbox, pause.linkTimeout());
     }
-    pause.reads(stream.handedOn() > 0);
+    pause.reads(stream.delivered() > 0);
     if (stream.outstanding() == 0) {
       windows.check(this);
     }
@@ -105,7 +105,7 @@ final class QueueSource implements EntitySource, CreditedLink {
   }
 
   @Override
-  public boolean takeBack() {
+  public boolean revokeCredit() {
     if (stream != null && stream.isQuiet(ticker.getAsLong())) {
       close();
     }

@@ -64,7 +64,7 @@ final class ServiceBusReceiver
 
   ServiceBusReceiver(ServiceBusSourceConfig config, Clock clock, LongSupplier ticker) {
     // A window covers the messages in transit, and as many again in the inbox.
-    super(config, CreditTerms.refilledOnRequest(2 * config.mostAsked()));
+    super(config, CreditTerms.refilledOnRequest(2 * config.maxOutstanding()));
     this.clock = clock;
     this.ticker = ticker;
     this.limits = new DeliveryLimits(config.settings());
@@ -108,7 +108,7 @@ final class ServiceBusReceiver
     for (Arrival arrival : taken) {
       MessageStream stream = arrival.stream();
       locks.observe(stream.entity(), arrival.message().getLockedUntil());
-      stream.handOn(now);
+      stream.countDelivered(now);
       Delivery delivery = DeliveryFactory.of(arrival, epoch(), limits.of(stream.entity()));
       // The SDK also loads an oversized body, so its full size must count against the credit.
       windows.received(
@@ -184,7 +184,7 @@ final class ServiceBusReceiver
 
   @Override
   public int settlementBatch() {
-    return config.settledByACall();
+    return config.settlementBatchSize();
   }
 
   @Override

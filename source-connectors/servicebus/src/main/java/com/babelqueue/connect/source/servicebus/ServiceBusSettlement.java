@@ -70,7 +70,7 @@ final class ServiceBusSettlement {
     this.arrivals = arrivals;
     this.settlementClients = settlementClients;
     this.failures = config.failures();
-    this.concurrency = config.settledByACall();
+    this.concurrency = config.settlementBatchSize();
     this.limit = config.settings().operationTimeout().plus(GRACE).dividedBy(ATTEMPTS);
   }
 
@@ -131,7 +131,7 @@ final class ServiceBusSettlement {
     Map<Delivery, Outcome> outcomes = send(deliveries, call, false);
     for (int i = 0; i < repeats; i++) {
       List<Delivery> throttled =
-          deliveries.stream().filter(one -> isThrottled(outcomes.get(one))).toList();
+          deliveries.stream().filter(delivery -> isThrottled(outcomes.get(delivery))).toList();
       if (throttled.isEmpty()) {
         break;
       }
@@ -176,7 +176,7 @@ final class ServiceBusSettlement {
     return Flux.fromIterable(deliveries)
         .flatMap(
             delivery ->
-                one(delivery, call, again)
+                callFor(delivery, call, again)
                     .doOnSuccess(done -> outcomes.put(delivery, Outcome.DONE))
                     .onErrorResume(
                         cause -> {
@@ -188,7 +188,7 @@ final class ServiceBusSettlement {
         .toFuture();
   }
 
-  private Mono<Void> one(Delivery delivery, Call call, boolean again) {
+  private Mono<Void> callFor(Delivery delivery, Call call, boolean again) {
     LockedMessage locked = LockedMessage.of(delivery);
     if (locked.ofSession()) {
       return locked.stream().isOpen()
@@ -265,15 +265,15 @@ final class ServiceBusSettlement {
         unsettled.add(new Unsettled(delivery, ofMessage.get()));
         continue;
       }
-      BrokerException judged = failures.of(verb + " " + delivery, failure);
-      if (!judged.isRetriable()) {
-        throw judged;
+      BrokerException classified = failures.of(verb + " " + delivery, failure);
+      if (!classified.isRetriable()) {
+        throw classified;
       }
       if (!ServiceBusFailures.isThrottling(failure)) {
-        outage = judged;
+        outage = classified;
         outages++;
       }
-      unsettled.add(new Unsettled(delivery, judged.getMessage()));
+      unsettled.add(new Unsettled(delivery, classified.getMessage()));
     }
     if (outages == deliveries.size() && outage != null) {
       throw outage;

@@ -85,7 +85,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
    * The limit of sessions per entity. The SDK puts their links on one AMQP session, which Service
    * Bus ends beyond 256.
    */
-  static final int MOST_SESSIONS = 250;
+  static final int MAX_SESSIONS_PER_ENTITY = 250;
 
   /**
    * The number of settling threads, so that one late response delays only part of the settlements.
@@ -94,13 +94,13 @@ public final class ServiceBusSourceConfig extends SourceConfig {
 
   private final ServiceBusSettings settings;
   private final List<EntityPath> entities;
-  private final boolean quietSessionsGiveWay;
+  private final boolean quietSessionsYield;
 
   ServiceBusSourceConfig(Map<String, String> props) {
     super(CONFIG_DEF, props);
     this.settings = new ServiceBusSettings(this);
     this.entities = queues().stream().map(queue -> EntityPath.parse(QUEUES.key(), queue)).toList();
-    this.quietSessionsGiveWay = !props.containsKey(SESSION_IDLE.key());
+    this.quietSessionsYield = !props.containsKey(SESSION_IDLE.key());
   }
 
   private static ConfigDef define() {
@@ -147,7 +147,7 @@ public final class ServiceBusSourceConfig extends SourceConfig {
   }
 
   /** How many messages may be in transit on one link: the SDK's buffer minus the prefetch. */
-  int mostAsked() {
+  int maxOutstanding() {
     return Math.max(1, SdkInternals.LINK_BUFFER - PREFETCH.of(this));
   }
 
@@ -161,18 +161,18 @@ public final class ServiceBusSourceConfig extends SourceConfig {
   }
 
   /** How many messages each settling thread settles in parallel. */
-  int settledByACall() {
+  int settlementBatchSize() {
     return SETTLE_CONCURRENCY.of(this) / settleThreads();
   }
 
   /** How many sessions of one entity a task reads at once. */
   int concurrentSessions() {
-    return Math.min(MOST_SESSIONS, SESSIONS_MAX.of(this));
+    return Math.min(MAX_SESSIONS_PER_ENTITY, SESSIONS_MAX.of(this));
   }
 
   /** Whether a waiting session replaces a quiet one before the idle timeout is over. */
-  boolean quietSessionsGiveWay() {
-    return quietSessionsGiveWay;
+  boolean quietSessionsYield() {
+    return quietSessionsYield;
   }
 
   /** The error message for a task with too many entities. */

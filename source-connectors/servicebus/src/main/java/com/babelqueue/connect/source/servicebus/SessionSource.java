@@ -93,7 +93,7 @@ final class SessionSource implements EntitySource {
     sessions.forEach(session -> session.advance(now));
     release(session -> session.isOver(now));
     for (long excess = inSlots().count() - config.concurrentSessions(); excess > 0; excess--) {
-      nextToGiveWay(now).ifPresent(session -> session.giveWay(now));
+      nextToYield(now).ifPresent(session -> session.yieldSlot(now));
     }
     // A release waits for a response, so the next accept begins first if it can.
     acceptIfWanted(now);
@@ -132,17 +132,17 @@ final class SessionSource implements EntitySource {
    */
   @Override
   public boolean isDueSoon() {
-    return sessions.stream().anyMatch(LockedSession::isGivingWay)
+    return sessions.stream().anyMatch(LockedSession::isYielding)
         || (accepting == null
-            && config.quietSessionsGiveWay()
+            && config.quietSessionsYield()
             && inSlots().count() >= config.concurrentSessions());
   }
 
   private Stream<LockedSession> inSlots() {
-    return sessions.stream().filter(session -> !session.isPaused() && !session.isGivingWay());
+    return sessions.stream().filter(session -> !session.isPaused() && !session.isYielding());
   }
 
-  private Optional<LockedSession> nextToGiveWay(long now) {
+  private Optional<LockedSession> nextToYield(long now) {
     return inSlots()
         .filter(session -> session.isQuiet(now))
         .findFirst()
@@ -153,15 +153,15 @@ final class SessionSource implements EntitySource {
     long taken = inSlots().count();
     int slots = config.concurrentSessions();
     if (taken < slots) {
-      return sessions.size() < ServiceBusSourceConfig.MOST_SESSIONS;
+      return sessions.size() < ServiceBusSourceConfig.MAX_SESSIONS_PER_ENTITY;
     }
     // While Kafka confirms nothing, the task must not lock ever more sessions.
     long unreleased =
-        sessions.stream().filter(session -> session.isGivingWay() && !session.isPaused()).count();
+        sessions.stream().filter(session -> session.isYielding() && !session.isPaused()).count();
     return taken == slots
         && unreleased < slots
-        && sessions.size() <= ServiceBusSourceConfig.MOST_SESSIONS
-        && nextToGiveWay(now).isPresent();
+        && sessions.size() <= ServiceBusSourceConfig.MAX_SESSIONS_PER_ENTITY
+        && nextToYield(now).isPresent();
   }
 
   private void release(Predicate<LockedSession> which) {
@@ -181,11 +181,11 @@ final class SessionSource implements EntitySource {
             .delaySubscription(pause)
             .map(client -> new Accepted(client, null, false))
             .defaultIfEmpty(Accepted.NO_SESSION)
-            .subscribe(this::bring, cause -> bring(new Accepted(null, cause, false)));
+            .subscribe(this::onAccepted, cause -> onAccepted(new Accepted(null, cause, false)));
   }
 
   /** Stores the outcome of an accept, on an SDK thread. */
-  private void bring(Accepted result) {
+  private void onAccepted(Accepted result) {
     accepted.set(result);
     if (suspended) {
       releaseUncollected();
@@ -213,9 +213,9 @@ final class SessionSource implements EntitySource {
     }
     accepting = null;
     punctual |= result.timedOut() && ticker.getAsLong() - askedAt < usualLimit().toNanos();
-    boolean inVain = ServiceBusFailures.isWithoutSession(result.failure());
-    pause = inVain ? NEXT_ACCEPT : Duration.ZERO;
-    if (result.failure() != null && !inVain) {
+    boolean noSession = ServiceBusFailures.isWithoutSession(result.failure());
+    pause = noSession ? NEXT_ACCEPT : Duration.ZERO;
+    if (result.failure() != null && !noSession) {
       entityPause.begin("accepting a session of", result.failure());
     }
     ServiceBusReceiverAsyncClient client = result.client();

@@ -76,8 +76,8 @@ final class PollWaits {
 
   /** Returns the wanted wait, capped at what is allowed now. */
   Duration bounded(String queue, Duration wanted) {
-    Duration most = holds(queue) ? SHORT : longest;
-    return wanted.compareTo(most) < 0 ? wanted : most;
+    Duration limit = holds(queue) ? SHORT : longest;
+    return wanted.compareTo(limit) < 0 ? wanted : limit;
   }
 
   /** Whether messages of a queue are received and not settled. */

@@ -10,7 +10,7 @@ import java.time.Duration;
  */
 final class Receipt {
   /** The longest that SQS hides a message after its receive; it refuses a renewal beyond that. */
-  private static final Duration LONGEST_INVISIBLE = Duration.ofHours(12);
+  private static final Duration MAX_INVISIBLE = Duration.ofHours(12);
 
   private final ResolvedQueue queue;
   private final String handle;
@@ -55,7 +55,7 @@ final class Receipt {
   long renewalSeconds(long by) {
     return Math.min(
         queue.visibilityTimeout().toSeconds(),
-        LONGEST_INVISIBLE.minusNanos(by - requestedAt).toSeconds());
+        MAX_INVISIBLE.minusNanos(by - requestedAt).toSeconds());
   }
 
   /** Whether the message has become visible again, so that another task may have it. */

@@ -230,8 +230,9 @@ final class ReceiveCalls implements AutoCloseable {
       this.reservedAhead = ordinary.compareTo(SHORT_WAIT) < 0 || (blocking && hasOneReceive());
       Duration longest = reservedAhead ? SHORT_WAIT : ordinary;
       this.wait = waits.bounded(queue.name(), wanted.compareTo(longest) < 0 ? wanted : longest);
-      int most = sizes.fitting(queue.name(), Math.min(max, MAX_RECEIVE));
-      this.count = reservedAhead ? reservation.reserveAhead(most, queue.maxMessageBytes()) : most;
+      int fitting = sizes.fitting(queue.name(), Math.min(max, MAX_RECEIVE));
+      this.count =
+          reservedAhead ? reservation.reserveAhead(fitting, queue.maxMessageBytes()) : fitting;
       // A long poll is likely to bring nothing for a long time.
       this.transfer = sizes.begin(queue.name(), blocking ? count : 0);
     }

@@ -15,7 +15,7 @@ final class ReceiveSizes {
   /**
    * The bytes that any call may ask for, so that a queue of large messages cannot starve others.
    */
-  private static final long LEAST_BYTES = 16 * 1024;
+  private static final long MIN_BYTES = 16 * 1024;
 
   private final LinkCapacity link;
   private final AdaptiveTimeout timeout;
@@ -43,7 +43,7 @@ final class ReceiveSizes {
       // Ten large messages might never arrive in time, and each attempt counts as a receive.
       return timeout.factor() > 1 ? 1 : wanted;
     }
-    return (int) Math.max(1, Math.min(wanted, Math.max(LEAST_BYTES, link.free()) / known.each()));
+    return (int) Math.max(1, Math.min(wanted, Math.max(MIN_BYTES, link.free()) / known.each()));
   }
 
   /** Starts the transfer of a call for {@code count} messages, with its expected size. */

@@ -107,7 +107,7 @@ final class ResponseBudget {
 
   /** The capacity reserved for one call's response until it is read. Guarded by its budget. */
   final class Reservation implements AutoCloseable {
-    private final long patienceNanos;
+    private final long maxWaitNanos;
     private CompletableFuture<Void> turn = new CompletableFuture<>();
     private long wanted;
     private long waitingSince;
@@ -120,7 +120,7 @@ final class ResponseBudget {
      * wait, and the engine renews it only after another half.
      */
     Reservation(Duration visibilityTimeout) {
-      this.patienceNanos = visibilityTimeout.toNanos() / 3;
+      this.maxWaitNanos = visibilityTimeout.toNanos() / 3;
     }
 
     /**
@@ -168,7 +168,7 @@ final class ResponseBudget {
     }
 
     private CompletableFuture<Void> admit() {
-      abandoned |= System.nanoTime() - waitingSince > patienceNanos;
+      abandoned |= System.nanoTime() - waitingSince > maxWaitNanos;
       reserve(wanted);
       return turn;
     }

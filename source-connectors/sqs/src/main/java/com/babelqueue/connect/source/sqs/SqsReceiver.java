@@ -238,7 +238,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
     return session
         .calls()
         .changeVisibility(
-            deliveries.stream().filter(one -> !Receipt.of(one).hasExpired(now)).toList(),
+            deliveries.stream().filter(delivery -> !Receipt.of(delivery).hasExpired(now)).toList(),
             receipt -> 0);
   }
 
@@ -268,8 +268,8 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
     Set<Delivery> refused = lost.stream().map(Unsettled::delivery).collect(Collectors.toSet());
     long answered = ticker.getAsLong();
     renewable.stream()
-        .filter(one -> !refused.contains(one))
-        .forEach(one -> Receipt.of(one).renewed(begun, answered));
+        .filter(delivery -> !refused.contains(delivery))
+        .forEach(delivery -> Receipt.of(delivery).renewed(begun, answered));
     return lost;
   }
 

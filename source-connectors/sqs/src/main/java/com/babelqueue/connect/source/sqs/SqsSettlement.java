@@ -166,11 +166,11 @@ final class SqsSettlement implements AutoCloseable {
     List<Delivery> next = batch;
     while (true) {
       List<Delivery> throttled = new ArrayList<>();
-      for (Unsettled one : attempt(next, verb, call)) {
-        if (SqsFailures.isThrottling(one.reason()) && System.nanoTime() - end < 0) {
-          throttled.add(one.delivery());
+      for (Unsettled entry : attempt(next, verb, call)) {
+        if (SqsFailures.isThrottling(entry.reason()) && System.nanoTime() - end < 0) {
+          throttled.add(entry.delivery());
         } else {
-          unsettled.add(one);
+          unsettled.add(entry);
         }
       }
       if (throttled.isEmpty()) {
@@ -195,7 +195,7 @@ final class SqsSettlement implements AutoCloseable {
     } catch (SdkException e) {
       String throttling = SqsFailures.throttling(e);
       if (throttling != null) {
-        return batch.stream().map(one -> new Unsettled(one, throttling)).toList();
+        return batch.stream().map(delivery -> new Unsettled(delivery, throttling)).toList();
       }
       throw clients.failure(verb + queue.name(), e);
     }
@@ -230,7 +230,7 @@ final class SqsSettlement implements AutoCloseable {
         }
         outage = e;
         failures++;
-        batches.get(i).forEach(one -> unsettled.add(new Unsettled(one, e.getMessage())));
+        batches.get(i).forEach(delivery -> unsettled.add(new Unsettled(delivery, e.getMessage())));
       }
     }
     if (failures == batches.size() && outage != null) {

@@ -17,7 +17,7 @@ final class UnreadResponses {
   /**
    * The number of first deliveries in a row after which another consumer must have taken the rest.
    */
-  private static final int MOST_OTHERS = 2_000;
+  private static final int MAX_FIRST_DELIVERIES = 2_000;
 
   /** The unread responses by queue name; guarded by this. */
   private final Map<String, OfQueue> queues = new HashMap<>();
@@ -32,7 +32,7 @@ final class UnreadResponses {
   synchronized void add(Response response) {
     OfQueue ofQueue = queues.computeIfAbsent(response.queue, name -> new OfQueue());
     ofQueue.responses.add(response);
-    ofQueue.others = 0;
+    ofQueue.firstDeliveries = 0;
   }
 
   /** Removes a response that was read in time after all. */
@@ -74,8 +74,9 @@ final class UnreadResponses {
     budget.requeued(again);
     boolean allVisible =
         ofQueue.responses.stream().allMatch(response -> begun - response.visibleBy > 0);
-    ofQueue.others = again > 0 || !allVisible ? 0 : ofQueue.others + deliveries.size();
-    if (allVisible && (exhausted || ofQueue.others >= MOST_OTHERS)) {
+    ofQueue.firstDeliveries =
+        again > 0 || !allVisible ? 0 : ofQueue.firstDeliveries + deliveries.size();
+    if (allVisible && (exhausted || ofQueue.firstDeliveries >= MAX_FIRST_DELIVERIES)) {
       queues.remove(queue);
     }
   }
@@ -95,6 +96,6 @@ final class UnreadResponses {
 
   private static final class OfQueue {
     private final List<Response> responses = new ArrayList<>();
-    private int others;
+    private int firstDeliveries;
   }
 }
