@@ -72,9 +72,9 @@ public final class KafkaWriter implements AutoCloseable {
     }
 
     /**
-     * Whether the producer once had responses, but none in the last minute at most. Without brokers
-     * it finds no topic and never looks for others. A producer without any response still has the
-     * bootstrap addresses.
+     * Whether the producer once had responses, but none recently (within up to a minute). Without
+     * brokers it finds no topic and never looks for others. A producer without any response still
+     * has the bootstrap addresses.
      */
     boolean mayHaveLostBrokers() {
       return isPositive("response-total") && !isPositive("response-rate");
