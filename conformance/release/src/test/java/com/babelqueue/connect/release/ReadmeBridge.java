@@ -150,7 +150,7 @@ final class ReadmeBridge implements AutoCloseable {
           run(
               "curl",
               Map.of(
-                  "orders-from-sqs.json",
+                  "orders.json",
                   file.toString(),
                   worker,
                   worker.replace("8083", String.valueOf(kafka.rest().address().getPort()))));

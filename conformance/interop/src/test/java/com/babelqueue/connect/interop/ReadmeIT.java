@@ -1,0 +1,66 @@
+package com.babelqueue.connect.interop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.babelqueue.connect.contract.SystemTest;
+import com.babelqueue.connect.harness.RecordText;
+import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the command line as the README shows it, and compares the output and the file. */
+@SystemTest
+class ReadmeIT {
+  private static final ManualPage README = ManualPage.read("README.md");
+  private static final String PROMPT = "$ babelqueue-connect ";
+
+  @TempDir Path folder;
+
+  @Test
+  void initCheckAndApplyPrintWhatItShows() throws Exception {
+    List<String> steps = List.of(README.block("text", PROMPT + "init").split("(?m)(?=^\\$ )", -1));
+    assertThat(steps).hasSize(3);
+    try (SqsTestBroker sqs = SqsTestBroker.start();
+        ProductionSite site = new ProductionSite()) {
+      List<String> bodies = List.of("{\"orderId\":1}", "{\"orderId\":2}", "{\"orderId\":3}");
+      sqs.createQueue("orders");
+      sqs.send("orders", bodies);
+      site.kafka.createTopic("orders", ProductionSite.PARTITIONS, Map.of());
+
+      run(steps.get(0), "");
+      Path file = folder.resolve("orders.json");
+      assertThat(file).hasContent(README.block("json", "orders-from-sqs"));
+
+      // The emulator takes the place of AWS, and the tests' servers that of the default addresses.
+      ObjectNode connector = (ObjectNode) Message.tree(Files.readString(file));
+      sqs.connection(sqs.address()).forEach(connector.withObjectProperty("config")::put);
+      connector.withObjectProperty("config").put("validate.connection.timeout.ms", "25000");
+      Files.writeString(file, connector.toString());
+      String servers =
+          " --timeout=60s --worker=%s --bootstrap-server=%s"
+              .formatted(site.worker.rest().address(), site.kafka.bootstrapServers());
+      run(steps.get(1), servers);
+      run(steps.get(2), servers);
+
+      assertThat(site.records("orders", 3))
+          .map(record -> RecordText.text(record.value()))
+          .containsExactlyInAnyOrderElementsOf(bodies);
+    }
+  }
+
+  private void run(String step, String options) throws Exception {
+    List<String> lines = step.lines().toList();
+    OfflineCommand.Result result =
+        new OfflineCommand(folder).run(lines.get(0).substring(PROMPT.length()) + options).exits(0);
+
+    // The source is flowing if it wrote its messages in the last second of the wait.
+    assertThat((result.err() + result.out()).replace("flowing", "idle").lines())
+        .filteredOn(line -> !line.startsWith("Picked up "))
+        .containsExactlyElementsOf(lines.subList(1, lines.size()));
+  }
+}
