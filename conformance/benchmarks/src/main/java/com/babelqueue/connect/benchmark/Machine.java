@@ -2,6 +2,7 @@ package com.babelqueue.connect.benchmark;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.babelqueue.connect.config.PluginVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,8 @@ final class Machine {
   /** The commit and the processor are empty where the system does not tell. */
   static Map<String, Object> describe() throws IOException {
     return Map.of(
+        "release",
+        PluginVersion.get(),
         "commit",
         commit(),
         "processor",

@@ -65,28 +65,39 @@ final class MarkdownTables {
             question.title().contains("bare loop") ? BARE_LOOP : question.explanation();
         page.append(explanation).append(explanation.isEmpty() ? "" : "\n");
         table(page, question, runs.findParents("subject"));
+        page.append("\nMeasured with ").append(releases(runs)).append(".\n");
       }
     }
     return page.toString();
   }
 
   private String machines() {
+    return questions.findValues("machine").stream()
+        .map(
+            machine ->
+                "%d cores%s with Java %s, %s"
+                    .formatted(
+                        machine.path("cores").asInt(),
+                        ifKnown(" of ", machine.path("processor").asText()),
+                        machine.path("java").asText().split("[+-]", 2)[0],
+                        machine.path("os").asText()))
+        .distinct()
+        .collect(Collectors.joining(" and on "));
+  }
+
+  /** Names the releases and commits that a table's rows are from. */
+  private static String releases(JsonNode runs) {
     Map<String, Set<String>> commits = new LinkedHashMap<>();
-    for (JsonNode machine : questions.findValues("machine")) {
-      String name =
-          "%d cores%s with Java %s, %s"
-              .formatted(
-                  machine.path("cores").asInt(),
-                  ifKnown(" of ", machine.path("processor").asText()),
-                  machine.path("java").asText().split("[+-]", 2)[0],
-                  machine.path("os").asText());
+    for (JsonNode machine : runs.findValues("machine")) {
       commits
-          .computeIfAbsent(name, any -> new LinkedHashSet<>())
+          .computeIfAbsent(machine.path("release").asText(), release -> new LinkedHashSet<>())
           .add(machine.path("commit").asText());
     }
     return commits.entrySet().stream()
-        .map(one -> one.getKey() + ifKnown(", at commit ", String.join(", ", one.getValue())))
-        .collect(Collectors.joining(" and on "));
+        .map(
+            release ->
+                release.getKey() + ifKnown(", at commit ", String.join(", ", release.getValue())))
+        .collect(Collectors.joining(" and "));
   }
 
   private static String ifKnown(String before, String text) {

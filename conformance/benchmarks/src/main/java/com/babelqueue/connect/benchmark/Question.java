@@ -25,7 +25,7 @@ public enum Question {
       "Larger messages",
       """
       A backlog circles from a topic of six partitions through a sink, a queue and a source, with the settings that `init --bootstrap-server` writes.
-      The worker is [warm](../README.md#the-warm-benchmark), and Redis uses a stream. CPU is for both directions, without the JIT compiler.
+      The worker has [warmed up](../README.md#the-warm-benchmark), which need not make its rate steady. Redis uses a stream. CPU is for both directions, without the JIT compiler.
       """,
       column("Body", "condition"),
       column("Messages a second", "value"),

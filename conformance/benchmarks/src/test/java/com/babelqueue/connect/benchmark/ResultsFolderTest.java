@@ -71,15 +71,18 @@ class ResultsFolderTest {
   }
 
   @Test
-  void thePageNamesCommitAndProcessor() throws IOException {
+  void thePageNamesTheProcessorAndEachTablesRelease() throws IOException {
     Files.writeString(
         folder.resolve("benchmarks.json"),
         """
-        {"old": {"machine": {"commit": "0123abcd", "processor": "Z80", "cores": 2, "java": "17", "os": "Linux"}}}
-        """);
+        {"%s": {"sqs": {"results": [], "machine": {"release": "1.2.3", "commit": "0123abcd", "processor": "Z80", "cores": 2, "java": "17", "os": "Linux"}}}}
+        """
+            .formatted(Question.PLAN.id()));
     new ResultsFolder(folder).write(Question.SINKS, "sqs", List.of(), List.of(result(1, null)));
 
-    assertThat(page()).contains("2 cores of Z80 with Java 17, Linux, at commit 0123abcd");
+    assertThat(page())
+        .contains(
+            "2 cores of Z80 with Java 17, Linux", "Measured with 1.2.3, at commit 0123abcd.\n");
   }
 
   private String page() throws IOException {
