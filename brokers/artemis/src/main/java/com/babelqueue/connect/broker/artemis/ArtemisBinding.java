@@ -10,13 +10,15 @@ import java.util.Set;
  * only.
  */
 public final class ArtemisBinding {
-  /** Message annotation with the URN; JMS has it as its type, which AMQP calls subject (ART-8). */
+  /**
+   * The message annotation that holds the URN. The JMS type, AMQP's subject, also holds it (ART-8).
+   */
   static final String TYPE_ANNOTATION = "x-opt-jms-type";
 
   /** The broker's name in settings and metadata headers. */
   public static final String BROKER = "artemis";
 
-  /** Property with {@code meta.schema_version}; what the gate looks at (ART-6). */
+  /** The property with {@code meta.schema_version}, which the version gate checks (ART-6). */
   public static final String VERSION_PROPERTY = "bq_schema_version";
 
   /** Property with {@code meta.lang}; left out when blank (ART-2). */
@@ -25,16 +27,15 @@ public final class ArtemisBinding {
   /** Property with {@code attempts}; written, and never read, since the body has it (ART-3). */
   public static final String ATTEMPTS_PROPERTY = "bq_attempts";
 
-  /** Property with the constant that marks a message as one of this contract. */
+  /** The property that marks a message as a BabelQueue envelope. */
   public static final String APPLICATION_PROPERTY = "bq_app_id";
 
-  /** The constant itself. */
+  /** The value of {@link #APPLICATION_PROPERTY}. */
   public static final String APPLICATION = "babelqueue";
 
   /** Property with the delay in ms that was asked for; information only (DLY-3). */
   public static final String DELAY_PROPERTY = "bq_delay";
 
-  /** The binding as the runtimes know it. */
   public static final BrokerBinding BINDING =
       new BrokerBinding(
           BROKER,

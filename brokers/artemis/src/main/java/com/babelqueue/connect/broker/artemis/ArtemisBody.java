@@ -40,13 +40,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ArtemisBody {
 
-  /** Header that says what a body was that is neither text nor bytes. */
+  /** The header that names the type of a body that is neither text nor bytes. */
   public static final String TYPE_HEADER = ArtemisBinding.BROKER + ".body.type";
 
-  /** Decoded, a value may take many times as much memory. */
+  /** The largest value to decode, in bytes. Decoding may take many times as much memory. */
   private static final int LARGEST_VALUE = 2 << 20;
 
-  /** What a Core client notes on a message that it has compressed. */
+  /** The property that a Core client sets on a message that it has compressed. */
   private static final String COMPRESSED = "_AMQ_LARGE_COMPRESSED";
 
   private static final String TRUE_SIZE = "_AMQ_LARGE_SIZE";
@@ -59,7 +59,7 @@ public final class ArtemisBody {
   private long size;
   private BodyKind kind = BodyKind.NULL;
 
-  /** What a map, a list or a single value was, in its types; null for other bodies. */
+  /** The decoded map, list or single value, with its types; null for other bodies. */
   private @Nullable Object value;
 
   private @Nullable String damage;
@@ -138,7 +138,7 @@ public final class ArtemisBody {
                     : typed instanceof List ? BodyKind.LIST : BodyKind.VALUE;
       }
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-      // The encoded bytes lose nothing.
+      // The body stays in AMQP's encoding, which loses nothing.
     }
   }
 
@@ -150,7 +150,7 @@ public final class ArtemisBody {
     return decoder;
   }
 
-  /** One value, or the items of all sequence sections. */
+  /** Decodes a single value section, or merges all sequence sections into one. */
   private static Section decode(byte[] sections) {
     ByteBuffer buffer = ByteBuffer.wrap(sections);
     DecoderImpl decoder = decoder(buffer);
@@ -167,8 +167,8 @@ public final class ArtemisBody {
   }
 
   /**
-   * Artemis decompresses the bytes of a Core message and then gives them their compressed length,
-   * which cuts them short or pads them with zeros.
+   * Detects bodies that Artemis damaged when it converted a Core message. It gives decompressed
+   * bytes their compressed length, which truncates them or pads them with zeros.
    */
   private void checkConversion(Message message) throws JMSException {
     MessageSections sections = MessageSections.of(message);
@@ -206,7 +206,7 @@ public final class ArtemisBody {
     }
   }
 
-  /** Null for a message without a body, and for one whose body is AMQP's null. */
+  /** Returns the body; null if the message has none, or its body is AMQP's null. */
   public byte @Nullable [] bytes() {
     return bytes;
   }
@@ -216,12 +216,12 @@ public final class ArtemisBody {
     return size;
   }
 
-  /** The size that {@link BodyLimit#keeps} was asked about. */
+  /** The size of the body before any conversion, as passed to {@link BodyLimit#keeps}. */
   public int receivedSize() {
     return received == null ? 0 : received.length;
   }
 
-  /** Whether {@link #bytes} is the array that the message holds, and no second one. */
+  /** Whether {@link #bytes} is the message's array rather than a copy. */
   public boolean isShared() {
     return bytes == received;
   }

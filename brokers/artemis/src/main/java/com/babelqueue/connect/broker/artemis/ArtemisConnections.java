@@ -13,8 +13,8 @@ import org.apache.qpid.jms.util.IdGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens connections to a broker under a name that its console shows, and closes them within a
- * bound. Used by one thread at a time.
+ * Opens connections under a name that the broker's console shows, and closes them with a timeout.
+ * Used by one thread at a time.
  */
 public final class ArtemisConnections {
   private static final EscapingLogger LOG = EscapingLogger.of(ArtemisConnections.class);
@@ -25,14 +25,14 @@ public final class ArtemisConnections {
   private final IdGenerator ids;
   private final ArtemisFailures failures;
 
-  /** Whether the settings have been seen to work; owned by the calling thread. */
+  /** Whether these settings have connected at least once; owned by the calling thread. */
   private boolean proven;
 
-  /** Whether another server was found at the address; likewise. */
+  /** Whether the address responded in another protocol; owned by the calling thread. */
   private boolean mistaken;
 
   /**
-   * @param name what the broker shows, such as connector and task
+   * @param name the name that the broker shows, such as connector and task
    */
   public ArtemisConnections(ArtemisSettings settings, String name) {
     this(settings, new IdGenerator(name + "-"));
@@ -51,16 +51,15 @@ public final class ArtemisConnections {
     return settings;
   }
 
-  /** The failure table for these settings. */
   public ArtemisFailures failures() {
     return failures;
   }
 
   /**
-   * Connects, logs in and starts the delivery of messages.
+   * Connects, authenticates and starts message delivery.
    *
-   * @param options sets what one end alone needs of the client, after everything else
-   * @param listener hears on the client's threads of a connection that is lost
+   * @param options applies the source's or the sink's client options, last
+   * @param listener is called on the client's threads when the connection is lost
    * @return a connection whose threads are daemons
    * @throws BrokerException an outage, or the setting that the broker refuses
    */
@@ -68,7 +67,7 @@ public final class ArtemisConnections {
       throws BrokerException {
     PortCheck.check(ArtemisSettings.URI.key(), settings.addresses());
     if (mistaken) {
-      // The client logs each failed attempt as an error.
+      // Probe first, since the client logs each failed attempt as an error.
       protocolCheck().run();
       mistaken = false;
     }
@@ -105,17 +104,17 @@ public final class ArtemisConnections {
   }
 
   /**
-   * Whether the other end is ActiveMQ Classic, which speaks AMQP too and has less to offer. Only it
-   * tells a prefix for the names of queues.
+   * Whether the broker is ActiveMQ Classic, which has fewer features. Only Classic announces a
+   * queue name prefix.
    */
   public static boolean isClassic(JmsConnection connection) {
     return CLASSIC_PREFIX.equals(connection.getQueuePrefix());
   }
 
   /**
-   * Refuses what ActiveMQ Classic has no means for.
+   * Fails if the broker is ActiveMQ Classic, which lacks a feature.
    *
-   * @param setting the key that asks for it
+   * @param setting the key that requires the feature
    * @param lack what the broker does not do
    * @throws BrokerException naming the setting
    */
@@ -127,9 +126,9 @@ public final class ArtemisConnections {
   }
 
   /**
-   * Closes a connection; what it has not settled goes back to its queues. Never throws.
+   * Closes a connection, which requeues its unsettled messages. Never throws.
    *
-   * @param connection null is none
+   * @param connection ignored if null
    */
   public static void close(@Nullable JmsConnection connection) {
     if (connection == null) {

@@ -18,10 +18,10 @@ import org.apache.qpid.jms.provider.exceptions.ProviderDeliveryReleasedException
 import org.jspecify.annotations.Nullable;
 
 /**
- * Artemis' failure table: which failures time can cure, and which setting to change for the others.
+ * Classifies Artemis' failures as outages or as misconfigurations of a named setting.
  *
- * <p>Messages carry what the broker said, which names queues and users, and never what was sent to
- * it. Stateless; for any thread.
+ * <p>Error messages quote the broker, which names queues and users, but never what was sent to it.
+ * Stateless; for any thread.
  */
 public final class ArtemisFailures {
   private static final String CONDITION = "[condition = ";
@@ -30,16 +30,16 @@ public final class ArtemisFailures {
   private static final List<String> ENDINGS =
       List.of("amqp:connection:", "amqp:session:", "amqp:link:", "amqp:resource-deleted");
 
-  /** How Artemis, which gives no condition of its own then, says that a queue has gone. */
+  /** The error code for a deleted queue, which has no specific AMQP condition. */
   private static final String NO_ADDRESS = "AMQ119002";
 
-  /** How it says that a message's properties do not fit into its journal's buffer. */
+  /** The error code for properties that exceed the journal's buffer. */
   private static final String TOO_LARGE = "AMQ149005";
 
-  /** How it refuses a consumer beyond a queue's {@code max-consumers}. */
+  /** The error code for a consumer beyond a queue's {@code max-consumers}. */
   private static final String ALL_CONSUMERS = "AMQ229200";
 
-  /** How it refuses an address that is a topic's where a queue is meant, or the other way round. */
+  /** The error texts for a topic's address used as a queue, or the reverse. */
   private static final List<String> OTHER_KIND =
       List.of("amqp:illegal-state", "Incorrect Routing Type");
 
@@ -50,14 +50,15 @@ public final class ArtemisFailures {
   }
 
   /**
-   * Judges a failed attempt to connect and log in.
+   * Classifies a failure to connect or authenticate. A failure without a broker's response, such as
+   * an unknown host, is an outage.
    *
-   * @param unproven whether these settings never worked so far: only then is a certificate that
-   *     does not fit their fault. What no broker has said, such as that a host is unknown, never is
+   * @param unproven whether these settings have never worked; only then is a certificate error a
+   *     misconfiguration
    */
   BrokerException connecting(Throwable failure, boolean unproven) {
     if (find(failure, IllegalArgumentException.class).isPresent()) {
-      // Without its cause, which quotes the options.
+      // The cause is omitted because it quotes the options.
       return BrokerException.misconfigured(
           ArtemisSettings.URI.key(),
           "the client does not take an option given there or under "
@@ -82,7 +83,7 @@ public final class ArtemisFailures {
   }
 
   /**
-   * Judges a failed attempt to consume from a queue or to send to one.
+   * Classifies a failure to consume from a queue or to send to one.
    *
    * @param queueSetting the key that names the queue
    */
@@ -94,27 +95,27 @@ public final class ArtemisFailures {
     if (find(failure, JMSSecurityException.class).isPresent()) {
       return BrokerException.unusable(settings.usernameKey(), what, failure);
     }
-    // The broker has answered, as for a queue that has all the consumers it may have.
+    // The broker may have refused only this queue, for example at its consumer limit.
     Undelivered answer = undelivered(failure);
     return answer == Undelivered.REFUSED || answer == Undelivered.FULL
         ? BrokerException.unavailable("cannot open " + what, failure)
         : outage("cannot open queue " + queue, failure);
   }
 
-  /** Whether an address is refused since it is a topic's and not a queue's, or has no queue. */
+  /** Whether the broker refused an address because it has the wrong routing type, or no queue. */
   public static boolean isOtherKind(Throwable failure) {
     String said = String.valueOf(failure.getMessage());
     return OTHER_KIND.stream().anyMatch(said::contains);
   }
 
-  /** Whether a consumer is refused since its queue has as many as it may have. */
+  /** Whether the broker refused a consumer because the queue is at its consumer limit. */
   public static boolean hasAllConsumers(Throwable failure) {
     return String.valueOf(failure.getMessage()).contains(ALL_CONSUMERS);
   }
 
   /**
-   * Judges a failure while a session was in use. All of them pass: what a new session does not cure
-   * is found out when its consumers are opened.
+   * Classifies a failure of an open session, always as an outage. A permanent cause shows when the
+   * next session opens its consumers.
    *
    * @param doing what was attempted
    */
@@ -128,7 +129,7 @@ public final class ArtemisFailures {
         .anyMatch(cause -> String.valueOf(condition(cause)).startsWith("amqp:decode-error"));
   }
 
-  /** Says what a send that failed means for its message. */
+  /** Classifies a failed send. */
   public static Undelivered undelivered(Throwable failure) {
     if (find(failure, JmsSendTimedOutException.class).isPresent()) {
       return Undelivered.TIMED_OUT;
@@ -150,7 +151,6 @@ public final class ArtemisFailures {
     if (condition == null || ENDINGS.stream().anyMatch(condition::startsWith)) {
       return Undelivered.LOST;
     }
-    // The condition was found in the message, so there is one.
     String text = String.valueOf(failure.getMessage());
     if (text.contains(TOO_LARGE)) {
       return Undelivered.TOO_LARGE;
@@ -158,14 +158,14 @@ public final class ArtemisFailures {
     return text.contains(NO_ADDRESS) ? Undelivered.NO_DESTINATION : Undelivered.REFUSED;
   }
 
-  /** AMQP's error condition, which the client tells in the text only; null when there is none. */
+  /** Extracts AMQP's error condition, which the client gives only in the text; null if absent. */
   private static @Nullable String condition(Throwable failure) {
     String text = String.valueOf(failure.getMessage());
     int from = text.lastIndexOf(CONDITION);
     return from < 0 ? null : text.substring(from + CONDITION.length());
   }
 
-  /** SASL's word for a broker that cannot check credentials just now. */
+  /** Whether SASL reports that the broker temporarily cannot check credentials. */
   private static boolean isPassing(Throwable failure) {
     return find(failure, JMSSecuritySaslException.class)
         .filter(JMSSecuritySaslException::isSysTempFailure)
@@ -177,21 +177,21 @@ public final class ArtemisFailures {
     return BrokerException.outage(doing + said, failure);
   }
 
-  /** What became of a message that was not confirmed. */
+  /** The reason why a send was not confirmed. */
   public enum Undelivered {
-    /** The address holds as much as it may, and its policy is to fail. */
+    /** The address is full, and its policy is to fail. */
     FULL,
-    /** There is no such address or queue, and none is created by use. */
+    /** The address or queue does not exist and is not auto-created. */
     NO_DESTINATION,
     /** The user may not send there. */
     FORBIDDEN,
-    /** The broker's journal has no room for such a message, and never will. */
+    /** The message is too large for the broker's journal. */
     TOO_LARGE,
-    /** The broker refused this delivery for another reason, such as an interceptor of its own. */
+    /** The broker refused the delivery for another reason, such as an interceptor. */
     REFUSED,
-    /** Time was up: without credit, or without an answer. */
+    /** The send timed out waiting for credit or for a response. */
     TIMED_OUT,
-    /** Nobody knows: the connection or the link ended first. */
+    /** The connection or link ended first, so the outcome is unknown. */
     LOST
   }
 }

@@ -13,15 +13,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns AMQP application properties, which JMS calls properties, into the plain types of {@link
- * NativeHeader}, as {@link AmqpValues} says.
+ * Converts AMQP application properties (JMS properties) to the plain types of {@link NativeHeader},
+ * using {@link AmqpValues}.
  *
  * <p>JMS allows no hyphen in a name, so {@code bq-replay-bypass} travels as {@code
- * bq_replay_bypass} and gets its own name back (HDR-11). No other name is mapped back, since an
- * underscore may be a name's own. Stateless; for any thread.
+ * bq_replay_bypass} and is renamed back (HDR-11). No other name is, since its underscores may be
+ * original. Stateless; for any thread.
  */
 public final class ArtemisHeaders {
-  /** To JMS a property, and to AMQP a field. With -1 a producer closes the group. */
+  /**
+   * The group sequence number: a property in JMS, a field in AMQP. A value of -1 closes the group.
+   */
   static final String GROUP_SEQUENCE = "JMSXGroupSeq";
 
   private static final Map<String, String> OWN_NAMES =
@@ -39,7 +41,7 @@ public final class ArtemisHeaders {
     return read(message, AmqpValues::plain);
   }
 
-  /** The same in the exact types of ordinary messages, and with the sequence number in a group. */
+  /** Reads a message's properties with their exact types, plus its group sequence number. */
   public static List<NativeHeader> typed(Message message) {
     List<NativeHeader> headers = read(message, AmqpValues.STANDARD::typed);
     int sequence = MessageSections.of(message).groupSequence();
@@ -64,13 +66,13 @@ public final class ArtemisHeaders {
     return headers;
   }
 
-  /** The name under which {@link #read} would find a header of this name. */
+  /** Returns the property name that {@link #read} maps to this header name. */
   static String propertyName(String header) {
     String name = header.replace('-', '_');
     return header.equals(OWN_NAMES.get(name)) ? name : header;
   }
 
-  /** Null where the property has no value or cannot be read. */
+  /** Returns a property's value; null if it has none or cannot be read. */
   private static @Nullable Object property(MessageSections sections, String name) {
     try {
       return sections.property(name);

@@ -15,12 +15,11 @@ import org.apache.qpid.jms.JmsDestination;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names what AMQP says about a message beside its properties, under the prefix {@code artemis.};
- * the delivery count goes by its JMS name, by which the transforms look for it. What a message
- * lacks is left out.
+ * Lists a message's AMQP fields as metadata headers with the prefix {@code artemis.}, omitting
+ * absent ones. The delivery count keeps its JMS name, which the transforms expect.
  *
- * <p>The URN is read from the annotation, then from the subject (ART-8), and surfaced here only:
- * the body says what a message is (PRJ-4, POI-3). Stateless; for any thread.
+ * <p>The URN is read from the annotation, then from the subject (ART-8). It is only metadata: the
+ * body determines what a message is (PRJ-4, POI-3). Stateless; for any thread.
  */
 public final class ArtemisMetadata {
   private static final String PREFIX = ArtemisBinding.BROKER + ".";
@@ -71,7 +70,7 @@ public final class ArtemisMetadata {
     return annotated == null ? sections.type() : AmqpValues.plain(annotated);
   }
 
-  /** The client would decode bytes that are not UTF-8 with replacement. */
+  /** Reads the user id from its bytes, since the client would replace invalid UTF-8. */
   private static @Nullable String userId(MessageSections sections) {
     return AmqpValues.plain(sections.properties().getUserId()) instanceof byte[] bytes
             && bytes.length > 0
@@ -79,7 +78,7 @@ public final class ArtemisMetadata {
         : null;
   }
 
-  /** AMQP's times are ms since the epoch; zero is none. */
+  /** Converts an AMQP time in ms since the epoch; null for zero, which means unset. */
   private static @Nullable Instant instant(long millis) {
     return millis == 0 ? null : Instant.ofEpochMilli(millis);
   }

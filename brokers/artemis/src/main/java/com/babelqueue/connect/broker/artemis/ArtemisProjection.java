@@ -38,18 +38,16 @@ public final class ArtemisProjection {
   private final OutboundHeaders headers;
 
   /**
-   * @param headers writes, and counts, what travels beside the contract
+   * @param headers writes the headers that are not part of the contract, and counts dropped ones
    */
   public ArtemisProjection(OutboundHeaders headers) {
     this.headers = headers;
   }
 
   /**
-   * Makes a message without sending it.
+   * Creates a message without sending it.
    *
-   * @param session makes the message; used on the calling thread. Null for one that is never sent
-   * @param body the body's bytes
-   * @param fields what goes with them
+   * @param session used on the calling thread; null for a message that is never sent
    */
   public Message message(@Nullable Session session, byte[] body, Fields fields)
       throws JMSException {
@@ -88,21 +86,19 @@ public final class ArtemisProjection {
       message.setStringProperty(GROUP_PROPERTY, writable(group));
     }
     String replyTo = properties.text(MessageProperty.REPLY_TO);
-    // The client asks its connection how to write an address.
+    // The client needs its connection to encode an address.
     if (replyTo != null && session != null) {
       MessageSections.of(message).setReplyTo(ArtemisProperties.destination(replyTo));
     }
     return message;
   }
 
-  /**
-   * The properties and headers that a consumer would read of such a message. Needs no connection.
-   */
+  /** Returns the properties and headers that a consumer would see. Needs no connection. */
   public MessageHead preview(byte[] body, Fields fields) {
     MessageProperties own = fields.head().properties();
     try {
       Message message = message(null, body, fields);
-      // What the client sets when it sends.
+      // The client sets these when it sends.
       message.setJMSMessageID("ID:" + Preview.ID);
       message.setJMSTimestamp(Preview.TIME.toEpochMilli());
       BodyKind kind =
@@ -123,9 +119,9 @@ public final class ArtemisProjection {
   }
 
   /**
-   * A STOMP consumer reads the producer's content type, not AMQP's field. If a setting or a
-   * conversion has given the message another, the old one no longer describes the body. The
-   * exception is {@code application/octet-stream}, which Qpid JMS and this sink add to any bytes.
+   * Updates the property from which STOMP consumers read the content type, since a setting or a
+   * conversion may have changed the type. Ignores {@code application/octet-stream}, which Qpid JMS
+   * and this sink add to any bytes.
    */
   private static void updateStompContentType(MessageSections message, MessageProperties properties)
       throws JMSException {
@@ -137,7 +133,7 @@ public final class ArtemisProjection {
     }
   }
 
-  /** Runs after the client has set its own id and the time of the send. */
+  /** Fills in the properties section, after the client has set its id and send time. */
   private static void complete(Properties section, OutboundBody body, Fields fields) {
     Envelope envelope = fields.envelope();
     if (fields.raw()) {
@@ -156,9 +152,9 @@ public final class ArtemisProjection {
   }
 
   /**
-   * Text as AMQP can hold it. JSON may name half a character ({@code \\ud800}), which UTF-8 has no
-   * bytes for; the client would write others, and the broker end the connection over them. It
-   * becomes a question mark; the body keeps what it says.
+   * Replaces each unpaired surrogate with a question mark. JSON may contain one ({@code \\ud800}),
+   * but UTF-8 cannot encode it: the client would write invalid bytes, and the broker would close
+   * the connection. The body is not affected.
    */
   public static String writable(String text) {
     return text.chars().anyMatch(unit -> Character.isSurrogate((char) unit))
@@ -186,13 +182,13 @@ public final class ArtemisProjection {
   }
 
   /**
-   * What a message is made of, beside its body.
+   * The parts of a message other than its body.
    *
-   * @param envelope what to project from; null for a raw body
+   * @param envelope the envelope to project; null for a raw body
    * @param attempts the counter to project
-   * @param head its properties and what travels beside the contract
+   * @param head the properties, and the headers that are not part of the contract
    * @param typed whether the format is raw or auto
-   * @param delay how long the broker is to hold the message back; null for no delay
+   * @param delay the delivery delay; null for none
    * @param group the message group; null or blank for none
    */
   public record Fields(

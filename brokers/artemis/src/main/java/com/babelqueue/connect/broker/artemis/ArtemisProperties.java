@@ -37,8 +37,8 @@ public final class ArtemisProperties {
   private static final AmqpValues VALUES = AmqpValues.STANDARD;
 
   /**
-   * How the broker shows the id of a Core message to an AMQP consumer. Core clients make time-based
-   * UUIDs (version 1), and Qpid JMS random ones, which must stay text.
+   * The id of a Core message as an AMQP consumer sees it. Core clients make time-based UUIDs
+   * (version 1); Qpid JMS makes random ones, which must stay text.
    */
   private static final Pattern CORE_ID =
       Pattern.compile("ID:[0-9a-f]{8}-[0-9a-f]{4}-1[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}");
@@ -48,10 +48,10 @@ public final class ArtemisProperties {
 
   private static final int HIGHEST_PRIORITY = 9;
 
-  /** AMQP's field is an unsigned int, of which the client leaves out the highest value. */
+  /** The longest TTL. AMQP's field is an unsigned int, and the client omits its highest value. */
   private static final long LONGEST_TTL_MS = 0xfffffffeL;
 
-  /** What a message holds. */
+  /** The properties and header types that an Artemis message can carry. */
   public static final NativeFields FIELDS =
       withFields()
           .headers(VALUES::isProperty)
@@ -100,12 +100,12 @@ public final class ArtemisProperties {
     return ArtemisProjection.writable(NativeText.of(value));
   }
 
-  /** The client cannot tell the default from no priority. */
+  /** Caps a priority; null for the default, which the client treats as unset. */
   private static @Nullable Integer priority(int priority) {
     return priority == Message.DEFAULT_PRIORITY ? null : Math.min(priority, HIGHEST_PRIORITY);
   }
 
-  /** To JMS, zero is no time. */
+  /** Converts a date; null for the epoch, which JMS treats as unset. */
   private static @Nullable Instant instant(@Nullable Date time) {
     return time == null || time.toInstant().equals(Instant.EPOCH) ? null : time.toInstant();
   }
@@ -119,20 +119,20 @@ public final class ArtemisProperties {
   }
 
   /**
-   * The same message with headers of JMS's types only, for ActiveMQ Classic, which stores no
-   * others.
+   * Converts the headers to JMS types, since ActiveMQ Classic stores no others.
    *
-   * @param fitted as {@link #FIELDS} has made it
+   * @param fitted the message as written by {@link #FIELDS}
    */
   public static MessageHead forClassic(MessageHead fitted) {
     return narrowed(fitted, AmqpValues::isOfJms, JMS_FIELDS);
   }
 
   /**
-   * The same message with headers that a Core consumer can read. It never gets a message with a
-   * timestamp or a UUID, and would read a decimal as zero and a large unsigned long as negative.
+   * Converts the headers to types that a Core consumer can read. It would never receive a message
+   * with a timestamp or UUID header, and would read a decimal as zero and a large unsigned long as
+   * negative.
    *
-   * @param fitted as {@link #FIELDS} has made it
+   * @param fitted the message as written by {@link #FIELDS}
    */
   public static MessageHead forCore(MessageHead fitted) {
     return narrowed(fitted, ArtemisProperties::isOfCore, CORE_FIELDS);
@@ -148,7 +148,7 @@ public final class ArtemisProperties {
     return fields.write(new MessageHead(head.properties(), headers));
   }
 
-  /** Records of earlier releases hold a decimal as its bits. */
+  /** Decodes a decimal, which records of earlier releases hold as raw bits. */
   private static NativeHeader asNumber(NativeHeader header) {
     return header.value() instanceof LabeledValue labeled && AmqpValues.isDecimal(labeled)
         ? new NativeHeader(header.name(), VALUES.typed(VALUES.amqp(labeled)))
@@ -156,8 +156,8 @@ public final class ArtemisProperties {
   }
 
   /**
-   * The same message with the id of a Core client as a UUID. For any other id, Artemis shows Core
-   * consumers a new one, so that a reply by message id would match no request.
+   * Converts a Core client's message id to a UUID. For any other id, Artemis shows Core consumers a
+   * new one, so a reply by message id would match no request.
    */
   public static MessageHead withCoreId(MessageHead head) {
     if (head.properties().get(MessageProperty.ID) instanceof String id
@@ -169,7 +169,7 @@ public final class ArtemisProperties {
     return head;
   }
 
-  /** The properties of a message as the client delivers it, but for those of its body. */
+  /** Reads the properties of a received message, except those that describe its body. */
   public static MessageProperties.Builder read(Message message, Clock clock) {
     MessageSections sections = MessageSections.of(message);
     Header header = sections.header();
@@ -202,12 +202,14 @@ public final class ArtemisProperties {
     if (header.getTtl() == null) {
       return millisBetween(instant(fields.getCreationTime()), expires);
     }
-    // Of what is left to a Core or OpenWire message, the broker writes only the lowest 32 bits.
+    // For a Core or OpenWire message, the broker writes only the low 32 bits of the remaining TTL.
     Long left = expires == null ? null : millisBetween(clock.instant(), expires);
     return left != null && left > LONGEST_TTL_MS ? left : header.getTtl().longValue();
   }
 
-  /** Null unless it is a positive long. */
+  /**
+   * Returns the ms between two times; null if one is missing or the result is not a positive long.
+   */
   private static @Nullable Long millisBetween(@Nullable Instant from, @Nullable Instant to) {
     if (from == null || to == null || !from.isBefore(to)) {
       return null;
@@ -224,7 +226,7 @@ public final class ArtemisProperties {
     return (sections.repliesToTopic() ? TOPIC : "") + destination.getAddress();
   }
 
-  /** The inverse of what {@link #read} makes of a reply address. */
+  /** Parses a reply address in the form that {@link #read} gives it. */
   static JmsDestination destination(String address) {
     if (address.startsWith(TOPIC)) {
       return new JmsTopic(address.substring(TOPIC.length()));
@@ -238,9 +240,9 @@ public final class ArtemisProperties {
   }
 
   /**
-   * Sets the fields of the properties section that a message has a value for.
+   * Copies a message's properties into the AMQP properties section.
    *
-   * @param fitted as {@link #FIELDS} has made them
+   * @param fitted the properties as written by {@link #FIELDS}
    */
   static void write(Properties fields, MessageProperties fitted) {
     fitted.forEach(

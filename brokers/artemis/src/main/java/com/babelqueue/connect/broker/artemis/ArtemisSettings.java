@@ -63,19 +63,18 @@ public final class ArtemisSettings {
           .low(
               "Connection timeout", "The timeout in ms for one attempt to connect to one address.");
 
-  /** The shared TLS keys under this broker's prefix. */
   private static final TlsSettings TLS = new TlsSettings(PREFIX);
 
-  /** The client's own default is for ever. */
+  /** The request timeout. By default the client waits forever. */
   private static final long REQUEST_TIMEOUT_MS = 10_000;
 
   /**
-   * The client gives up a consumer whose broker takes longer to stop pushing. A whole prefetch of
-   * large messages may come first.
+   * How long the client waits for the broker to stop delivering before it fails the consumer. A
+   * whole prefetch of large messages may arrive first.
    */
   private static final long DRAIN_TIMEOUT_MS = 20_000;
 
-  /** A close is part of a stop, which has its own bound. */
+  /** The close timeout, which must fit into the time limit of a task's stop. */
   private static final long CLOSE_TIMEOUT_MS = 1_500;
 
   private final AbstractConfig config;
@@ -126,7 +125,6 @@ public final class ArtemisSettings {
     return USERNAME.of(config) == null && uri.credentials() != null ? URI.key() : USERNAME.key();
   }
 
-  /** The TLS of these settings. */
   TlsClient tls() {
     return tls;
   }
@@ -140,7 +138,7 @@ public final class ArtemisSettings {
     return own == null ? credential(1) : own.value();
   }
 
-  /** The URI's user or password, null where it has none. */
+  /** Returns the URI's user (part 0) or password (part 1); null if absent. */
   private @Nullable String credential(int part) {
     // Parsed again, since its credentials may have been rotated.
     String credentials = ArtemisUri.parse(URI.key(), URI.of(config)).credentials();
@@ -148,18 +146,16 @@ public final class ArtemisSettings {
       return null;
     }
     String[] parts = credentials.split(":", 2);
-    // What decodes a form would take a plus for a blank.
+    // URLDecoder would turn a plus into a space.
     return parts.length > part
         ? URLDecoder.decode(parts[part].replace("+", "%2B"), StandardCharsets.UTF_8)
         : null;
   }
 
-  /** Where the broker is, or each of several. */
   List<InetSocketAddress> addresses() {
     return uri.addresses(tls.isOn());
   }
 
-  /** The address for the client, without credentials. */
   String clientUri() {
     Map<String, String> defaults = new LinkedHashMap<>();
     String timeout = Integer.toString(CONNECT_TIMEOUT.of(config));
@@ -168,9 +164,8 @@ public final class ArtemisSettings {
     defaults.put("jms.closeTimeout", Long.toString(CLOSE_TIMEOUT_MS));
     defaults.put("transport.connectTimeout", timeout);
     defaults.put("amqp.drainTimeout", Long.toString(DRAIN_TIMEOUT_MS));
-    // Each address is tried once; when to try again is the runtime's to say, and it says so in the
-    // log. A connection that is lost is never mended behind the runtime's back: the client would
-    // repeat one send of many, ahead of those that were lost before it.
+    // Try each address once: the runtime schedules and logs the retries. The client must not
+    // reconnect by itself, since it would resend one message ahead of earlier ones that were lost.
     defaults.put("failover.startupMaxReconnectAttempts", "1");
     defaults.put("failover.maxReconnectAttempts", "0");
     if (tls.isOn() && !tls.verifiesHostname()) {
@@ -183,21 +178,20 @@ public final class ArtemisSettings {
   /**
    * Builds a client factory from the settings.
    *
-   * @param ids what the broker knows connections by
+   * @param ids generates the connections' ids
    * @throws BrokerException naming the setting of a TLS store that cannot be used
-   * @throws IllegalArgumentException when the client does not take an option; its message may quote
-   *     values
+   * @throws IllegalArgumentException if the client refuses an option; its message may quote values
    */
   JmsConnectionFactory factory(IdGenerator ids) throws BrokerException {
     JmsConnectionFactory factory = new ClientFactory(ids);
     factory.setUseDaemonThread(true);
     factory.setUsername(username());
     factory.setPassword(password());
-    // A look into the client's buffer must not ask the broker, which pushes anyway.
+    // Polling the client's buffer must not contact the broker, which pushes anyway.
     factory.setReceiveNoWaitLocalOnly(true);
-    // Settlements are not answered by the broker, so waiting for their flush buys nothing.
+    // The broker does not confirm settlements, so waiting for their flush gains nothing.
     factory.setForceAsyncAcks(true);
-    // Whether a message has expired is the broker's to say; clocks differ.
+    // Leave expiry to the broker, since clocks differ.
     factory.setLocalMessageExpiry(false);
     // AMQP peers use names that JMS does not allow; they are carried all the same.
     factory.setValidatePropertyNames(false);

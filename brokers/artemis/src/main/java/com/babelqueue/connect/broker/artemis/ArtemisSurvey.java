@@ -13,14 +13,14 @@ import org.apache.qpid.jms.JmsConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes queues and topics for both directions. For one thread.
+ * Describes queues and topics for sources and sinks. For one thread.
  *
- * @param type what a name without a prefix means
- * @param subscription a source's; null where it has none
- * @param selector a source's; empty where it has none
+ * @param type the routing type of a name without a prefix
+ * @param subscription the source's subscription; null for none
+ * @param selector the source's selector; empty for none
  */
 public record ArtemisSurvey(RoutingType type, @Nullable String subscription, String selector) {
-  /** Ends the queue's name of a shared subscription without a client id. */
+  /** The suffix of the queue name of a shared subscription without a client id. */
   private static final String SHARED = ":global";
 
   public void describe(ArtemisConnections connections, List<String> names, QueueSurvey survey)
@@ -75,7 +75,7 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
     }
     QueueDescription queue = lookup.queue(name.queue()).orElse(null);
     if (!name.isQualified() && (queue == null || !queue.address().equals(name.address()))) {
-      // For a name alone the broker prefers a queue of that address.
+      // For an unqualified name, the broker prefers a queue on the address of that name.
       queue =
           lookup.queuesOf(name.address()).stream()
               .filter(one -> one.routingType() == RoutingType.ANYCAST)
@@ -114,7 +114,10 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
     return topic;
   }
 
-  /** A source names its queue after subscription and topic. Some acceptors escape the dots. */
+  /**
+   * Describes a subscription's queue. A source names it after subscription and topic, and some
+   * acceptors escape the dots.
+   */
   private Subscription subscription(QueueDescription queue, List<String> spellings) {
     String plain = queue.name().replace("\\.", ".").replaceFirst(SHARED + "$", "");
     Optional<String> ofSource =
@@ -128,7 +131,7 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
     facts.waiting = queue.waiting();
     facts.consumers = queue.consumers();
     if (facts.name.equals(subscription) && !queue.filter().equals(selector)) {
-      // The broker makes it again for another selector.
+      // The broker recreates the queue when the selector changes.
       facts.start = "next";
     }
     return facts;

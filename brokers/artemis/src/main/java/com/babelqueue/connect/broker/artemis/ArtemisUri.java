@@ -16,12 +16,11 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker address as the Qpid JMS client takes it: {@code amqp[s]://host:port?options}, the same
- * over web sockets, or several of them as {@code failover:(uri,uri)?options}.
+ * A broker URI for the Qpid JMS client: {@code amqp[s]://host:port?options}, its WebSocket
+ * equivalent, or several as {@code failover:(uri,uri)?options}.
  *
- * <p>User and password may stand in an address ({@code user:password@}); they are taken out before
- * the client sees it, since it logs where it connects to. No message of this class quotes an
- * address. Immutable.
+ * <p>Credentials ({@code user:password@}) are removed before the client sees the URI, since the
+ * client logs it. No error from this class quotes a URI. Immutable.
  */
 final class ArtemisUri {
   private static final String FORM =
@@ -41,7 +40,7 @@ final class ArtemisUri {
   private final List<Node> nodes;
   private final boolean failover;
 
-  /** What stands behind the address, or behind the list of them. */
+  /** The query options after the address, or after the failover list. */
   private final Map<String, String> options;
 
   private final @Nullable String credentials;
@@ -109,7 +108,7 @@ final class ArtemisUri {
       throw new IllegalArgumentException(
           "ssl:// is OpenWire's endpoint; use that of AMQP (on Amazon MQ amqp+ssl://, port 5671)");
     }
-    // ActiveMQ Classic's name for it, which the console of Amazon MQ shows.
+    // amqp+ssl is ActiveMQ Classic's scheme for TLS, which Amazon MQ's console shows.
     String address = text.replaceFirst("(?i)^amqp\\+ssl://", "amqps://");
     return BrokerUri.parse(setting, address, FORM, WITH_TLS.keySet());
   }
@@ -136,7 +135,7 @@ final class ArtemisUri {
   }
 
   /**
-   * Where the brokers are, unresolved.
+   * Returns the brokers' addresses, unresolved.
    *
    * @param tls as for {@link #render}
    */
@@ -154,17 +153,17 @@ final class ArtemisUri {
     return tls() && !nodes.stream().allMatch(Node::tls);
   }
 
-  /** User, and password behind a colon, still percent-encoded; null when no address has them. */
+  /** Returns {@code user:password}, still percent-encoded; null if no address has credentials. */
   @Nullable String credentials() {
     return credentials;
   }
 
   /**
-   * Writes the address for the client.
+   * Renders the URI for the client.
    *
-   * @param tls whether addresses without TLS are to use it all the same
-   * @param defaults options, without {@code failover.nested.}, that hold where the address itself
-   *     says nothing; those for failover are left out where there is none
+   * @param tls whether to force TLS on all addresses
+   * @param defaults options that apply unless the URI sets them, without {@code failover.nested.};
+   *     failover options are omitted for a single address
    */
   String render(boolean tls, Map<String, String> defaults) {
     Map<String, String> all = new LinkedHashMap<>();
@@ -185,7 +184,7 @@ final class ArtemisUri {
         + query;
   }
 
-  /** Options of one connection have to reach each of several. */
+  /** Prefixes a per-connection option, so that it applies to every failover address. */
   private String placed(String name) {
     return failover && (name.startsWith("amqp.") || name.startsWith("transport."))
         ? NESTED + name

@@ -13,9 +13,9 @@ import java.util.function.BiConsumer;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
- * The client's own options that pass through under {@value #PREFIX}, with the names that they have
- * in an address: everything but what this project's promises rest on and what would put a secret
- * into a setting that is shown.
+ * The client options that pass through under {@value #PREFIX}, by their URI names. Options are
+ * refused if the delivery guarantees depend on them, or if they would put a secret into a visible
+ * setting.
  */
 final class ClientOptions {
   static final String PREFIX = "artemis.client.";
@@ -23,7 +23,7 @@ final class ClientOptions {
   private static final List<String> FAMILIES =
       List.of("jms.", "amqp.", "transport.", "failover.", "provider.");
 
-  /** What the connection sets itself: what comes and goes, when, and when it is settled. */
+  /** The options that the connector sets itself, since they control delivery and settlement. */
   private static final List<String> OWN =
       List.of(
           "jms.clientid",
@@ -42,7 +42,7 @@ final class ClientOptions {
 
   private ClientOptions() {}
 
-  /** Why an option may not be given; empty when it may. */
+  /** Returns why an option is refused; empty if it is allowed. */
   static Optional<String> refusal(String name) {
     String lower = name.toLowerCase(Locale.ROOT).replace("failover.nested.", "");
     if (FAMILIES.stream().noneMatch(lower::startsWith)) {
@@ -63,14 +63,14 @@ final class ClientOptions {
     return Optional.empty();
   }
 
-  /** Reports the options that do not pass. */
+  /** Reports the refused options. */
   static void check(AbstractConfig config, BiConsumer<String, String> problems) {
     for (String name : new TreeSet<>(config.originalsWithPrefix(PREFIX).keySet())) {
       refusal(name).ifPresent(why -> problems.accept(PREFIX + name, PREFIX + name + " " + why));
     }
   }
 
-  /** What was given, encoded for an address. */
+  /** Returns the configured options, URL-encoded. */
   static Map<String, String> of(AbstractConfig config) {
     Map<String, String> encoded = new TreeMap<>();
     config

@@ -10,11 +10,11 @@ import org.apache.qpid.jms.message.JmsInboundMessageDispatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hears of the end of a connection, and of anything in it, as one and the same: what was under way
- * there cannot be settled or confirmed any more. Called on the client's threads.
+ * A listener that treats the end of a connection, session or link alike: messages in flight there
+ * can no longer be settled or confirmed. Called on the client's threads.
  */
 public abstract class ConnectionLoss implements JmsConnectionListener {
-  /** For a connection that only asks questions, which fail by themselves. */
+  /** Ignores the loss. Suits connections that only make requests, which fail by themselves. */
   public static final ConnectionLoss UNHEARD =
       new ConnectionLoss() {
         @Override
@@ -22,9 +22,10 @@ public abstract class ConnectionLoss implements JmsConnectionListener {
       };
 
   /**
-   * The connection, or a session, consumer or producer of it, is over. May come more than once.
+   * Reports that the connection, or one of its sessions or links, has ended. May be called
+   * repeatedly.
    *
-   * @param cause what the client said; null where it said nothing
+   * @param cause the client's exception; null if it gave none
    */
   protected abstract void lost(@Nullable Throwable cause);
 

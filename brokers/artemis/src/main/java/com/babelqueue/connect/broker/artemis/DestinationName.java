@@ -4,20 +4,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a queue or topic, taken apart.
+ * The parsed name of a queue or topic.
  *
- * @param type what its prefix has asked for; null without one
- * @param name without the prefix: an address, a queue, or both as {@code address::queue}
+ * @param type the routing type of its prefix; null without a prefix
+ * @param name the rest: an address, a queue, or both as {@code address::queue}
  */
 public record DestinationName(@Nullable RoutingType type, String name) {
-  /** Those of ActiveMQ Classic, of Artemis' command line, and of our own {@code mq_reply_to}. */
+  /** The prefixes used by ActiveMQ Classic, Artemis' command line and {@code mq_reply_to}. */
   private static final Map<String, RoutingType> PREFIXES =
       Map.of("queue://", RoutingType.ANYCAST, "topic://", RoutingType.MULTICAST);
 
-  /** Stands between an address and one of its queues. */
+  /** Separates an address from one of its queues. */
   public static final String QUALIFIER = "::";
 
-  /** Understands {@code queue://} and {@code topic://}. */
+  /** Parses a name that may start with {@code queue://} or {@code topic://}. */
   public static DestinationName parse(String written) {
     return parse(written, PREFIXES);
   }
@@ -32,7 +32,7 @@ public record DestinationName(@Nullable RoutingType type, String name) {
     return new DestinationName(null, written);
   }
 
-  /** Without what a consumer may add, as in {@code orders?consumer-priority=5}. */
+  /** Strips consumer parameters, as in {@code orders?consumer-priority=5}. */
   public static String withoutParameters(String name) {
     return name.replaceFirst("\\?.*", "");
   }
@@ -42,12 +42,12 @@ public record DestinationName(@Nullable RoutingType type, String name) {
     return name.contains(QUALIFIER);
   }
 
-  /** The whole name, unless it is qualified. */
+  /** Returns the address part of a qualified name, or else the whole name. */
   public String address() {
     return isQualified() ? name.substring(0, name.indexOf(QUALIFIER)) : name;
   }
 
-  /** The whole name, unless it is qualified. */
+  /** Returns the queue part of a qualified name, or else the whole name. */
   public String queue() {
     return isQualified() ? name.substring(name.indexOf(QUALIFIER) + QUALIFIER.length()) : name;
   }

@@ -20,9 +20,9 @@ import java.util.Map;
 import org.apache.qpid.jms.JmsConnection;
 
 /**
- * Asks the broker's management address for what AMQP has no words for, such as the names of queues.
- * Every method throws a {@link JMSException} when the user may not ask, or nobody answers within
- * five seconds. For one thread, which owns the connection too.
+ * Queries the broker's management address for what AMQP cannot provide, such as queue names. Every
+ * query throws a {@link JMSException} if the user lacks permission, or no response arrives within
+ * five seconds. For one thread, which also owns the connection.
  */
 public final class ManagementClient implements AutoCloseable {
   public static final String ADDRESS = "activemq.management";
@@ -31,7 +31,7 @@ public final class ManagementClient implements AutoCloseable {
 
   private static final int FIRST_PAGE = 1;
 
-  /** More than a broker holds. */
+  /** A page size large enough for all of a broker's queues. */
   private static final int PAGE = 1_000_000;
 
   /** The filter that matches everything. Before 2.38, Artemis cannot parse an empty one. */
@@ -39,7 +39,7 @@ public final class ManagementClient implements AutoCloseable {
 
   private static final long ANSWER_MILLIS = 5_000;
 
-  /** Artemis has queued its answer before it confirms a request. */
+  /** The wait for a confirmed request's response, which Artemis queues before it confirms. */
   private static final long CONFIRMED_ANSWER_MILLIS = 1_000;
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -63,9 +63,9 @@ public final class ManagementClient implements AutoCloseable {
   }
 
   /**
-   * Opens a session, and finds out whether the user gets answers.
+   * Opens a session and checks that the broker responds to this user.
    *
-   * @throws JMSException which {@link #isRefusal} judges
+   * @throws JMSException to be classified by {@link #isRefusal}
    */
   public static ManagementClient open(JmsConnection connection) throws JMSException {
     Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
@@ -84,7 +84,7 @@ public final class ManagementClient implements AutoCloseable {
     }
   }
 
-  /** Whether the broker will not tell this user, as opposed to a connection that has failed. */
+  /** Whether the broker refused the request, as opposed to a lost connection or a timeout. */
   public static boolean isRefusal(JMSException failure) {
     Undelivered meaning = ArtemisFailures.undelivered(failure);
     return meaning != Undelivered.LOST && meaning != Undelivered.TIMED_OUT;
@@ -101,7 +101,9 @@ public final class ManagementClient implements AutoCloseable {
         + String.valueOf(failure.getMessage()).replaceAll("[0-9a-f-]{36}", "<reply queue>");
   }
 
-  /** Only a send that waits for its outcome hears at once that the user may not manage. */
+  /**
+   * Sends a first request synchronously, since only then is a missing permission reported at once.
+   */
   private void greet(JmsConnection connection) throws JMSException {
     if (connection.getSendTimeout() <= 0) {
       connection.setSendTimeout(ANSWER_MILLIS);
@@ -128,7 +130,7 @@ public final class ManagementClient implements AutoCloseable {
     return list("listQueues", filter("address", address));
   }
 
-  /** The queues of each address, in order, without a round trip for each. */
+  /** Lists the queues of each address, in order, with pipelined requests. */
   List<JsonNode> queuesOf(List<String> addresses) throws JMSException {
     for (String address : addresses) {
       request("listQueues", filter("address", address), FIRST_PAGE, PAGE);
@@ -136,7 +138,7 @@ public final class ManagementClient implements AutoCloseable {
     return answers(addresses.size()).stream().map(page -> page.path("data")).toList();
   }
 
-  /** The queue of each name, in order, without a round trip for each; a missing node for none. */
+  /** Looks up each queue, in order, with pipelined requests; an absent one gives a missing node. */
   public List<JsonNode> queuesNamed(List<String> names) throws JMSException {
     for (String name : names) {
       request("listQueues", filter("name", name), FIRST_PAGE, 1);
@@ -144,7 +146,7 @@ public final class ManagementClient implements AutoCloseable {
     return answers(names.size()).stream().map(page -> page.path("data").path(0)).toList();
   }
 
-  /** The settings that hold for each address, in order, without a round trip for each. */
+  /** Looks up the settings of each address, in order, with pipelined requests. */
   public List<JsonNode> settings(List<String> addresses) throws JMSException {
     for (String address : addresses) {
       request("getAddressSettingsAsJSON", address);
@@ -152,7 +154,7 @@ public final class ManagementClient implements AutoCloseable {
     return answers(addresses.size());
   }
 
-  /** A missing node where there is no such address. */
+  /** Looks up an address; a missing node if it does not exist. */
   JsonNode address(String name) throws JMSException {
     return list("listAddresses", filter("name", name)).path(0);
   }
@@ -163,7 +165,7 @@ public final class ManagementClient implements AutoCloseable {
     return result();
   }
 
-  /** With their options, among which are secrets. */
+  /** Lists the acceptors with their options, which include secrets. */
   JsonNode acceptors() throws JMSException {
     request("getAcceptorsAsJSON");
     return answer();
@@ -199,7 +201,7 @@ public final class ManagementClient implements AutoCloseable {
     asking.send(question);
   }
 
-  /** A result that is a text, which is JSON once more. */
+  /** Receives a result that is JSON nested in a string, and parses it. */
   private JsonNode answer() throws JMSException {
     return parse(result().asText());
   }
@@ -216,7 +218,7 @@ public final class ManagementClient implements AutoCloseable {
           ? new JMSSecurityException(reason)
           : new InvalidDestinationException(reason);
     }
-    // A list of one.
+    // The result is wrapped in a one-element array.
     return parse(answer.getBody(String.class)).path(0);
   }
 
@@ -228,7 +230,7 @@ public final class ManagementClient implements AutoCloseable {
     }
   }
 
-  /** Never throws. */
+  /** Closes the session and deletes the reply queue. Never throws. */
   @Override
   public void close() {
     try (session) {

@@ -34,7 +34,7 @@ record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections, ByteBuffer con
       Pattern.compile("(?i)charset=(?!\"?(utf-?8|us-ascii)\\b)");
   private static final Pattern TEXT_ENCODING = Pattern.compile("(?i)utf-?8|identity");
 
-  /** The descriptor in front of a section, as {@link ArtemisBody} keeps it. */
+  /** The length of a section's descriptor, which {@link ArtemisBody} keeps in the body. */
   private static final int DESCRIPTOR_BYTES = 3;
 
   private static final int LONGEST_SHORT_VALUE = 255;
@@ -44,7 +44,8 @@ record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections, ByteBuffer con
   private static final byte VALUE = 0x77;
 
   /**
-   * In the kind that the properties name. Without one it is text if nothing speaks against that.
+   * Encodes a body as the kind that the properties name. The default is text, if the content type,
+   * encoding and bytes allow it.
    */
   static OutboundBody of(byte[] body, MessageProperties properties) {
     BodyKind kind =
@@ -107,7 +108,9 @@ record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections, ByteBuffer con
         ByteBuffer.wrap(body));
   }
 
-  /** Where the body is no such value, or AMQP cannot hold it, it is sent as the record has it. */
+  /**
+   * Encodes a typed value. If there is none, or AMQP cannot hold it, the record's bytes are sent.
+   */
   private static OutboundBody value(BodyKind kind, @Nullable Object typed, byte[] body) {
     if (typed == null || !AmqpValues.isWellFormed(typed)) {
       return text(body);
@@ -127,7 +130,7 @@ record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections, ByteBuffer con
     return of(jmsType, new AmqpValue(value));
   }
 
-  /** A large MapMessage or StreamMessage is not decoded on its way either. */
+  /** Wraps sections that are already encoded, such as a large MapMessage, without decoding them. */
   private static OutboundBody encoded(byte[] sections) {
     byte code = sections[DESCRIPTOR_BYTES];
     byte jmsType =
@@ -140,7 +143,8 @@ record OutboundBody(byte jmsType, Consumer<EncoderImpl> sections, ByteBuffer con
   }
 
   /**
-   * A record may claim the kind for any bytes, which must not become other sections of the message.
+   * Whether the bytes are only value or sequence sections. A record may claim this kind for any
+   * bytes, and must not inject other sections.
    */
   private static boolean isBodySections(byte[] body) {
     ByteBuffer rest = ByteBuffer.wrap(body);

@@ -14,17 +14,19 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Writes headers as properties of a JMS message: the counterpart of {@link ArtemisHeaders}.
+ * Writes headers as JMS properties: the counterpart of {@link ArtemisHeaders}.
  *
- * <p>What JMS has no place for is left behind, since a header is never a reason to hold up a
- * message: a name that {@link PropertyNames} knows none for, bytes in the format babelqueue, and
- * the second of two headers that would get the same name. It is counted, and each name is logged
- * once. For one thread, but for {@link #getDropped()}.
+ * <p>A header never holds up a message, so those that JMS cannot carry are dropped: a name that
+ * {@link PropertyNames} cannot map, bytes in the format babelqueue, and the second of two headers
+ * that map to the same name. Drops are counted, and each name is logged once. For one thread,
+ * except {@link #getDropped()}.
  */
 public final class OutboundHeaders implements OutboundHeadersMXBean {
   private static final EscapingLogger LOG = EscapingLogger.of(OutboundHeaders.class);
 
-  /** Names come from outside; a flood of them must not fill memory or log. */
+  /**
+   * The most header names to log. Names are untrusted input and must not flood memory or the log.
+   */
   private static final int MOST_NAMES = 100;
 
   private final Set<String> named = new HashSet<>();
@@ -36,7 +38,7 @@ public final class OutboundHeaders implements OutboundHeadersMXBean {
     return dropped.get();
   }
 
-  /** Sets the headers of an ordinary message under their own names, since AMQP takes any. */
+  /** Sets the headers of an ordinary message without renaming them, since AMQP allows any name. */
   void writeUnchanged(Message message, List<NativeHeader> headers) throws JMSException {
     Set<String> used = new HashSet<>();
     for (NativeHeader header : headers) {
@@ -54,8 +56,8 @@ public final class OutboundHeaders implements OutboundHeadersMXBean {
   /**
    * Sets headers under names that JMS allows.
    *
-   * @param typed false for the format babelqueue, in which only text travels
-   * @param taken names that are the contract's own, which wins (HDR-3)
+   * @param typed false for the format babelqueue, which carries only text
+   * @param taken the contract's property names, which take precedence (HDR-3)
    */
   void write(Message message, List<NativeHeader> all, boolean typed, Collection<String> taken)
       throws JMSException {
@@ -72,7 +74,7 @@ public final class OutboundHeaders implements OutboundHeadersMXBean {
     }
     Set<String> used = new HashSet<>(taken);
     for (NativeHeader header : headers) {
-      // A name that needs no change has the better right to it.
+      // Names that need no change take precedence.
       if (header.name().equals(PropertyNames.of(header.name()))) {
         set(message, header.name(), header, used);
       }

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.broker.artemis;
 
-/** What a sender of headers shows over JMX. */
+/** The JMX metrics of outbound headers. */
 public interface OutboundHeadersMXBean {
-  /** Headers left behind, since JMS has no place for them. */
+  /** The number of headers dropped because JMS cannot carry them. */
   long getDropped();
 }

@@ -6,38 +6,41 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the name under which a header can be a property of a JMS message (HDR-11): a hyphen becomes
- * an underscore, and what is then no identifier, or a name that the client or the broker acts on,
- * is none. Stateless; for any thread.
+ * Maps header names to JMS property names (HDR-11). Hyphens become underscores. There is no mapping
+ * if the result is not an identifier, or the client or broker acts on it. Stateless; for any
+ * thread.
  */
 final class PropertyNames {
-  /** Words of JMS' selectors, in any case. */
+  /** The keywords of JMS selectors, which are case-insensitive. */
   private static final Set<String> RESERVED =
       Set.of("null", "true", "false", "not", "and", "or", "between", "like", "in", "is", "escape");
 
   /**
-   * JMS' and the client's own fields, and what Artemis obeys: a copied duplicate id, for one, would
-   * make it drop the message and say that it has it. Other vendors' properties, such as {@code
-   * JMS_IBM_Format}, mean nothing to them.
+   * The name prefixes that JMS, the client or Artemis act on. A copied duplicate id, for example,
+   * would make Artemis confirm and drop the message. They ignore other vendors' properties, such as
+   * {@code JMS_IBM_Format}.
    */
   private static final Pattern ACTED_ON =
       Pattern.compile("JMS(?!_)|JMS_AMQ|JMS_ACTIVEMQ|_AMQ|AMQ_SCHEDULE|__AMQ|__HDR_");
 
-  /** Where the broker keeps STOMP's {@code content-type}. */
+  /** The property in which the broker keeps STOMP's {@code content-type}. */
   static final String STOMP_CONTENT_TYPE = "_AMQ_CONTENT_TYPE";
 
-  /** What only a producer sets, though the name looks like the broker's. */
+  /** Properties that only producers set, although their names look like the broker's. */
   private static final Set<String> OF_PRODUCER =
       Set.of("JMSXAppID", "_AMQ_LVQ_NAME", STOMP_CONTENT_TYPE);
 
-  /** What brokers note about another message's way. Classic delays none that has a job id. */
+  /**
+   * Properties that brokers added to the original message. Classic does not delay a message that
+   * has a job id.
+   */
   private static final Set<String> BOOKKEEPING =
       Set.of(
           "scheduledJobId", "originalExpiration", "dlqDeliveryFailureCause", "NATIVE_MESSAGE_ID");
 
   private PropertyNames() {}
 
-  /** The property's name; null when there is none. */
+  /** Returns the property name for a header; null if it cannot be mapped. */
   static @Nullable String of(String header) {
     String name = header.replace('-', '_');
     return isIdentifier(name)

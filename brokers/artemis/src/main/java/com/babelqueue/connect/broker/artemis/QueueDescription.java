@@ -3,7 +3,7 @@ package com.babelqueue.connect.broker.artemis;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.jspecify.annotations.Nullable;
 
-/** What the broker's management has said of one queue. Immutable. */
+/** One queue as the broker's management API describes it. Immutable. */
 public final class QueueDescription {
   private final JsonNode said;
 
@@ -11,7 +11,7 @@ public final class QueueDescription {
     this.said = said;
   }
 
-  /** Unique in the broker, whatever the address. */
+  /** The queue's name, which is unique across all addresses. */
   public String name() {
     return said.path("name").asText();
   }
@@ -20,7 +20,7 @@ public final class QueueDescription {
     return said.path("address").asText();
   }
 
-  /** As {@code address::queue}. */
+  /** Returns {@code address::queue}. */
   public String qualifiedName() {
     return address() + DestinationName.QUALIFIER + name();
   }
@@ -36,7 +36,7 @@ public final class QueueDescription {
     return !filter().isEmpty();
   }
 
-  /** Empty for none. */
+  /** The queue's filter; empty for none. */
   String filter() {
     return said.path("filter").asText();
   }

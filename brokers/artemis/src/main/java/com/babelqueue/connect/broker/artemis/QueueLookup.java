@@ -19,12 +19,15 @@ import org.apache.qpid.jms.JmsConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells what the broker has under a name, and creates nothing, as a producer, consumer or browser
- * would. It remembers its answers, so close it soon. Fails as {@link ManagementClient} does, and is
+ * Looks up queues and addresses without auto-creating them, as a producer, consumer or browser
+ * would. It caches the responses, so close it soon. Fails as {@link ManagementClient} does, and is
  * for the same thread.
  */
 public final class QueueLookup implements AutoCloseable {
-  /** The broker goes through all its queues for each name, so more are listed at once. */
+  /**
+   * The most queues to look up by name. Each lookup scans all queues, so beyond this all are
+   * listed.
+   */
   private static final int MOST_SINGLY = 100;
 
   private final ManagementClient management;
@@ -34,7 +37,7 @@ public final class QueueLookup implements AutoCloseable {
   private final Map<String, JsonNode> addresses = new HashMap<>();
   private final Map<String, JsonNode> settings = new HashMap<>();
 
-  /** Null until they are needed. */
+  /** The acceptor's name prefixes; null until first needed. */
   private @Nullable Map<String, RoutingType> prefixes;
 
   private QueueLookup(ManagementClient management, int port) {
@@ -42,7 +45,7 @@ public final class QueueLookup implements AutoCloseable {
     this.port = port;
   }
 
-  /** See {@link ManagementClient#open}. Not for ActiveMQ Classic. */
+  /** Opens a lookup, as {@link ManagementClient#open} does. Not for ActiveMQ Classic. */
   public static QueueLookup open(JmsConnection connection) throws JMSException {
     URI connected = connection.getConnectedURI();
     return new QueueLookup(
@@ -55,7 +58,7 @@ public final class QueueLookup implements AutoCloseable {
     remember(names.size() > MOST_SINGLY ? management.queues() : management.queuesNamed(names));
   }
 
-  /** The same with the other queues of their addresses. */
+  /** Preloads these queues and the other queues of their addresses. */
   public void preloadWithAddresses(Collection<DestinationName> names) throws JMSException {
     List<String> queues = names.stream().map(DestinationName::queue).distinct().toList();
     List<String> wanted = names.stream().map(DestinationName::address).distinct().toList();
@@ -86,7 +89,6 @@ public final class QueueLookup implements AutoCloseable {
     return queues;
   }
 
-  /** The names of all queues. */
   List<String> names() throws JMSException {
     return remember(management.queues()).stream().map(QueueDescription::name).toList();
   }
@@ -99,7 +101,7 @@ public final class QueueLookup implements AutoCloseable {
     return byName.getOrDefault(name, Optional.empty());
   }
 
-  /** Of both routing types. */
+  /** Returns an address's queues, of both routing types. */
   public List<QueueDescription> queuesOf(String address) throws JMSException {
     List<QueueDescription> known = byAddress.get(address);
     if (known == null) {
@@ -109,7 +111,7 @@ public final class QueueLookup implements AutoCloseable {
     return known;
   }
 
-  /** Those that an address allows; none where there is no such address. */
+  /** Returns the routing types that an address allows; empty if it does not exist. */
   public Set<RoutingType> routingTypes(String address) throws JMSException {
     String listed = address(address).path("routingTypes").asText();
     Set<RoutingType> types = EnumSet.allOf(RoutingType.class);
@@ -127,14 +129,14 @@ public final class QueueLookup implements AutoCloseable {
   }
 
   /**
-   * Whether more than an address' own queues may get its messages of this type: a divert, another
-   * node of the cluster, or the queue of a wildcard address.
+   * Whether an address passes messages of this type beyond its queues: to a divert, another cluster
+   * node, or the queue of a wildcard address.
    */
   public boolean forwards(String address, RoutingType type) throws JMSException {
     if (address(address).isMissingNode()) {
       return false;
     }
-    // Saves a request for each of them.
+    // Caches the queues, which saves a request for each binding.
     queuesOf(address);
     for (JsonNode binding : management.bindings(address)) {
       QueueDescription queue = queue(binding.asText()).orElse(null);
@@ -145,12 +147,12 @@ public final class QueueLookup implements AutoCloseable {
     return false;
   }
 
-  /** Whether the broker creates this address by use, or adds a routing type to it. */
+  /** Whether the broker auto-creates this address, or adds a routing type to it. */
   public boolean createsAddress(String address) throws JMSException {
     return settings(address).path("autoCreateAddresses").asBoolean(true);
   }
 
-  /** Whether the broker creates a queue of this address by use. */
+  /** Whether the broker auto-creates a queue on this address. */
   public boolean createsQueue(String address) throws JMSException {
     return settings(address).path("autoCreateQueues").asBoolean(true)
         && (createsAddress(address) || !address(address).isMissingNode());
@@ -166,8 +168,8 @@ public final class QueueLookup implements AutoCloseable {
   }
 
   /**
-   * Understands {@code queue://}, {@code topic://} and the prefixes of the acceptor. A prefix stays
-   * where the broker has it in a name, since other AMQP clients may use that name.
+   * Parses a name with {@code queue://}, {@code topic://} or an acceptor's prefix. The prefix is
+   * kept if the full name exists on the broker, since other AMQP clients may use that name.
    */
   public DestinationName resolve(String written) throws JMSException {
     DestinationName whole = new DestinationName(null, written);
@@ -178,7 +180,7 @@ public final class QueueLookup implements AutoCloseable {
         knowsPrefixes() && hasAcceptorPrefix(written)
             ? DestinationName.parse(written, prefixes())
             : DestinationName.parse(written);
-    // An empty address that was created by use is only the trace of a mistake.
+    // An auto-created address without queues is only left over from a mistake.
     boolean declared =
         parsed.type() != null && !address(whole.address()).path("autoCreated").asBoolean(true);
     return declared ? whole : parsed;
@@ -197,7 +199,7 @@ public final class QueueLookup implements AutoCloseable {
     }
   }
 
-  /** Whether the broker itself takes a prefix off this name. */
+  /** Whether the broker itself strips a prefix from this name. */
   public boolean hasAcceptorPrefix(String written) throws JMSException {
     return DestinationName.parse(written, prefixes()).type() != null;
   }
@@ -213,7 +215,7 @@ public final class QueueLookup implements AutoCloseable {
         || (!name.isQualified() && queue(name.queue()).isPresent());
   }
 
-  /** Says so if {@link #resolve} has left a prefix in a name, which may not be what was meant. */
+  /** Returns a warning if {@link #resolve} kept a prefix in the name, which may be unintended. */
   public static Optional<Finding> keptPrefix(String setting, DestinationName resolved) {
     DestinationName parsed = DestinationName.parse(resolved.name());
     return parsed.type() == null
@@ -228,8 +230,8 @@ public final class QueueLookup implements AutoCloseable {
   }
 
   /**
-   * For a queue whose name is also the address of another queue. The broker takes the address, as
-   * it does for every client, so a worker has to accept that name.
+   * Returns the finding for a queue whose name is also the address of another queue. The broker
+   * prefers the address for every client, so a worker must accept the name.
    */
   public static Finding ambiguous(String setting, QueueDescription named, QueueDescription used) {
     return Finding.problem(
@@ -239,7 +241,10 @@ public final class QueueLookup implements AutoCloseable {
         "Write %s or %s.".formatted(named.qualifiedName(), used.qualifiedName()));
   }
 
-  /** Behind a proxy no acceptor has the connection's port, and any for AMQP may be the one. */
+  /**
+   * Returns the prefixes of this connection's acceptor. Behind a proxy no acceptor has the
+   * connection's port, so all AMQP acceptors count.
+   */
   private Map<String, RoutingType> prefixes() throws JMSException {
     if (prefixes == null) {
       List<JsonNode> all = new ArrayList<>();
@@ -267,7 +272,7 @@ public final class QueueLookup implements AutoCloseable {
     return value == null ? fallback : value.asText();
   }
 
-  /** Never throws. */
+  /** Closes the management client. Never throws. */
   @Override
   public void close() {
     management.close();

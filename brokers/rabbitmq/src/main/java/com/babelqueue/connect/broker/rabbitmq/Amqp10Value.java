@@ -59,7 +59,7 @@ public final class Amqp10Value {
     }
   }
 
-  /** Text and binary values byte for byte, others as JSON or their text; null for AMQP's null. */
+  /** Returns text and binary values unchanged, and others as JSON or text; null for AMQP's null. */
   public byte @Nullable [] bytes() {
     if (value == null || value instanceof byte[]) {
       return (byte[]) value;
@@ -67,7 +67,7 @@ public final class Amqp10Value {
     return NativeText.of(value).getBytes(UTF_8);
   }
 
-  /** Notes what the body was; AMQP's null is noted by the runtime. */
+  /** Adds the body's kind to the properties. For AMQP's null, the runtime does that. */
   public void describe(MessageProperties.Builder properties) {
     if (kind == BodyKind.TEXT) {
       properties.set(MessageProperty.BODY_KIND, kind);
@@ -80,7 +80,7 @@ public final class Amqp10Value {
   private static final class Decoder {
     private static final int MAX_DEPTH = 32;
 
-    /** An element may take no bytes on the wire, and takes dozens on the heap. */
+    /** The most elements to decode. One may take no bytes on the wire, but dozens on the heap. */
     private static final int MAX_ELEMENTS = 250_000;
 
     private final ByteBuffer in;
@@ -203,7 +203,7 @@ public final class Amqp10Value {
       return map;
     }
 
-    /** A size or a count: four bytes where the type code's upper half is odd, otherwise one. */
+    /** Reads a size or count: four bytes if the type code's upper nibble is odd, otherwise one. */
     private int number(int code) {
       int number = (code & 0x10) == 0 ? code() : in.getInt();
       require(number >= 0);

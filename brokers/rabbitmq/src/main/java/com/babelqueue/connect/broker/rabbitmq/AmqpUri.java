@@ -15,10 +15,9 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.types.Password;
 
 /**
- * A broker address of the form {@code amqp[s]://user:password@host:port/vhost}.
+ * A broker URI of the form {@code amqp[s]://user:password@host:port/vhost}.
  *
- * <p>Holds a password, so no message of this class ever quotes it, nor does it pass on the client's
- * own exceptions, which do.
+ * <p>It holds a password, so errors never quote it, nor wrap the client's exceptions, which do.
  */
 final class AmqpUri {
   private static final String TLS_SCHEME = "amqps";
@@ -84,7 +83,7 @@ final class AmqpUri {
   /** Sets host, port, credentials, virtual host and query parameters as far as they are given. */
   void applyTo(String setting, ConnectionFactory factory) {
     try {
-      // No virtual host has an empty name: people mean the default by /, as Celery does by //.
+      // No virtual host has an empty name, so treat / and Celery's // as the default one.
       String path = uri.getRawPath().matches("/{1,2}") ? "/%2F" : uri.getRawPath();
       String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
       // With the TLS scheme the client would trust any certificate; TLS has its own settings.

@@ -13,9 +13,8 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The client's own settings that pass through to its own loader under {@value #PREFIX}: those that
- * have no setting of ours, and no others, so that a mistyped one is noticed and no password travels
- * outside a password setting.
+ * The client settings that pass through under {@value #PREFIX}. Only those without a connector
+ * setting are allowed, so that a typo is noticed and no password ends up in a visible setting.
  */
 final class ClientSettings {
   static final String PREFIX = "rabbitmq.client.";
@@ -31,7 +30,7 @@ final class ClientSettings {
 
   private ClientSettings() {}
 
-  /** Loads what passes into a factory. */
+  /** Loads the pass-through settings into a factory. */
   static void applyTo(ConnectionFactory factory, AbstractConfig config) {
     passed(config).forEach((key, value) -> load(factory, key, value));
     Map<String, String> properties = new TreeMap<>();
@@ -41,7 +40,7 @@ final class ClientSettings {
     factory.getClientProperties().putAll(properties);
   }
 
-  /** Reports the keys that do not pass or that the client's loader does not take. */
+  /** Reports unsupported keys, and values that the client rejects. */
   static void check(AbstractConfig config, BiConsumer<String, String> problems) {
     passed(config)
         .forEach(
@@ -59,7 +58,7 @@ final class ClientSettings {
             });
   }
 
-  /** What passes, for documentation and messages. */
+  /** Lists the supported keys, for documentation and messages. */
   static String names() {
     return String.join(", ", new TreeSet<>(PASSED)) + ", " + CLIENT_PROPERTIES_PREFIX + "*";
   }

@@ -12,12 +12,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The token that one connection has logged in with. While the connection lives, a thread gives the
- * broker each new one before the last has expired.
+ * The OAuth 2 token of one connection. While the connection is open, a thread sends the broker each
+ * new token before the old one expires.
  *
- * <p>Where there is none in time the connection is left to the broker, which ends it or refuses
- * what is sent: whoever uses it then connects anew, and says what is missing. The client's own
- * service would log every attempt, and rest less the longer it fails.
+ * <p>If no new token arrives in time, the broker closes the connection or refuses operations; the
+ * connection's user then reconnects and reports the cause. The client's refresh service would log
+ * every attempt, and retry faster the longer it fails.
  */
 final class ConnectionToken implements CredentialsProvider, CredentialsRefreshService {
   private static final EscapingLogger LOG = EscapingLogger.of(ConnectionToken.class);
@@ -25,18 +25,18 @@ final class ConnectionToken implements CredentialsProvider, CredentialsRefreshSe
   private final OAuth2Login login;
   private volatile String token;
 
-  /** Null until the connection is open. */
+  /** The renewal thread; null until the connection is open. */
   private volatile @Nullable Thread thread;
 
   /**
-   * @throws BrokerException when there is no token
+   * @throws BrokerException if no token can be obtained
    */
   ConnectionToken(OAuth2Login login) throws BrokerException {
     this.login = login;
     this.token = login.token();
   }
 
-  /** The token says who it is. */
+  /** Returns an empty name, since the token identifies the user. */
   @Override
   public String getUsername() {
     return "";
@@ -47,7 +47,7 @@ final class ConnectionToken implements CredentialsProvider, CredentialsRefreshSe
     return token;
   }
 
-  /** That there is an end has the client call {@link #register}. */
+  /** Returns a non-null duration, which makes the client call {@link #register}. */
   @Override
   public Duration getTimeBeforeExpiration() {
     return login.pause();
@@ -66,7 +66,7 @@ final class ConnectionToken implements CredentialsProvider, CredentialsRefreshSe
     return renewal.getName();
   }
 
-  /** The connection has ended. */
+  /** Stops the renewal when the connection has ended. */
   @Override
   public void unregister(CredentialsProvider provider, String registration) {
     Thread renewal = thread;

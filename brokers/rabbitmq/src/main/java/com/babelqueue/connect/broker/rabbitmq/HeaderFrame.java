@@ -8,25 +8,25 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures a message's content header, which AMQP 0-9-1 cannot split over frames: what is larger
- * than the frame size agreed with the broker cannot be sent, however small the body. The client
- * finds out too, but only after it has counted the message as published.
+ * Measures a message's content header, which AMQP 0-9-1 cannot split over frames. A header above
+ * the negotiated frame size cannot be sent, however small the body. The client detects that only
+ * after counting the message as published.
  *
  * <p>Stateless; for any thread.
  */
 public final class HeaderFrame {
-  /** Frame, class, weight, body size, flags, and the one-byte properties. */
+  /** The bytes for framing, class, weight, body size, flags and the one-byte properties. */
   private static final int FIXED_BYTES = 32;
 
-  /** A field's type and the length of its value. */
+  /** The bytes for a field's type and length. */
   private static final int FIELD_BYTES = 5;
 
   private HeaderFrame() {}
 
   /**
-   * The bytes of the frame, never too few.
+   * Returns an upper bound of the frame's size in bytes.
    *
-   * @param properties with a header table of types that the client encodes
+   * @param properties its header table must have only types that the client encodes
    */
   public static int size(BasicProperties properties) {
     int size =

@@ -4,10 +4,10 @@ import java.util.regex.Pattern;
 
 /** Services with a restriction that the broker does not report, known by their host names. */
 public enum ManagedService {
-  /** Has no streams. */
+  /** Amazon MQ, which has no streams. */
   AMAZON_MQ(".*\\.mq\\.[a-z0-9-]+\\.(amazonaws\\.com(\\.cn)?|on\\.aws)"),
 
-  /** On its shared plans, deletes a queue that has had no consumer for 28 days. */
+  /** CloudAMQP, whose shared plans delete a queue that has had no consumer for 28 days. */
   CLOUDAMQP(".*\\.cloudamqp\\.com");
 
   private final Pattern hosts;

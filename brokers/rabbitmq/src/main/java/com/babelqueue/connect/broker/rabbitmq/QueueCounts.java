@@ -12,7 +12,7 @@ public record QueueCounts(int messages, int consumers) {
   /** RabbitMQ waits this long for a quorum queue, and then reports 0 as both counts. */
   private static final Duration BROKER_TIMEOUT = Duration.ofMillis(250);
 
-  /** Asks the broker. The result is empty if the response may be such a timeout. */
+  /** Reads a queue's counts; empty if two zeros may mean that the broker timed out. */
   public static Optional<QueueCounts> of(Channel channel, String queue, LongSupplier nanoClock)
       throws IOException {
     long begin = nanoClock.getAsLong();

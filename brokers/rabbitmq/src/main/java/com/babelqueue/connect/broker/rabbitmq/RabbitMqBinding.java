@@ -12,7 +12,10 @@ public final class RabbitMqBinding {
   /** The broker's name in settings and metadata headers. */
   public static final String BROKER = "rabbitmq";
 
-  /** Header with {@code meta.schema_version}, an integer; what the gate looks at (GATE-10). */
+  /**
+   * The header with {@code meta.schema_version}, an integer, which the version gate checks
+   * (GATE-10).
+   */
   public static final String VERSION_HEADER = "x-schema-version";
 
   /** Header with {@code meta.lang}, a string. */
@@ -24,9 +27,9 @@ public final class RabbitMqBinding {
   private RabbitMqBinding() {}
 
   /**
-   * The binding as the runtimes know it.
+   * Returns the binding.
    *
-   * @param gated whether the version gate is on; the contract leaves it off here (GATE-10)
+   * @param gated whether the version gate is on; the contract leaves it off for RabbitMQ (GATE-10)
    */
   public static BrokerBinding of(boolean gated) {
     return new BrokerBinding(

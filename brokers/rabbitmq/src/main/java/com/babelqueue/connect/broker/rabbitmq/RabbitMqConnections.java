@@ -29,10 +29,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class RabbitMqConnections {
   private static final EscapingLogger LOG = EscapingLogger.of(RabbitMqConnections.class);
 
-  /** Bounds the farewell to a broker that was only looked at, in ms. */
+  /** The timeout for closing a probe's connection. */
   private static final int LOOK_CLOSE_TIMEOUT_MS = 1_000;
 
-  /** Calls the consumers. The client would start a thread for each core and connection. */
+  /**
+   * The pool that runs consumer callbacks. The client would start a thread per core and connection.
+   */
   private static final ExecutorService CONSUMERS =
       CallPool.shared(Runtime.getRuntime().availableProcessors(), "rabbitmq-consumers");
 
@@ -41,14 +43,14 @@ public final class RabbitMqConnections {
   private final RabbitMqFailures failures;
   private final AtomicInteger threads = new AtomicInteger();
 
-  /** Whether the settings have been seen to work; owned by the calling thread. */
+  /** Whether these settings have connected at least once; owned by the calling thread. */
   private boolean proven;
 
-  /** How many of the listed nodes are tried last instead of first; likewise. */
+  /** How far the node list is rotated before connecting; owned by the calling thread. */
   private int passedOver;
 
   /**
-   * @param name what the broker shows, such as connector and task
+   * @param name the name that the broker shows, such as connector and task
    */
   public RabbitMqConnections(RabbitMqSettings settings, String name) {
     this.settings = settings;
@@ -56,7 +58,6 @@ public final class RabbitMqConnections {
     this.failures = new RabbitMqFailures(settings);
   }
 
-  /** The failure table for these settings. */
   public RabbitMqFailures failures() {
     return failures;
   }
@@ -66,13 +67,13 @@ public final class RabbitMqConnections {
     return settings.nodes();
   }
 
-  /** Makes later connections try the nodes from one further down the list, and around. */
+  /** Makes later connections start with the next node in the list, wrapping around. */
   public void preferNextNode() {
     passedOver = (passedOver + 1) % nodes();
   }
 
   /**
-   * Connects and logs in.
+   * Connects and authenticates.
    *
    * @return a connection whose threads are daemons
    * @throws BrokerException an outage, or the setting that the broker refuses
@@ -82,9 +83,9 @@ public final class RabbitMqConnections {
   }
 
   /**
-   * Connects and logs in.
+   * Connects and authenticates.
    *
-   * @param sockets gets every socket before it is used, the one of the connection last
+   * @param sockets gets every socket before it is used; the last is the connection's
    * @return a connection whose threads are daemons
    * @throws BrokerException an outage, or the setting that the broker refuses
    */
@@ -123,10 +124,10 @@ public final class RabbitMqConnections {
   }
 
   /**
-   * Connects for a look at the broker, as validation does.
+   * Runs a check on a short-lived connection, as validation does.
    *
-   * @throws BrokerException the look's own, or the setting at fault; who cannot be reached is
-   *     blamed on the address in use
+   * @throws BrokerException the check's failure, or the setting at fault; an unreachable server is
+   *     blamed on the setting with its address
    */
   public void look(Look look) throws BrokerException {
     String asked = RabbitMqSettings.OAUTH2.endpoint.key();
@@ -151,7 +152,7 @@ public final class RabbitMqConnections {
   }
 
   /**
-   * Leaves lost connections to whoever uses them: they see each as a failure of their own calls.
+   * Logs a lost connection only at debug level, since its user sees the failure in the next call.
    */
   private static final class Quiet extends DefaultExceptionHandler {
     @Override
@@ -161,13 +162,13 @@ public final class RabbitMqConnections {
     }
   }
 
-  /** What is looked for on an open connection. */
+  /** A check that runs on an open connection. */
   @FunctionalInterface
   public interface Look {
     /**
-     * Looks, and changes nothing.
+     * Runs the check, which must change nothing.
      *
-     * @param failures the failure table for what is found
+     * @param failures classifies the check's failures
      * @throws BrokerException naming the setting at fault, or an outage
      */
     void at(Connection connection, RabbitMqFailures failures) throws BrokerException;

@@ -19,11 +19,10 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * RabbitMQ's failure table: which failures time can cure, and which setting to change for the
- * others.
+ * Classifies RabbitMQ's failures as outages or as misconfigurations of a named setting.
  *
- * <p>Messages carry what the broker said, which names queues and virtual hosts, and never what was
- * sent to it. Stateless; for any thread.
+ * <p>Error messages quote the broker, which names queues and virtual hosts, but never what was sent
+ * to it. Stateless; for any thread.
  */
 public final class RabbitMqFailures {
   /** AMQP's numbers for basic.consume. */
@@ -31,7 +30,7 @@ public final class RabbitMqFailures {
 
   private static final int CONSUME = 20;
 
-  /** How RabbitMQ begins a reply with that code; other brokers have it for missing queues only. */
+  /** The prefix of RabbitMQ's 404 replies. Other brokers use that code only for missing queues. */
   private static final String NOT_FOUND = "NOT_FOUND - ";
 
   private final RabbitMqSettings settings;
@@ -41,10 +40,11 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * Judges a failed attempt to connect and log in.
+   * Classifies a failure to connect or authenticate. A failure without a broker's response, such as
+   * an unknown host, is an outage.
    *
-   * @param unproven whether these settings never worked so far: only then is a certificate that
-   *     does not fit their fault. What no broker has said, such as that a host is unknown, never is
+   * @param unproven whether these settings have never worked; only then is a certificate error a
+   *     misconfiguration
    */
   BrokerException connecting(Exception failure, boolean unproven) {
     Optional<Refusal> refusal = Refusal.in(failure);
@@ -78,10 +78,10 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * Judges a failed look for a queue, its declaration, or a failed attempt to consume from it.
+   * Classifies a failure to check, declare or consume from a queue.
    *
    * @param queueSetting the key that names the queue
-   * @param declarationSetting the key to blame when the queue is there with other properties
+   * @param declarationSetting the key to blame if the queue exists with other properties
    */
   public BrokerException queue(
       String queue, String queueSetting, String declarationSetting, Throwable failure) {
@@ -93,7 +93,8 @@ public final class RabbitMqFailures {
     }
     return switch (refusal.code()) {
       case AMQP.NOT_FOUND ->
-          // A cluster has this code, in many wordings, for a queue whose node is unavailable.
+          // A cluster also uses this code, with various texts, for a queue whose node is
+          // unavailable.
           isMissing(failure)
               ? BrokerException.unusable(queueSetting, what, failure)
               : BrokerException.unavailable(what, failure);
@@ -109,16 +110,19 @@ public final class RabbitMqFailures {
     };
   }
 
-  /** The same, where {@link QueueDeclaration#DECLARE} says what properties it has. */
+  /**
+   * Classifies a queue's failure, blaming {@link QueueDeclaration#DECLARE} for differing
+   * properties.
+   */
   public BrokerException queue(String queue, String queueSetting, Throwable failure) {
     return queue(queue, queueSetting, QueueDeclaration.DECLARE.key(), failure);
   }
 
   /**
-   * Judges the end of a channel that messages are consumed on. It may be the answer to an attempt
-   * to consume that was not waited for.
+   * Classifies the closing of a consuming channel, which may be the response to an asynchronous
+   * basic.consume.
    *
-   * @param queues those of the channel; the others as for {@link #queue}
+   * @param queues the channel's queues; for the other parameters see {@link #queue}
    */
   public BrokerException consuming(
       List<String> queues,
@@ -137,7 +141,7 @@ public final class RabbitMqFailures {
     return closed(signal);
   }
 
-  /** The outage that the end of a consuming channel is, with what is known of its cause. */
+  /** Returns the outage for a closed consuming channel, with what is known of the cause. */
   public BrokerException closed(ShutdownSignalException signal) {
     return receiving("the channel was closed", signal);
   }
@@ -147,7 +151,10 @@ public final class RabbitMqFailures {
     return withDeliveryHint(inUse(doing, failure));
   }
 
-  /** A delivery may end the connection at any moment, so any call can be the one that notices. */
+  /**
+   * Adds a hint about undeliverable AMQP 1.0 messages to an internal error of the broker. A
+   * delivery may end the connection at any moment, so any call can see that error.
+   */
   public static BrokerException withDeliveryHint(BrokerException judged) {
     if (!judged.isRetriable()
         || Refusal.in(judged).orElse(Refusal.NONE).code() != AMQP.INTERNAL_ERROR) {
@@ -162,8 +169,8 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * Judges a failed attempt to consume from a queue that is known to be a stream. Its arguments are
-   * valid, so a failed precondition means that the connection's node has no running replica.
+   * Classifies a failure to consume from a known stream. The arguments are valid, so a failed
+   * precondition means that the connection's node has no running replica.
    *
    * @param streamSetting the key that names the stream
    */
@@ -181,7 +188,9 @@ public final class RabbitMqFailures {
         : queue(stream, streamSetting, failure);
   }
 
-  /** Whether a failure that {@link #stream} has judged may not occur on another node. */
+  /**
+   * Whether consuming from a stream failed for lack of a local replica, so another node may work.
+   */
   public static boolean lacksReplica(Throwable failure) {
     return Causes.find(failure, ShutdownSignalException.class)
         .filter(
@@ -203,7 +212,7 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * Judges a failed look for an exchange.
+   * Classifies a failure to check or use an exchange.
    *
    * @param exchangeSetting the key that names the exchange
    */
@@ -219,7 +228,8 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * Whether a declaration was refused because what is there differs, but not in this.
+   * Whether a declaration was refused because the existing object differs in another argument than
+   * this one.
    *
    * @param argument a property's name, such as {@code type}
    */
@@ -261,9 +271,7 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * What the broker said when it refused a request for its arguments, or for what is there already.
-   *
-   * @return empty when it said something else
+   * Returns the broker's text if it refused a request with PRECONDITION_FAILED; otherwise empty.
    */
   public static Optional<String> unmet(Throwable failure) {
     return Refusal.in(failure)
@@ -272,11 +280,11 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * Judges the end of a channel that messages are published on.
+   * Classifies the closing of a publishing channel.
    *
    * @param destinationSetting the key that says where messages go
-   * @param fixed whether it names one place for all of them; a missing one is then a mistake, and
-   *     otherwise one that has just been deleted, as the next look for it finds out
+   * @param fixed whether all messages have one destination, whose absence is then a
+   *     misconfiguration; a dynamic one was just deleted, which its next check detects
    */
   public BrokerException publishing(String destinationSetting, boolean fixed, Throwable failure) {
     Refusal refusal = Refusal.in(failure).orElse(Refusal.NONE);
@@ -297,10 +305,10 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * The user's setting, and what the broker said when it closed a channel because the user may not
-   * publish something: it names the exchange, and the routing key where that is at fault.
+   * Describes a publish that was refused for lack of permission: the user's setting and the
+   * broker's text, which names the exchange, and the routing key if that is at fault.
    *
-   * @return empty when the channel was closed for anything else
+   * @return empty if the channel was closed for another reason
    */
   public Optional<String> forbidden(Throwable failure) {
     return Refusal.in(failure)
@@ -309,10 +317,10 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * The largest message in bytes that the broker is set to take, as it says when it closes a
-   * channel for a larger one; AMQP has no way to ask for it.
+   * Extracts the broker's message size limit in bytes from its refusal of a larger message. AMQP
+   * has no way to query it.
    *
-   * @return empty when the channel was closed for anything else
+   * @return empty if the channel was closed for another reason
    */
   public static OptionalLong largestMessage(Throwable failure) {
     return Refusal.in(failure)
@@ -322,8 +330,8 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * Judges a failure while a channel was in use. All of them pass: the broker closes a channel for
-   * what a new one does not suffer from, such as deliveries that were unsettled for too long
+   * Classifies a failure of an open channel, always as an outage. The broker closes a channel for
+   * causes that a new one does not have, such as deliveries unsettled for too long
    * (consumer_timeout).
    *
    * @param doing what was attempted
@@ -346,7 +354,10 @@ public final class RabbitMqFailures {
     return BrokerException.outage(doing + said, failure);
   }
 
-  /** Why the client gave up. Only a malformed frame's text is known to hold nothing but sizes. */
+  /**
+   * Names the client's exception. Only a malformed frame's text is added, which holds nothing but
+   * sizes.
+   */
   private static String name(@Nullable Throwable failure) {
     if (failure == null) {
       return "";
@@ -360,10 +371,10 @@ public final class RabbitMqFailures {
   }
 
   /**
-   * What the broker said when it closed a channel or a connection.
+   * The broker's reason for closing a channel or connection.
    *
    * @param code AMQP's reply code
-   * @param text the broker's words
+   * @param text the reply text
    */
   private record Refusal(int code, String text) {
     static final Refusal NONE = new Refusal(0, "no answer");
@@ -371,10 +382,12 @@ public final class RabbitMqFailures {
     /** A code that Qpid uses and AMQP 0-9-1 does not define. */
     static final int INVALID_ARGUMENT = 542;
 
-    /** How the broker says that what it asks about rights, such as LDAP, had no answer. */
+    /**
+     * The text by which the broker reports that its authorization backend, such as LDAP, failed.
+     */
     private static final String UNJUDGED = " returned an error: ";
 
-    /** Fewer than the longest long has. */
+    /** The most digits that always fit into a long. */
     private static final int MAX_DIGITS = 18;
 
     static Optional<Refusal> in(@Nullable Throwable failure) {
@@ -393,7 +406,10 @@ public final class RabbitMqFailures {
       return Optional.empty();
     }
 
-    /** A right is not missing where nobody could tell, as with a token that has expired. */
+    /**
+     * Treats a failed authorization backend, as with an expired token, as an outage instead of a
+     * missing permission.
+     */
     private static Refusal of(int code, String text) {
       return new Refusal(text.contains(UNJUDGED) ? AMQP.CONNECTION_FORCED : code, text);
     }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Stateless; for any thread.
  */
 public final class RabbitMqHeaders {
-  /** AMQP decimals carry a signed 32-bit number and a scale of one octet. */
+  /** The bits of an AMQP decimal's unscaled value, without the sign. Its scale is one octet. */
   private static final int MAX_DECIMAL_BITS = 31;
 
   private static final int MAX_DECIMAL_SCALE = 255;
@@ -65,7 +65,7 @@ public final class RabbitMqHeaders {
     return table;
   }
 
-  /** A value of the client as a plain one; null for a field without a value. */
+  /** Converts a client value to a plain one; null for a field without a value. */
   static @Nullable Object plain(@Nullable Object value) {
     if (value instanceof LongString text) {
       return text(text.getBytes());
@@ -86,7 +86,7 @@ public final class RabbitMqHeaders {
     return value;
   }
 
-  /** AMQP's long strings are bytes by definition; those that are no text stay bytes. */
+  /** Decodes a long string, which AMQP defines as bytes; it stays bytes unless it is text. */
   static Object text(byte[] bytes) {
     return Objects.requireNonNullElse(HeaderText.of(bytes), bytes);
   }
@@ -115,7 +115,7 @@ public final class RabbitMqHeaders {
     if (value instanceof BigDecimal decimal) {
       return fits(decimal);
     }
-    // RabbitMQ's decoder matches floats that are finite only.
+    // RabbitMQ's decoder accepts only finite floats.
     if (value instanceof Float || value instanceof Double) {
       return Double.isFinite(((Number) value).doubleValue());
     }
@@ -125,7 +125,7 @@ public final class RabbitMqHeaders {
     return value == null || (isNative(value) && !(value instanceof BigInteger));
   }
 
-  /** A list or table with text for each value in it that AMQP has no type for; otherwise null. */
+  /** Converts the values in a list or table that AMQP has no type for; null for any other value. */
   static @Nullable Object nearest(Object value) {
     if (value instanceof List<?> list) {
       return list.stream().map(RabbitMqHeaders::heldOrNearest).toList();
@@ -148,14 +148,14 @@ public final class RabbitMqHeaders {
     return value == null || holds(value) ? value : NativeText.of(value);
   }
 
-  /** A time as AMQP holds it; null for one that the client's {@link Date} cannot. */
+  /** Truncates a time to AMQP's whole seconds; null if the client's {@link Date} cannot hold it. */
   static @Nullable Instant inSeconds(Instant time) {
     return ExactTables.fitsDate(time.getEpochSecond())
         ? time.truncatedTo(ChronoUnit.SECONDS)
         : null;
   }
 
-  /** A plain value as one the client encodes; what AMQP has no type for becomes text. */
+  /** Converts a plain value for the client; a type that AMQP lacks becomes text. */
   private static @Nullable Object amqp(@Nullable Object value) {
     if (value instanceof List<?> list) {
       List<Object> items = new ArrayList<>(list.size());

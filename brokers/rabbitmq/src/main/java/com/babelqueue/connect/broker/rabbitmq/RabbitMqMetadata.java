@@ -10,11 +10,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names what AMQP says about a message beside its header table: where it was routed and its basic
- * properties, under the prefix {@code rabbitmq.}. Properties that a message lacks are left out.
+ * Lists a delivery's routing and basic properties as metadata headers with the prefix {@code
+ * rabbitmq.}, omitting absent ones.
  *
- * <p>The {@code timestamp} property is surfaced here and read nowhere else (RMQ-2). Stateless; for
- * any thread.
+ * <p>For envelopes, the {@code timestamp} property is only metadata (RMQ-2). Stateless; for any
+ * thread.
  */
 public final class RabbitMqMetadata {
   private static final String PREFIX = RabbitMqBinding.BROKER + ".";

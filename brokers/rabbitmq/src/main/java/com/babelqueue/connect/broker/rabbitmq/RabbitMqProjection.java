@@ -13,15 +13,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Projects an envelope to AMQP's basic properties and header table, exactly as PRJ-5 has it.
+ * Projects an envelope to AMQP's basic properties and header table (PRJ-5).
  *
- * <p>The integers are signed 32-bit fields (AMQP's {@code I}): that is what a Java {@code Integer}
- * and a PHP integer of this size become in their clients, so consumers that compare types see what
- * they see today. Blank values are left out (PRJ-2); there is no {@code timestamp} (RMQ-2).
+ * <p>The integers are signed 32-bit fields (AMQP's {@code I}), as the Java and PHP clients write
+ * them, so consumers that compare types see no difference. Blank values are left out (PRJ-2); there
+ * is no {@code timestamp} (RMQ-2).
  *
  * <p>AMQP's short strings hold 255 bytes. A longer {@code type} makes the message unfit, since
- * consumers select by it; a longer {@code correlation_id} or {@code message_id} is left out like a
- * blank one, since both are but a copy of what the body says (PRJ-1) and nothing may be cut.
+ * consumers select by it. A longer {@code correlation_id} or {@code message_id} is left out, never
+ * truncated, since both only copy the body (PRJ-1).
  *
  * <p>Stateless; for any thread.
  */
@@ -29,7 +29,7 @@ public final class RabbitMqProjection {
   /** The longest short string of AMQP, in UTF-8 bytes: names, keys and text properties. */
   public static final int MAX_SHORT_STRING_BYTES = 255;
 
-  /** The code for what no field of AMQP can hold. */
+  /** The reason code for a value that no AMQP field can hold. */
   public static final String ILLEGAL = "illegal";
 
   private static final String APP_ID = "babelqueue";
@@ -40,11 +40,9 @@ public final class RabbitMqProjection {
   private static final Set<String> CONTRACT = RabbitMqBinding.of(false).contractNames();
 
   /**
-   * Headers that RabbitMQ acts on, and so never those that a record brings along. By the first two
-   * a publisher has a message copied to further queues, and as text they would make the broker
-   * close the channel. The others are the broker's own notes about another life of the message: how
-   * often it was delivered, which queues it died in, where it was forwarded, and how long it is
-   * delayed.
+   * Headers that RabbitMQ acts on, which are never taken from a record. CC and BCC copy a message
+   * to further queues, and as text they would make the broker close the channel. The others are the
+   * broker's notes on the original message: its deliveries, dead-lettering, forwarding and delay.
    */
   private static final Set<String> BROKERS_OWN =
       Set.of(
@@ -72,13 +70,12 @@ public final class RabbitMqProjection {
   /**
    * Projects a message.
    *
-   * @param envelope what was scanned; null for a body that is sent raw, which gets no more than its
-   *     content type and persistence (PRJ-3)
+   * @param envelope null for a body that is sent raw, which gets only a content type and
+   *     persistence (PRJ-3)
    * @param attempts the reconciled counter, the same as in the body (RMQ-4)
-   * @param headers out-of-band headers; those that bear a name of the contract's are left out,
-   *     whether the envelope has a value for it or not (RMQ-5, HDR-3): the client keeps no order in
-   *     which a later one could win
-   * @throws UnfitMessageException when AMQP has no room for the URN or for a header's name
+   * @param headers out-of-band headers; those with a contract name are always left out (RMQ-5,
+   *     HDR-3), since the client keeps no order in which a later one could win
+   * @throws UnfitMessageException if the URN or a header's name is too long
    */
   public static AMQP.BasicProperties of(
       @Nullable Envelope envelope, int attempts, List<NativeHeader> headers)
@@ -105,9 +102,9 @@ public final class RabbitMqProjection {
   }
 
   /**
-   * The header table of an ordinary message, and persistence unless its properties say otherwise.
+   * Returns the base properties of an ordinary message: its header table, and persistent delivery.
    *
-   * @throws UnfitMessageException when a header's name is too long
+   * @throws UnfitMessageException if a header's name is too long
    */
   public static AMQP.BasicProperties ofRaw(List<NativeHeader> headers)
       throws UnfitMessageException {
@@ -125,7 +122,7 @@ public final class RabbitMqProjection {
         && text.getBytes(UTF_8).length > MAX_SHORT_STRING_BYTES;
   }
 
-  /** The same for a name or property that is published as its {@link HexText#bytes}. */
+  /** Whether a name or property is too long when published as its {@link HexText#bytes}. */
   static boolean isTooLongAsBytes(String text) {
     return isTooLong(text) && HexText.bytes(text).length > MAX_SHORT_STRING_BYTES;
   }

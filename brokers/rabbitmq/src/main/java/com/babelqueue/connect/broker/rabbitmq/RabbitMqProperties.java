@@ -19,13 +19,16 @@ public final class RabbitMqProperties {
   /** The longest expiration that RabbitMQ takes, ten years; a longer one closes the channel. */
   private static final long LONGEST_TTL_MS = 315_360_000_000L;
 
-  /** Asks for direct reply-to, and closes the channel of a publisher that does not consume it. */
+  /**
+   * The address for direct reply-to. The broker closes the channel of a publisher that uses it
+   * without consuming from it.
+   */
   private static final String DIRECT_REPLY = "amq.rabbitmq.reply-to";
 
   private static final int TRANSIENT = 1;
   private static final int PERSISTENT = 2;
 
-  /** What a message holds. */
+  /** The properties and header types that a RabbitMQ message can carry. */
   public static final NativeFields FIELDS =
       NativeFields.builder()
           .fields(
@@ -47,7 +50,10 @@ public final class RabbitMqProperties {
 
   private RabbitMqProperties() {}
 
-  /** Bytes that are UTF-8 would be read back as text. */
+  /**
+   * Fits an id into a short string; null if too long. Bytes that are UTF-8 count as text, since
+   * they are read back so.
+   */
   private static @Nullable Object id(Object value) {
     if (value instanceof byte[] bytes && HeaderText.of(bytes) == null) {
       return bytes.length <= RabbitMqProjection.MAX_SHORT_STRING_BYTES ? bytes : null;
@@ -64,7 +70,7 @@ public final class RabbitMqProperties {
   public static MessageProperties.Builder read(BasicProperties properties) {
     Integer mode = properties.getDeliveryMode();
     String expiration = properties.getExpiration();
-    // One that is a number here travels among the headers.
+    // A timestamp too large for a date is a number here, and travels as a header.
     Object time =
         BinaryStrings.of(
             properties, BinaryStrings.TIMESTAMP, RabbitMqHeaders.plain(properties.getTimestamp()));
@@ -106,8 +112,8 @@ public final class RabbitMqProperties {
   /**
    * Sets basic properties.
    *
-   * @param base what stays where the message has no such property
-   * @param fitted as {@link #FIELDS} has made them
+   * @param base supplies the properties that the message lacks
+   * @param fitted the properties as written by {@link #FIELDS}
    * @return to be published through {@link BinaryStrings#toPublish}
    */
   public static BasicProperties write(BasicProperties base, MessageProperties fitted) {

@@ -92,13 +92,15 @@ public final class RabbitMqSettings {
       Setting.integer("rabbitmq.connection.timeout.ms", 4_000, Range.between(100, 600_000))
           .low("Connection timeout", "The timeout in ms for one attempt to connect to one node.");
 
-  /** The shared TLS keys under this broker's prefix. */
   private static final TlsSettings TLS = new TlsSettings("rabbitmq.");
 
-  /** The largest message that RabbitMQ can be set to take. */
+  /** The highest message size limit that RabbitMQ can be configured with. */
   public static final int LARGEST_MESSAGE_BYTES = 512 * 1024 * 1024;
 
-  /** The client's own ten minutes would hold up a task for as long when a broker goes silent. */
+  /**
+   * The channel RPC timeout. The client's default would block a task for ten minutes on a silent
+   * broker.
+   */
   private static final int RPC_TIMEOUT_MS = 10_000;
 
   static final OAuth2Settings OAUTH2 = new OAuth2Settings("rabbitmq.");
@@ -118,9 +120,9 @@ public final class RabbitMqSettings {
   }
 
   /**
-   * The same for connections that receive.
+   * Creates the settings for connections that receive.
    *
-   * @param largestBody in bytes; larger ones are not loaded, see {@link OversizeBodies}
+   * @param largestBody in bytes; larger bodies are not loaded, see {@link OversizeBodies}
    */
   public RabbitMqSettings(AbstractConfig config, long largestBody) {
     this.largestBody = Math.min(largestBody, LARGEST_MESSAGE_BYTES);
@@ -166,7 +168,7 @@ public final class RabbitMqSettings {
     }
   }
 
-  /** Whether the broker's host name is one of this service's. Looks nothing up. */
+  /** Whether the broker's host name belongs to this service. Makes no DNS lookup. */
   public boolean isOn(ManagedService service) {
     return uri == null
         ? new BrokerAddresses()
@@ -200,7 +202,7 @@ public final class RabbitMqSettings {
     return uri == null ? ADDRESSES.key() : URI.key();
   }
 
-  /** The key that holds the password in use; with tokens the client's, as for the user. */
+  /** The key that holds the password in use; with OAuth 2, that of the client id. */
   String passwordKey() {
     return login() == Login.OAUTH2
         ? OAUTH2.clientId.key()
@@ -223,7 +225,6 @@ public final class RabbitMqSettings {
     return set || uri == null ? key : URI.key();
   }
 
-  /** The TLS of these settings. */
   TlsClient tls() {
     return tls;
   }
@@ -246,8 +247,7 @@ public final class RabbitMqSettings {
   /**
    * Builds a client factory from the settings, for one connection.
    *
-   * @throws BrokerException naming the setting of a TLS store that cannot be used, or because there
-   *     is no token to log in with
+   * @throws BrokerException if a TLS store cannot be used, or no token can be obtained
    */
   ConnectionFactory factory() throws BrokerException {
     ConnectionFactory factory = InboundFrames.connectionFactory(largestBody);
@@ -287,23 +287,23 @@ public final class RabbitMqSettings {
         factory.enableHostnameVerification();
       }
     }
-    // The client would hide from us that delivery tags of the old channel are void.
+    // Automatic recovery would hide that the old channel's delivery tags are invalid.
     factory.setAutomaticRecoveryEnabled(false);
     factory.setTopologyRecoveryEnabled(false);
-    // The client's own limit kills the connection at each delivery of a message above it, for ever;
-    // whether a message is too large is the runtime's to decide.
+    // The client's limit would end the connection at every redelivery of a larger message. The
+    // runtime decides what is too large.
     factory.setMaxInboundMessageBodySize(LARGEST_MESSAGE_BYTES + 1);
     return factory;
   }
 
-  /** What a call of the management plugin says of who it is from. */
+  /** Returns the Authorization header for the management plugin. */
   String authorization(ConnectionFactory factory) {
     return login() == Login.OAUTH2
         ? "Bearer " + factory.getPassword()
         : OAuth2Login.basic(factory.getUsername(), factory.getPassword());
   }
 
-  /** What proves who logs in. */
+  /** The authentication method. */
   private enum Login {
     PASSWORD,
     CERTIFICATE,

@@ -1,9 +1,8 @@
 package com.babelqueue.connect.broker.rabbitmq;
 
 /**
- * A message that AMQP 0-9-1 or the broker can never take: the fault is the record's, so that no
- * retry and no change of settings helps the messages behind it. Its message names fields and
- * limits, never their values.
+ * Signals a message that AMQP 0-9-1 or the broker can never accept. The record is at fault, so
+ * neither a retry nor another setting helps. The text names fields and limits, never their values.
  */
 public final class UnfitMessageException extends Exception {
   private static final long serialVersionUID = 1L;

@@ -15,21 +15,20 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream entry without a body field as an ordinary message: a JSON object of its fields in their
- * order, and a header by which a sink knows to write fields again.
+ * The message for a stream entry that has no body field.
  *
- * @param layout the header
+ * @param json a JSON object of the entry's fields, in their order
+ * @param layout the header that tells a sink to write them as fields again
  */
 public record EntryFields(String json, NativeHeader layout) {
-  /** The name of that header. */
+  /** The name of the layout header. */
   public static final String HEADER = "redis.layout";
 
   private static final String TEXT = "fields";
 
-  /** Where any name or value is no UTF-8, all are Base64. */
+  /** The layout in which all names and values are Base64, used if any is not UTF-8. */
   private static final String BASE64 = "base64-fields";
 
-  /** The message of an entry. */
   public static EntryFields of(StreamEntry entry) {
     List<byte[]> fields = entry.fields();
     boolean text = fields.stream().allMatch(part -> HeaderText.of(part) != null);
@@ -46,9 +45,9 @@ public record EntryFields(String json, NativeHeader layout) {
   }
 
   /**
-   * The inverse of {@link #of}.
+   * Restores an entry's fields: the inverse of {@link #of}.
    *
-   * @return names and values in turn; null unless the header says so and the body is still an
+   * @return alternating names and values; null unless the layout is known and the body is still an
    *     object of strings, numbers or booleans
    */
   static @Nullable List<byte[]> restore(byte[] json, @Nullable Object layout) {

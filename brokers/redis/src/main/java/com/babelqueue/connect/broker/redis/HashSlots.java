@@ -17,7 +17,7 @@ import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.exceptions.JedisClusterException;
 import redis.clients.jedis.util.JedisClusterCRC16;
 
-/** Which node of a cluster serves which keys, as one node sees it at one time. Immutable. */
+/** A snapshot of which cluster node serves which hash slots, as one node reported it. Immutable. */
 public final class HashSlots {
   private final List<Range> ranges;
 
@@ -29,18 +29,18 @@ public final class HashSlots {
   }
 
   /**
-   * Whether a cluster keeps all these keys on one node, so that one command may name them together:
-   * keys with the same text in braces do.
+   * Whether all these keys are in one hash slot, so that one command may name them together. Keys
+   * with the same hash tag are.
    */
   public static boolean same(List<String> keys) {
     return keys.stream().mapToInt(JedisClusterCRC16::getSlot).distinct().count() <= 1;
   }
 
   /**
-   * Asks a node.
+   * Reads the slots from a node.
    *
-   * @throws redis.clients.jedis.exceptions.JedisException when it does not answer, or is not part
-   *     of a cluster
+   * @throws redis.clients.jedis.exceptions.JedisException if it does not respond, or is not part of
+   *     a cluster
    */
   static HashSlots of(Connection node) {
     Object answer =
@@ -72,16 +72,18 @@ public final class HashSlots {
     return members;
   }
 
-  /** Puts a name in braces unless it has a hash tag, so that keys that begin so share its slot. */
+  /**
+   * Puts a name in braces unless it has a hash tag, so that keys with this prefix share its slot.
+   */
   public static String tagged(String key) {
     return key.matches("[^{]*\\{[^}]+}.*") ? key : "{" + key + "}";
   }
 
   /**
-   * The node that serves a key; null where the node that was asked does not know its own address,
-   * which is then the one to use.
+   * Returns the node that serves a key; null means the queried node, which did not know its
+   * address.
    *
-   * @throws JedisClusterException when no node serves it now
+   * @throws JedisClusterException if no node serves the key now
    */
   @Nullable HostAndPort nodeOf(String key) {
     int slot = JedisClusterCRC16.getSlot(key);

@@ -11,28 +11,34 @@ import redis.clients.jedis.Connection;
 import redis.clients.jedis.Protocol.Command;
 
 /**
- * The queues of Laravel's own Redis driver (RED-9). Beside the list of what is ready there is a set
- * of jobs that are delayed and one of those that workers have in hand, both scored by the second
- * from which they are ready again, and a list with an element for each ready job, on which workers
- * wait. Each command is one step of the server, whose clock counts; where scripts may not read it,
- * as on ElastiCache Serverless, this machine's does, as it does for Laravel's workers. Stateless.
+ * Commands for the queues of Laravel's Redis driver (RED-9).
+ *
+ * <p>Each queue has a list of ready jobs, sorted sets of delayed and of reserved jobs, scored by
+ * the second at which they are due, and a notification list with one element per ready job, on
+ * which workers block. Each command is atomic and uses the server's clock. If scripts may not read
+ * it, as on ElastiCache Serverless, the local clock is used, as Laravel's workers do. Stateless.
  */
 public final class LaravelQueue {
-  /** The connectors' key that says that queues are Laravel's. */
+  /** The setting that marks queues as Laravel's. */
   public static final String SETTING = "redis.laravel";
 
-  /** Bounds how long the server is busy with one step. */
+  /**
+   * The most jobs that one call moves from each set, which limits how long it blocks the server.
+   */
   private static final String MOST = "1000";
 
   private static final Clock FALLBACK_CLOCK = Clock.systemUTC();
 
-  /** Begins each script, whose first argument is this machine's time. */
+  /** The start of each script. Its first argument, the local time, is the fallback. */
   private static final String NOW =
       """
       local now = redis.pcall('TIME')[1] or ARGV[1]
       """;
 
-  /** Elements on which nobody will wait any more go, since a bridge takes jobs without them. */
+  /**
+   * The script that moves due jobs to the ready list. It also trims surplus notifications, since a
+   * source takes jobs without consuming them.
+   */
   private static final byte[] BRING_DUE =
       (NOW
               + """
@@ -53,7 +59,10 @@ public final class LaravelQueue {
       """)
           .getBytes(UTF_8);
 
-  /** A set holds no job twice, so an equal one gets a blank at its end, which JSON ignores. */
+  /**
+   * The script that adds jobs. A set holds no duplicates, so an equal delayed job gets a trailing
+   * space, which JSON ignores.
+   */
   private static final byte[] PUSH =
       (NOW
               + """
@@ -75,15 +84,15 @@ public final class LaravelQueue {
   private LaravelQueue() {}
 
   /**
-   * Makes ready what is due, as each of Laravel's workers does before it looks for a job. The
-   * answer is how many are.
+   * Returns the command that makes due jobs ready, as Laravel's workers do before each poll. Its
+   * response is the number of ready jobs.
    */
   public static CommandArguments bringDue(String queue) {
     return script(BRING_DUE, queue).add(MOST);
   }
 
   /**
-   * Adds jobs.
+   * Returns the command that adds jobs.
    *
    * @param jobs for each its delay in ms, then its bytes: JSON whose {@code attempts} is a number,
    *     without which a worker loses it
@@ -107,7 +116,9 @@ public final class LaravelQueue {
                 + " as in queues:{orders}");
   }
 
-  /** The same for a server with one address, which is asked whether it is sharded. */
+  /**
+   * Like {@link #problemOnCluster}, for a server with one address, which is probed for sharding.
+   */
   public static Optional<String> problemOnServer(Connection connection, String queue) {
     return problemOnCluster(queue)
         .filter(problem -> ServerRules.keepsApart(connection, queue, queue + ":notify"));

@@ -9,7 +9,7 @@ public enum ListEnd {
   LEFT,
   RIGHT;
 
-  /** The tail of the queues. */
+  /** The setting for the lists' tail. */
   public static final Setting<ListEnd> PUSH =
       Setting.oneOf("redis.list.push", RIGHT)
           .medium(
@@ -27,7 +27,7 @@ public enum ListEnd {
     return this == LEFT ? Command.LPUSH : Command.RPUSH;
   }
 
-  /** As LMOVE takes it. */
+  /** This end as an argument of LMOVE. */
   public ListDirection direction() {
     return this == LEFT ? ListDirection.LEFT : ListDirection.RIGHT;
   }
@@ -37,7 +37,7 @@ public enum ListEnd {
     return this == LEFT ? 1 : -1;
   }
 
-  /** The index of the element that has so many others between itself and this end. */
+  /** Returns the index of the element at this distance from this end, counting from zero. */
   public int index(int distance) {
     return this == LEFT ? distance : -1 - distance;
   }

@@ -13,17 +13,16 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Says whether the server that answered is still the master. After a planned failover the old
+ * Verifies that the server that responded is still the master. After a planned failover the old
  * master accepts writes for about ten more seconds and then discards them; only the sentinels know.
- * Without sentinels there is nothing to check: the nodes of a cluster redirect at once.
- * Thread-safe.
+ * Without sentinels there is nothing to check: cluster nodes redirect at once. Thread-safe.
  */
 public final class MasterWatch implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(MasterWatch.class);
 
   /**
-   * How long a check holds. A sentinel promotes a replica two timer ticks, at least 100 ms, after
-   * it begins to report the failover.
+   * How long a check stays valid. A sentinel promotes a replica two timer ticks, at least 100 ms,
+   * after it begins to report the failover.
    */
   private static final long VALID_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -31,7 +30,7 @@ public final class MasterWatch implements AutoCloseable {
   private final LongSupplier ticker;
   private final Map<HostAndPort, Connection> open = new ConcurrentHashMap<>();
 
-  /** Null where there are no sentinels. */
+  /** The watched master; null without sentinels. */
   private volatile @Nullable Master master;
 
   private volatile boolean closed;
@@ -52,17 +51,19 @@ public final class MasterWatch implements AutoCloseable {
     master = found;
   }
 
-  /** Where connections go while this is open; null where the sentinels have to be asked. */
+  /**
+   * The watched master's address; null if closed or not watching, so the sentinels must be asked.
+   */
   @Nullable HostAndPort address() {
     Master watched = master;
     return closed || watched == null ? null : watched.address();
   }
 
   /**
-   * Called after a response and before anything relies on it. While no sentinel answers, the master
-   * stays the same.
+   * Checks that the master is unchanged; call it before relying on a response. While no sentinel
+   * responds, the master counts as unchanged.
    *
-   * @throws BrokerException an outage, when the response may be that of a replaced master
+   * @throws BrokerException an outage, if the response may come from a replaced master
    */
   public void verify() throws BrokerException {
     Master watched = master;
@@ -97,7 +98,7 @@ public final class MasterWatch implements AutoCloseable {
     }
   }
 
-  /** Never throws. */
+  /** Closes the connections to the sentinels. Never throws. */
   @Override
   public void close() {
     closed = true;

@@ -13,9 +13,9 @@ import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * The connections to write any keys with: one to each node that holds some of them, opened when the
- * first of its keys comes. A cluster's layout is asked for once; when it has changed the nodes say
- * so, and everything is opened anew with another instance. Used by one thread.
+ * The connections for writing arbitrary keys: one per node, opened for its first key. A cluster's
+ * slots are read once; when nodes report a change, the caller reconnects with a new instance. Used
+ * by one thread.
  */
 public final class NodeConnections implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(NodeConnections.class);
@@ -24,13 +24,13 @@ public final class NodeConnections implements AutoCloseable {
   private final String keySetting;
   private final Map<HostAndPort, Connection> nodes = new HashMap<>();
 
-  /** For keys whose slot is on its way to the node. */
+  /** The connections for ASK redirects, used while a slot migrates to the node. */
   private final Map<HostAndPort, Connection> asking = new HashMap<>();
 
-  /** Null until the first connection. */
+  /** Detects a failover; null until the first connection. */
   private @Nullable MasterWatch watch;
 
-  /** Null until a cluster was asked, and where one connection reaches all keys. */
+  /** The cluster's slots; null until read, and if one connection reaches all keys. */
   private @Nullable HashSlots slots;
 
   /**
@@ -66,11 +66,11 @@ public final class NodeConnections implements AutoCloseable {
   }
 
   /**
-   * A connection to the node to which another one has sent us for a key, since it is moving the
-   * key's slot there. The node takes the next command only.
+   * Returns a connection to the target of an ASK redirect, after sending ASKING. That is valid for
+   * the next command only.
    *
    * @throws BrokerException an outage, or the setting that is wrong
-   * @throws JedisException when the node does not answer
+   * @throws JedisException if the node does not respond
    */
   public Connection asking(HostAndPort node) throws BrokerException {
     Connection open = asking.get(node);
@@ -88,7 +88,7 @@ public final class NodeConnections implements AutoCloseable {
    * @throws JedisException when a connection is lost
    */
   public void flush() {
-    // The client has no other public way to it.
+    // The client has no other public way to flush.
     nodes.values().forEach(connection -> connection.getMany(0));
   }
 
@@ -99,7 +99,7 @@ public final class NodeConnections implements AutoCloseable {
     }
   }
 
-  /** Null stands for the only one. */
+  /** Returns the node that serves a key; null for the only node, or for the queried one. */
   private @Nullable HostAndPort node(String key) throws BrokerException {
     if (connections.reachesAllKeys()) {
       return null;

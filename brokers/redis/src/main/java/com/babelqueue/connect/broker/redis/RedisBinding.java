@@ -14,16 +14,15 @@ public final class RedisBinding {
   /** The broker's name in settings and in the origin of a dead letter. */
   public static final String BROKER = "redis";
 
-  /** What a list element holds: no fields, and in a frame headers of text. */
+  /** What a list element can carry: no native fields, and text headers inside a frame. */
   public static final NativeFields LIST_FIELDS = NativeFields.builder().build();
 
-  /** What a stream entry holds. Bytes that are UTF-8 are read back as text. */
+  /** What a stream entry can carry. Bytes that are UTF-8 are read back as text. */
   public static final NativeFields STREAM_FIELDS =
       NativeFields.builder()
           .headers(value -> value instanceof byte[] bytes && HeaderText.of(bytes) == null)
           .build();
 
-  /** The binding as the runtimes know it. */
   public static final BrokerBinding BINDING =
       new BrokerBinding(BROKER, Set.of(), AttemptsRule.NONE, false, STREAM_FIELDS);
 

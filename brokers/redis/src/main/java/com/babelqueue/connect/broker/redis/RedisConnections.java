@@ -30,16 +30,16 @@ import redis.clients.jedis.exceptions.JedisException;
 /**
  * Finds the node that holds a key, by {@link RedisMode}, and opens connections to it.
  *
- * <p>After a failover or a moved slot the next connection goes to the right node; only while a
- * {@link #watch} is open do they all go to the master that it watches. A connection does not
- * recover by itself; what fails on it is judged by {@link #failures()}, and it is closed. Any
- * thread may open connections.
+ * <p>After a failover or a moved slot the next connection goes to the right node, except that all
+ * go to the watched master while a {@link #watch} is open. A connection does not recover by itself:
+ * its user classifies the failure with {@link #failures()} and closes it. Any thread may open
+ * connections.
  */
 public final class RedisConnections {
-  /** Begins a scan, and ends it. */
+  /** The cursor that begins a scan, and that marks its end. */
   private static final byte[] SCAN_START = {'0'};
 
-  /** The server does nothing else meanwhile. */
+  /** The keys per SCAN call, which blocks the server while it runs. */
   private static final int KEYS_OF_A_SCAN = 1_000;
 
   private final RedisSettings settings;
@@ -48,16 +48,16 @@ public final class RedisConnections {
 
   private final Sentinels sentinels;
 
-  /** The latest; null before the first. */
+  /** The latest watch; null before the first. */
   private volatile @Nullable MasterWatch watch;
 
-  /** The nodes that a cluster named last, for when all seeds are down. */
+  /** The nodes that the cluster last reported, which are tried if all seeds are down. */
   private volatile List<HostAndPort> discovered = List.of();
 
-  /** Whether the settings have been seen to work. */
+  /** Whether these settings have connected at least once. */
   private volatile boolean proven;
 
-  /** How many times longer than the settings say connections wait for answers. */
+  /** The factor by which new connections multiply the configured socket timeout. */
   private volatile int patience = 1;
 
   /**
@@ -92,21 +92,16 @@ public final class RedisConnections {
     return begun;
   }
 
-  /**
-   * Has the next connections wait longer for answers than the settings say.
-   *
-   * @param times how many times longer
-   */
+  /** Multiplies the configured socket timeout of later connections by this factor. */
   public void patience(int times) {
     patience = times;
   }
 
-  /** The failure table for these settings. */
   public RedisFailures failures() {
     return failures;
   }
 
-  /** Whether the server shows connections under the name from here, and not one of the settings. */
+  /** Whether connections use the name given to the constructor, because the settings give none. */
   public boolean haveOwnName() {
     return !settings.giveName();
   }
@@ -137,10 +132,10 @@ public final class RedisConnections {
   }
 
   /**
-   * Connects to the node that holds a key, and logs in.
+   * Connects to the node that holds a key, and authenticates.
    *
-   * @param key where the connection must lead; without meaning where one reaches all keys
-   * @param blocking how much longer an answer may take than usual, for commands that wait
+   * @param key selects the node; ignored unless the server is a cluster
+   * @param blocking the extra time that blocking commands may take to respond
    * @throws BrokerException an outage, or the setting that is wrong
    */
   public BoundedConnection open(String key, Duration blocking) throws BrokerException {
@@ -174,7 +169,7 @@ public final class RedisConnections {
   }
 
   /**
-   * Connects to a node that another one has named, and logs in.
+   * Connects to a node that another one has named, and authenticates.
    *
    * @throws BrokerException an outage, or the setting that is wrong
    */
@@ -187,16 +182,16 @@ public final class RedisConnections {
   }
 
   /**
-   * The keys of all queues whose names fit; an interrupt ends the search early.
+   * Lists the queues whose names match; an interrupt ends the scan early.
    *
-   * @param glob as SCAN takes it
+   * @param glob a SCAN pattern
    * @throws BrokerException an outage, or the setting that is wrong
    */
   public Set<String> queues(String glob) throws BrokerException {
     return queues(glob, settings.queueType(), Long.MAX_VALUE);
   }
 
-  /** The same for either type, among about so many keys of each node. */
+  /** Lists the matching keys of a type, scanning about {@code among} keys on each node. */
   public Set<String> queues(String glob, RedisQueueType type, long among) throws BrokerException {
     Set<String> queues = new HashSet<>();
     try (Connection any = open("", Duration.ZERO)) {
@@ -244,7 +239,7 @@ public final class RedisConnections {
         && !Thread.currentThread().isInterrupted());
   }
 
-  /** Tries the addresses in turn; the last failure is the one that is told. */
+  /** Connects to the first address that works, or throws the last failure. */
   private BoundedConnection first(JedisClientConfig client, Connecting connecting)
       throws BrokerException {
     JedisException last = null;
@@ -276,7 +271,9 @@ public final class RedisConnections {
     }
   }
 
-  /** Stays with the seed where it serves the key's slot, else goes where the seed says. */
+  /**
+   * Connects to the node that the seed names for the key. Keeps the seed if it names no address.
+   */
   private BoundedConnection serving(String key, BoundedConnection seed, JedisClientConfig client)
       throws BrokerException {
     try {
@@ -298,7 +295,7 @@ public final class RedisConnections {
     return new String((byte[]) reply, UTF_8);
   }
 
-  /** What to do with a connection to one of the addresses. */
+  /** Turns a connection to a configured address into the connection to use. */
   @FunctionalInterface
   private interface Connecting {
     Connecting PLAIN = connection -> connection;

@@ -22,21 +22,20 @@ import java.util.TreeMap;
  */
 public final class RedisElement {
   private static final JsonFactory JSON =
-      // ENC-3 writes the rest of the control characters in lower case.
+      // ENC-3 requires lower-case hex escapes for control characters.
       JsonFactory.builder().disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE).build();
 
-  /** Room for the frame's own text and some escapes. */
+  /** The initial capacity for the frame's syntax and some escapes. */
   private static final int FRAME_SIZE = 128;
 
   private RedisElement() {}
 
   /**
-   * The body in a frame with its headers, sorted by name. It stays bare without any header that can
-   * travel in a frame, which are those of text, and where it is no UTF-8 text itself, which only a
-   * body sent raw can be; unless a reader would take the bare body for a frame, which needs one
-   * around it then, with or without headers.
+   * Returns the body in a frame with its text headers, sorted by name. The body stays bare if it is
+   * not UTF-8, which only a raw body can be. It also stays bare without text headers, unless a
+   * reader would mistake it for a frame.
    *
-   * @param headers values that are no {@code String} are left out
+   * @param headers values other than {@code String} are left out
    */
   public static byte[] of(byte[] body, List<NativeHeader> headers) {
     Map<String, String> texts = texts(headers);
@@ -45,7 +44,7 @@ public final class RedisElement {
     return text == null ? body : frame("body", text, texts);
   }
 
-  /** The same for an ordinary message, whose body is framed as Base64 where it is no UTF-8. */
+  /** Like {@link #of}, for an ordinary message: a body that is not UTF-8 is framed as Base64. */
   public static byte[] ofAny(byte[] body, List<NativeHeader> headers) {
     Map<String, String> texts = texts(headers);
     return texts.isEmpty() || Utf8.isValid(body)
@@ -67,9 +66,8 @@ public final class RedisElement {
     return RedisFrame.of(body).body() != body;
   }
 
-  /** Null when the bytes are not UTF-8. */
   private static byte[] frame(String member, String body, Map<String, String> headers) {
-    // As text, since the generator for bytes escapes what lies beyond the basic plane (ENC-2).
+    // Write text, since the byte generator escapes characters beyond the basic plane (ENC-2).
     StringWriter out = new StringWriter(body.length() + body.length() / 4 + FRAME_SIZE);
     try (JsonGenerator frame = JSON.createGenerator(out)) {
       frame.writeStartObject();

@@ -21,17 +21,18 @@ import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Keys that are there or not and go by themselves after a time, for what a fleet of processes wants
- * to know of each other. Used by one thread.
+ * A set of expiring keys that several processes share. Used by one thread.
  *
- * <p>A call writes the commands for up to {@value #BATCH} keys before it reads the first reply, so
- * that many keys take one round trip to each node that holds some of them. Every wait for the
- * server is bounded by the connect and the socket timeout. After a failure all connections are
- * closed, and the next call opens what it needs, by the layout that a cluster has then; when to
- * call again is the caller's decision.
+ * <p>A call pipelines the commands for up to {@value #BATCH} keys, so they take one round trip to
+ * each node involved. Every wait is bounded by the connect and socket timeouts. After a failure all
+ * connections are closed, and the next call reconnects with the cluster's current layout; the
+ * caller decides when to retry.
  */
 public final class RedisExpiringKeys implements AutoCloseable {
-  /** Small enough for the network's buffers: a server that hangs must not hold up a write. */
+  /**
+   * The keys per round trip. They fit into the socket buffers, so a hung server cannot block a
+   * write.
+   */
   static final int BATCH = 500;
 
   private static final byte[] PRESENT = {'1'};
@@ -40,7 +41,7 @@ public final class RedisExpiringKeys implements AutoCloseable {
   private final NodeConnections nodes;
   private final String keySetting;
 
-  /** Whether the open connections have answered before. */
+  /** Whether the open connections have responded before. */
   private boolean answered;
 
   /**
@@ -56,7 +57,7 @@ public final class RedisExpiringKeys implements AutoCloseable {
   }
 
   /**
-   * Which of these keys are there.
+   * Returns those of the keys that exist.
    *
    * @throws BrokerException an outage, or the setting that is wrong; nothing is known then
    */
@@ -73,7 +74,7 @@ public final class RedisExpiringKeys implements AutoCloseable {
   }
 
   /**
-   * Lets keys be there for a time from now, whether they were or not.
+   * Creates or refreshes keys, which expire after this time.
    *
    * @param life at least 1 ms
    * @throws BrokerException an outage, or the setting that is wrong; some may have been written
@@ -86,7 +87,7 @@ public final class RedisExpiringKeys implements AutoCloseable {
   }
 
   /**
-   * Lets a key be there no more.
+   * Deletes a key.
    *
    * @throws BrokerException an outage, or the setting that is wrong
    */
@@ -94,7 +95,7 @@ public final class RedisExpiringKeys implements AutoCloseable {
     run("removing", List.of(key), removed -> command(Command.DEL, removed));
   }
 
-  /** Warns if the node of a key may delete it before its time. */
+  /** Warns if the key's node may evict it before it expires. */
   void warnOfEviction(String key) throws BrokerException {
     try {
       ServerRules.warnOfEvictedIds(nodes.holding(key));
@@ -125,8 +126,8 @@ public final class RedisExpiringKeys implements AutoCloseable {
   }
 
   /**
-   * A connection that a server closed while it was idle shows that only in use, so the commands,
-   * which may run twice, then go through a new one.
+   * Runs one batch, and retries once if a reused connection was lost. A server may have closed it
+   * while idle, and the commands are idempotent.
    */
   private List<Object> batch(
       String doing, List<String> keys, Function<String, CommandArguments> command)

@@ -22,20 +22,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list element told apart into body and headers (RED-6 to RED-8).
+ * A list element split into body and headers (RED-6 to RED-8).
  *
  * <p>An element is a frame only if it starts with a brace, contains the text {@code "__bq_frame"},
- * is JSON to its end, and has a number other than zero under that name and text under {@code body},
- * both at the top level. Everything else is a bare body without headers. The body is the decoded
- * text in UTF-8, so a frame whose body no UTF-8 can hold (half a surrogate pair) is no frame
- * either. The number is the frame's version; see {@link #fault}. Immutable.
+ * is valid JSON, and has at the top level a non-zero number under that name and text under {@code
+ * body} or {@code body_base64}. Everything else is a bare body without headers, including a frame
+ * whose body UTF-8 cannot encode (an unpaired surrogate). The number is the frame's version; see
+ * {@link #fault}. Immutable.
  */
 public final class RedisFrame {
   static final String SENTINEL = "__bq_frame";
 
   /**
-   * Takes the place of {@code body} for one that is no UTF-8. To a reader that does not know it the
-   * element is no frame, so it cannot mistake the Base64 for the body.
+   * The member that replaces {@code body} for a body that is not UTF-8. A reader that does not know
+   * it sees no frame, so it cannot mistake the Base64 for the body.
    */
   static final String BINARY_BODY = "body_base64";
 
@@ -43,13 +43,13 @@ public final class RedisFrame {
 
   private static final Pattern KNOWN_VERSION = Pattern.compile("1(\\.0+)?");
 
-  /** A number can be as long as the element. */
+  /** The most digits of a version to quote, since a number can be as long as the element. */
   private static final int SHOWN_DIGITS = 20;
 
   static final JsonFactory JSON =
       JsonFactory.builder()
           .streamReadConstraints(
-              // A large body is one long text here; whether it is too large is not the frame's say.
+              // A large body is one long string here, and its size is limited elsewhere.
               StreamReadConstraints.builder()
                   .maxStringLength(Integer.MAX_VALUE)
                   .maxNumberLength(Integer.MAX_VALUE)
@@ -90,33 +90,35 @@ public final class RedisFrame {
     }
   }
 
-  /** The library's search, which the machine does many bytes at a time, is worth the copy. */
+  /**
+   * Whether the element contains the marker. The JDK's vectorized string search is worth the copy.
+   */
   private static boolean mayBeFrame(byte[] element) {
     return new String(element, ISO_8859_1).contains(MARK);
   }
 
-  /** The envelope's bytes; the element's own array where it is bare. Not to be changed. */
+  /** The body; the element's array itself if it is bare. Do not modify it. */
   public byte[] body() {
     return body;
   }
 
   /**
-   * The headers in the frame's order, as text; numbers and booleans as they are written, anything
-   * else that is not text left out.
+   * The headers in the frame's order, as text. Numbers and booleans keep their spelling; other
+   * non-text values are left out.
    */
   public List<NativeHeader> headers() {
     return headers;
   }
 
   /**
-   * Why body and headers may not mean what they do in version 1, so that the element has to be kept
-   * whole; null for that version and for a bare body.
+   * Returns the error for a frame of an unknown version, whose element must be kept whole; null for
+   * version 1 and for a bare body.
    */
   public @Nullable String fault() {
     return fault;
   }
 
-  /** The members of the top-level object that count; of two with one name the last (DEC-3). */
+  /** The relevant members of the top-level object. Of duplicate names, the last wins (DEC-3). */
   private static final class Members {
     private boolean marked;
     private String version = "";
@@ -167,7 +169,7 @@ public final class RedisFrame {
       return headers;
     }
 
-    /** By its digits, since a number's value may be beyond any type. */
+    /** Whether a number is non-zero, judged by its digits since it may overflow any type. */
     private static boolean isNotZero(String number) {
       for (int i = 0; i < number.length(); i++) {
         char c = number.charAt(i);

@@ -2,7 +2,7 @@ package com.babelqueue.connect.broker.redis;
 
 /** How the node that holds a key is found. */
 public enum RedisMode {
-  /** It is the one that the settings name. */
+  /** The settings name the server. */
   STANDALONE,
   /** Sentinels say which node is the master now. */
   SENTINEL,

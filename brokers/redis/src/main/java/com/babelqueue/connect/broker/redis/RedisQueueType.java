@@ -6,11 +6,11 @@ import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
-/** What the keys hold that serve as queues. */
+/** The Redis data type of the queues. */
 public enum RedisQueueType {
-  /** Messages are pushed and moved (RED-1 to RED-4). */
+  /** A list, whose messages are pushed and moved (RED-1 to RED-4). */
   LIST,
-  /** Messages stay, and a consumer group knows who has which. */
+  /** A stream, which keeps its entries while a consumer group tracks their delivery. */
   STREAM;
 
   static final Setting<RedisQueueType> SETTING =
@@ -24,19 +24,19 @@ public enum RedisQueueType {
               "The field of a stream entry that holds the body; all other fields are headers. With"
                   + " message.format raw or auto, an entry without it becomes a JSON object of its fields.");
 
-  /** For {@link ConfigSection#addWith}: keys that say nothing about streams. */
+  /** The condition for {@link ConfigSection#addWith} of keys that apply only to lists. */
   public static final Map<String, String> LISTS = Map.of(SETTING.key(), "list");
 
-  /** For {@link ConfigSection#addWith}: keys that say nothing about lists. */
+  /** The condition for {@link ConfigSection#addWith} of keys that apply only to streams. */
   public static final Map<String, String> STREAMS = Map.of(SETTING.key(), "stream");
 
-  /** Adds what both ends have to agree on. */
+  /** Adds the settings on which source and sink must agree. */
   public static void define(ConfigSection section) {
     section.add(SETTING).addWith(LISTS, ListEnd.PUSH).addWith(STREAMS, BODY_FIELD);
   }
 
   /**
-   * What a connector's settings say; a list where they say nothing. Copies them all: not for each
+   * Returns the configured type; a list by default. Copies all settings, so do not call it for each
    * message.
    */
   public static RedisQueueType of(AbstractConfig config) {

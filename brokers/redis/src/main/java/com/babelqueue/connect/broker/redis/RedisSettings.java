@@ -27,14 +27,13 @@ import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.JedisSocketFactory;
 
 /**
- * How to reach Redis: the settings that a source and a sink share, and under a prefix those of a
- * server that a connector to another broker uses beside it.
+ * How to reach Redis: the settings that a source and a sink share. Under a prefix, they also
+ * describe a server that a connector to another broker uses.
  *
- * <p>The names are those without a prefix; messages name the keys with it. Immutable; for any
- * thread.
+ * <p>Error messages name the keys with that prefix. Immutable; for any thread.
  */
 public final class RedisSettings {
-  /** The server's address with everything in it. */
+  /** The key of the server's URI. */
   public static final String URI = "redis.uri";
 
   private final AbstractConfig config;
@@ -87,12 +86,11 @@ public final class RedisSettings {
     return new TlsSettings(prefix + "redis.");
   }
 
-  /** The settings themselves, for messages about them. */
+  /** The setting definitions, for error messages. */
   Keys keys() {
     return keys;
   }
 
-  /** The TLS of these settings. */
   TlsClient tls() {
     return tls;
   }
@@ -145,12 +143,10 @@ public final class RedisSettings {
     }
   }
 
-  /** How the node that holds a key is found. */
   public RedisMode mode() {
     return keys.mode.of(config);
   }
 
-  /** What the connector's queues are. */
   public RedisQueueType queueType() {
     return queueType;
   }
@@ -188,7 +184,7 @@ public final class RedisSettings {
         : List.of(uri.address());
   }
 
-  /** Null unless set. */
+  /** The master's name; null unless set. */
   @Nullable String sentinelMaster() {
     return keys.sentinelMaster.of(config);
   }
@@ -203,7 +199,7 @@ public final class RedisSettings {
     return own == null && current != null ? current.user() : own;
   }
 
-  /** Its credentials may have been rotated; the rest never changes. */
+  /** Parses the URI again, since its credentials may have been rotated; null without a URI. */
   private @Nullable RedisUri currentUri() {
     Password address = keys.uri.of(config);
     return address == null ? null : RedisUri.parse(keys.uri.key(), address);
@@ -226,17 +222,17 @@ public final class RedisSettings {
     return uri == null || uri.database() == null ? 0 : uri.database();
   }
 
-  /** Whether they name connections, or have them without a name. */
+  /** Whether the settings specify the connections' name, even an empty one. */
   boolean giveName() {
     return keys.clientName.of(config) != null;
   }
 
   /**
-   * How to log in to a server.
+   * Returns the client configuration for a server.
    *
-   * @param name the connection's name where the settings give none
-   * @param socketTimeout how long an answer may take, in ms
-   * @throws BrokerException when there is no token
+   * @param name the connection's name if the settings give none
+   * @param socketTimeout how long a response may take, in ms
+   * @throws BrokerException if no token can be obtained
    */
   JedisClientConfig server(String name, int socketTimeout) throws BrokerException {
     String own = keys.clientName.of(config);
@@ -248,7 +244,7 @@ public final class RedisSettings {
         .build();
   }
 
-  /** How to log in to a sentinel. */
+  /** Returns the client configuration for a sentinel. */
   JedisClientConfig sentinel() {
     Password password = keys.sentinelPassword.of(config);
     return common(socketTimeout())
@@ -265,11 +261,11 @@ public final class RedisSettings {
   }
 
   /**
-   * Connects and logs in.
+   * Connects and authenticates.
    *
    * @param login from {@link #server}
    * @throws BrokerException naming the setting of a TLS store that cannot be used
-   * @throws redis.clients.jedis.exceptions.JedisException when the server is not there or refuses
+   * @throws redis.clients.jedis.exceptions.JedisException if the server is unreachable or refuses
    */
   BoundedConnection connect(HostAndPort address, JedisClientConfig login) throws BrokerException {
     JedisSocketFactory sockets = sockets(address, login);
@@ -278,7 +274,7 @@ public final class RedisSettings {
         : new BoundedConnection(sockets, login);
   }
 
-  /** The same with a sentinel, which has a password of its own. */
+  /** Connects to a sentinel, with the sentinels' credentials. */
   Connection connectSentinel(HostAndPort address) throws BrokerException {
     return new Connection(sockets(address, sentinel()), sentinel());
   }
@@ -298,9 +294,9 @@ public final class RedisSettings {
     return sockets;
   }
 
-  /** The settings of a connection, each behind a prefix. Immutable; for any thread. */
+  /** The definitions of the connection settings, under a prefix. Immutable; for any thread. */
   static final class Keys {
-    /** Means what the URI says, else 0. */
+    /** The database value that selects the URI's database, or else 0. */
     static final int URI_DECIDES = -1;
 
     private static final String CLIENT_NAME = "printable ASCII without spaces";
@@ -421,7 +417,7 @@ public final class RedisSettings {
       }
     }
 
-    /** A name that CLIENT SETNAME takes. */
+    /** Replaces the characters that CLIENT SETNAME refuses with hyphens. */
     static String legalName(String name) {
       StringBuilder legal = new StringBuilder();
       name.chars().forEach(c -> legal.append(c < '!' || c > '~' ? '-' : (char) c));

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Remembers in Redis, for every process that uses the same server and namespace: one key {@code
- * babelqueue:idempotency:<namespace>:<id>} for each id, which the server lets go when its time is
- * over. For the one thread that owns its deduplicator.
+ * An idempotency store in Redis, shared by all processes with the same server and namespace. Each
+ * id is an expiring key, {@code babelqueue:idempotency:<namespace>:<id>}. For the thread that owns
+ * its deduplicator.
  */
 final class RedisStore implements IdempotencyStore {
   private static final String ROOT = "babelqueue:idempotency:";
@@ -31,9 +31,7 @@ final class RedisStore implements IdempotencyStore {
     this.life = life;
   }
 
-  /**
-   * Without the separator, and without braces, which would put all keys of a cluster on one node.
-   */
+  /** Escapes the separator, and braces, which would put all keys on one cluster node. */
   private static String escaped(String namespace) {
     return namespace
         .replace("%", "%25")

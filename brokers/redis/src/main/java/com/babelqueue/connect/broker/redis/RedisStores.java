@@ -8,7 +8,10 @@ import java.util.function.BiConsumer;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
-/** What connectors to any broker remember in Redis; named in {@code META-INF/services}. */
+/**
+ * Provides the Redis idempotency store to connectors of any broker; named in {@code
+ * META-INF/services}.
+ */
 public final class RedisStores implements SharedStores {
   @Override
   public void define(ConfigDef def, String prefix) {

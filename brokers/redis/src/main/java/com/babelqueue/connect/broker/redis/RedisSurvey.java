@@ -19,22 +19,22 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.resps.StreamGroupInfo;
 
 /**
- * Describes lists and streams for both directions. Redis knows no consumers of a list. For one
- * thread.
+ * Describes lists and streams for sources and sinks. Redis does not track a list's consumers. For
+ * one thread.
  */
 public final class RedisSurvey {
-  /** Of the keys that a search for a hint goes through, since a server may have millions. */
+  /** The most keys to scan on a node for a hint, since a server may have millions. */
   public static final long MOST_SCANNED = 100_000;
 
   /**
-   * Redis keeps consumers that have gone, so only one that it has seen this lately counts as
-   * running.
+   * How recently a consumer must have been seen to count as running. Redis keeps those that have
+   * gone.
    */
   private static final Duration ACTIVE = Duration.ofMinutes(1);
 
   private static final int MOST_MEMBERS = 10;
 
-  /** The idle consumer in whose name a source keeps a stream's tag. */
+  /** Matches the name of the idle consumer in which a source stores a stream's tag. */
   private static final Pattern TAG = Pattern.compile(".+-\\d+@[0-9a-f]+", Pattern.DOTALL);
 
   private final RedisConnections connections;
@@ -48,7 +48,7 @@ public final class RedisSurvey {
   }
 
   /**
-   * Adds the queues, and looks for similar names of the missing ones.
+   * Adds the queues to the survey, and suggests similar names for missing ones.
    *
    * @param ofSource adds what only a source knows, before the members are counted
    */
@@ -76,7 +76,7 @@ public final class RedisSurvey {
     survey.suggest("+scan", () -> connections.queues("*", type, MOST_SCANNED));
   }
 
-  /** Redis keeps no empty list, so it may only be drained. */
+  /** Describes a list. Redis deletes empty lists, so a missing one may only be drained. */
   private static void list(Jedis redis, QueueFacts list) {
     long length = redis.llen(list.name);
     list.state = length > 0 ? State.EXISTS : State.MISSING;

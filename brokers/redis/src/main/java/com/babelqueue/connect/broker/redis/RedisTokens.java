@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
- * The passwords that expire, as managed services have them: from an identity provider, or from a
- * file that something beside the worker keeps fresh. Thread-safe.
+ * Supplies the expiring passwords of managed services: from an identity provider, or from a file
+ * that another process refreshes. Thread-safe.
  */
 final class RedisTokens {
   /** Where the password comes from. */
@@ -28,7 +28,7 @@ final class RedisTokens {
   private static final EscapingLogger LOG = EscapingLogger.of(RedisTokens.class);
   private static final Duration READ_AGAIN = Duration.ofSeconds(1);
 
-  /** Entra's, which are the longest, have some 2 KiB. */
+  /** The most bytes to read from the token file. Entra's tokens, the longest, have about 2 KiB. */
   private static final int MOST_BYTES = 64 * 1024;
 
   private final RedisSettings.Keys keys;
@@ -37,7 +37,7 @@ final class RedisTokens {
   private final OAuth2Login oauth2;
   private final LongSupplier ticker;
 
-  /** Guarded by this, like the ticker value at which to look for another. */
+  /** The latest token. Guarded by this, like the ticker value of the next refresh. */
   private String latest = "";
 
   private long lookAt;
@@ -54,12 +54,12 @@ final class RedisTokens {
     return login != Login.PASSWORD;
   }
 
-  /** The key to blame where a server refuses them. */
+  /** The key to blame if a server refuses a token. */
   String key() {
     return login == Login.OAUTH2 ? keys.oauth2.clientId.key() : keys.tokenFile.key();
   }
 
-  /** Reports what no single key shows. */
+  /** Reports what single-key validators cannot see. */
   void check(BiConsumer<String, String> problems) {
     oauth2.check(login == Login.OAUTH2, problems);
     if (file.isEmpty() == (login == Login.TOKEN_FILE)) {
@@ -69,7 +69,7 @@ final class RedisTokens {
   }
 
   /**
-   * For a new connection.
+   * Obtains a token for a new connection.
    *
    * @throws BrokerException an outage, or the setting that the provider refuses
    */
@@ -82,7 +82,10 @@ final class RedisTokens {
     }
   }
 
-  /** For an open connection, which goes on with the last one for as long as its server lets it. */
+  /**
+   * Returns the token for an open connection, refreshed if due. If that fails, the old one is used
+   * for as long as the server allows.
+   */
   synchronized String latest() {
     try {
       return ticker.getAsLong() - lookAt < 0 ? latest : fresh();
@@ -92,7 +95,10 @@ final class RedisTokens {
     }
   }
 
-  /** Whoever writes the file may be late, or in the middle of it, so nothing here is for good. */
+  /**
+   * Reads the token file. Every failure is an outage, since its writer may be late or still
+   * writing.
+   */
   private String read() throws BrokerException {
     try (InputStream in = new FileInputStream(file)) {
       String token = TextEncoding.decodeAscii(in.readNBytes(MOST_BYTES)).strip();

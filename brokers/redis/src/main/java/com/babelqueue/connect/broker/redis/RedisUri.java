@@ -16,9 +16,9 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Protocol;
 
 /**
- * A server's address of the form {@code redis[s]://user:password@host:port/database}.
+ * A server URI of the form {@code redis[s]://user:password@host:port/database}.
  *
- * <p>Holds a password, so no message of this class ever quotes it, and it has no text of its own.
+ * <p>It holds a password, so errors never quote it, and there is no {@code toString}.
  */
 final class RedisUri {
   private static final String TLS_SCHEME = "rediss";
@@ -88,7 +88,7 @@ final class RedisUri {
         setting + " must be an address of the form " + FORM + "; the database is a number from 0");
   }
 
-  /** Null for nothing; a plus sign stays one, unlike in a form. */
+  /** Percent-decodes text, keeping a plus sign; null for empty text. */
   private static @Nullable String decode(String raw) {
     return raw.isEmpty() ? null : URLDecoder.decode(raw.replace("+", "%2B"), UTF_8);
   }
@@ -97,17 +97,14 @@ final class RedisUri {
     return address;
   }
 
-  /** Null where the address names none. */
   @Nullable String user() {
     return user;
   }
 
-  /** Null where the address holds none. */
   @Nullable String password() {
     return password;
   }
 
-  /** Null where the address names none. */
   @Nullable Integer database() {
     return database;
   }

@@ -21,13 +21,13 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Asks all sentinels for the master. Only the one that leads a failover knows of it from the start,
- * and one that was cut off still names the old master, so the highest epoch counts. Thread-safe.
+ * Asks all sentinels for the master, and trusts the highest epoch. At first only a failover's
+ * leader knows of it, and a partitioned sentinel still names the old master. Thread-safe.
  */
 final class Sentinels {
   private static final EscapingLogger LOG = EscapingLogger.of(Sentinels.class);
 
-  /** A sentinel that does not answer costs at most this fraction of the time. */
+  /** A failed sentinel is skipped for this many times as long as its failure took. */
   private static final int PAUSE_FACTOR = 20;
 
   private static final long SHORTEST_PAUSE = TimeUnit.SECONDS.toNanos(1);
@@ -44,11 +44,11 @@ final class Sentinels {
   }
 
   /**
-   * Asks the sentinels that have not failed lately, or else all.
+   * Asks the sentinels that have not failed recently, or all if none is left.
    *
-   * @param open connections to use; gets the new ones and loses the broken ones
-   * @throws BrokerException when none knows the master's name
-   * @throws JedisException when none answers
+   * @param open the connections to reuse; new ones are added and broken ones removed
+   * @throws BrokerException if none knows the master's name
+   * @throws JedisException if none responds
    */
   Master find(Map<HostAndPort, Connection> open) throws BrokerException {
     try {
@@ -62,7 +62,7 @@ final class Sentinels {
     }
   }
 
-  /** The same without those that have failed lately. */
+  /** Like {@link #find}, but never asks a sentinel that has failed recently. */
   Master poll(Map<HostAndPort, Connection> open) throws BrokerException {
     JedisException failure = null;
     Map<HostAndPort, Connection> asked = new LinkedHashMap<>();
@@ -111,7 +111,7 @@ final class Sentinels {
       sentinel.sendCommand(
           new CommandArguments(Command.SENTINEL).add(question).add(settings.sentinelMaster()));
     }
-    // Flushes, so that all sentinels answer in the same round trip.
+    // Flush, so that all sentinels respond in the same round trip.
     sentinel.getMany(0);
     return sentinel;
   }
@@ -132,7 +132,7 @@ final class Sentinels {
     }
     String host = text(found.get(0));
     String port = text(found.get(1));
-    // Once the replica is promoted the address is its own, while the state names the old master.
+    // After the promotion the address is the replica's, while the state still names the old master.
     boolean failingOver =
         state.getOrDefault("flags", "").contains("failover_in_progress")
             && host.equals(state.get("ip"))
@@ -154,7 +154,7 @@ final class Sentinels {
     return failure;
   }
 
-  /** Never throws. */
+  /** Closes a connection. Never throws. */
   static void close(Connection sentinel) {
     try {
       sentinel.close();
@@ -168,10 +168,10 @@ final class Sentinels {
   }
 
   /**
-   * What a sentinel says of the master.
+   * The master as one sentinel reports it.
    *
-   * @param epoch grows with each failover; 0 where the user may not ask
-   * @param failingOver whether a replica is about to be promoted in its place
+   * @param epoch grows with each failover; 0 if the user may not query it
+   * @param failingOver whether a replica is about to replace it
    */
   record Master(HostAndPort address, long epoch, boolean failingOver) {
     boolean supersedes(Master other) {
@@ -179,7 +179,7 @@ final class Sentinels {
     }
   }
 
-  /** No sentinel was asked. */
+  /** Signals that every sentinel was skipped after a recent failure. */
   private static final class AllPaused extends JedisException {
     private static final long serialVersionUID = 1L;
 

@@ -18,15 +18,15 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * The rules in which managed services differ from a plain server, and probes for them that change
- * nothing. A probe that the user may not run finds nothing; {@link #keepsApart} throws {@link
- * JedisException} when its connection is lost. Stateless.
+ * The limits in which managed services differ from a plain server, and read-only probes for them. A
+ * probe that the user may not run finds nothing; {@link #keepsApart} throws {@link JedisException}
+ * if its connection is lost. Stateless.
  */
 public final class ServerRules {
-  /** ElastiCache Serverless refuses a request with more. */
+  /** The most arguments that ElastiCache Serverless accepts in a request. */
   public static final int MOST_ARGUMENTS = 3_999;
 
-  /** What is left of them for messages, beside a command's name, script, keys and options. */
+  /** The arguments left for messages, after a command's name, script, keys and options. */
   public static final int MOST_MESSAGE_ARGUMENTS = MOST_ARGUMENTS - 10;
 
   private static final EscapingLogger LOG = EscapingLogger.of(ServerRules.class);
@@ -37,11 +37,12 @@ public final class ServerRules {
   private ServerRules() {}
 
   /**
-   * Whether the server refuses a command with both keys. A sharded one does so although it has one
-   * address, and may have a hash function of its own.
+   * Whether the server refuses a command with both keys. A sharded server may do so even behind one
+   * address, and may use a different hash function.
    */
   public static boolean keepsApart(Connection connection, String key, String other) {
-    // The move is for a user who may run no script; it is malformed, so it moves nothing.
+    // LMOVE is the fallback for a user who may not run scripts. It is malformed, so it moves
+    // nothing.
     for (CommandArguments probe :
         List.of(
             new CommandArguments(Command.EVAL).addObjects("return 0", 2, key, other),
@@ -84,7 +85,10 @@ public final class ServerRules {
                     policy));
   }
 
-  /** Empty if nothing is evicted. Managed services forbid CONFIG GET. */
+  /**
+   * Returns the eviction policy from INFO, since managed services forbid CONFIG GET; empty if
+   * unknown or nothing is evicted.
+   */
   private static Optional<String> evictionPolicy(Connection connection) {
     try {
       Object reply = connection.executeCommand(new CommandArguments(Command.INFO).add("memory"));

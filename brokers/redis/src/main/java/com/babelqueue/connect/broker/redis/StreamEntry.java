@@ -14,13 +14,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry of a stream as a message: the first field of the name that the settings give is its
- * body, and each other one a header. A header of that name is stored behind {@code mq_header_},
- * since most clients keep only the last field of a name. Immutable; the arrays are not to be
- * changed.
+ * A stream entry as a message: the first field with the configured name is the body, and the others
+ * are headers. A header with that name is stored with the prefix {@code mq_header_}, since most
+ * clients keep only the last field of a name. Immutable; do not modify the arrays.
  *
- * @param id the server's, which it gives to no other entry of the stream
- * @param fields names and values in turn
+ * @param id the server's id, unique within the stream
+ * @param fields alternating names and values
  */
 public record StreamEntry(String id, List<byte[]> fields) {
   private static final String ESCAPE = "mq_header_";
@@ -58,7 +57,9 @@ public record StreamEntry(String id, List<byte[]> fields) {
     return withHeaders(new ArrayList<>(), all);
   }
 
-  /** The same for an ordinary message, which may have been an entry without a body field. */
+  /**
+   * Returns the fields for an ordinary message, restoring those of an entry that had no body field.
+   */
   public static List<byte[]> fieldsOfAny(
       String bodyField, byte[] body, List<NativeHeader> headers) {
     for (NativeHeader header : headers) {
@@ -85,7 +86,7 @@ public record StreamEntry(String id, List<byte[]> fields) {
     return escaped;
   }
 
-  /** Whether it is the body's name, escaped any number of times. */
+  /** Whether a name is the body field's, escaped any number of times. */
   private static boolean isBodyName(String name, String bodyField) {
     int escapes = name.length() - bodyField.length();
     return name.endsWith(bodyField)
@@ -139,7 +140,7 @@ public record StreamEntry(String id, List<byte[]> fields) {
     return headers;
   }
 
-  /** All but the body: text, or bytes where they are none, named by {@link HexText}. */
+  /** Returns all fields except the body, as text or else bytes, named by {@link HexText}. */
   public List<NativeHeader> otherFields(String bodyField) {
     int body = bodyAt(bodyField);
     List<NativeHeader> headers = new ArrayList<>(fields.size() / 2);
@@ -163,22 +164,22 @@ public record StreamEntry(String id, List<byte[]> fields) {
     return -1;
   }
 
-  /** Stands for an entry of so many bytes that was not read. */
+  /** Returns the placeholder for an entry of this size that was not loaded. */
   public static StreamEntry skipped(String id, long size) {
     return new StreamEntry(id, List.of(SkippedValue.of(size)));
   }
 
-  /** Bytes of all fields on the server, read or not. */
+  /** The size of all fields on the server, in bytes, whether loaded or not. */
   public long storedSize() {
     return fields.stream().mapToLong(SkippedValue::size).sum();
   }
 
-  /** Whether any of it was not read. */
+  /** Whether any part of the entry was not loaded. */
   public boolean isSkipped() {
     return fields.stream().anyMatch(SkippedValue::is);
   }
 
-  /** Bytes of all fields. */
+  /** The size of all fields in memory, in bytes. */
   public int size() {
     return fields.stream().mapToInt(part -> part.length).sum();
   }

@@ -15,7 +15,7 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.JedisSocketFactory;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 
-/** Puts TLS over the client's plain sockets, set up by the settings that all brokers share. */
+/** Wraps the client's plain sockets in TLS, as the shared TLS settings configure it. */
 final class TlsSockets implements JedisSocketFactory {
   private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
 
@@ -26,8 +26,8 @@ final class TlsSockets implements JedisSocketFactory {
   private final boolean verifiesHostname;
 
   /**
-   * @param plain opens the connection below
-   * @param address where it leads
+   * @param plain opens the underlying connection
+   * @param address the node to connect to
    * @param seeds the addresses in the settings
    */
   TlsSockets(
@@ -43,7 +43,10 @@ final class TlsSockets implements JedisSocketFactory {
     this.verifiesHostname = verifiesHostname;
   }
 
-  /** The JDK verifies one name in a handshake, so each further name takes a new connection. */
+  /**
+   * Connects, trying each acceptable host name on a new connection, since the JDK verifies one per
+   * handshake.
+   */
   @Override
   public Socket createSocket() {
     Iterator<String> names = names().iterator();
@@ -67,8 +70,8 @@ final class TlsSockets implements JedisSocketFactory {
   }
 
   /**
-   * The certificate must carry one of these. Azure's clusters announce their nodes by IP address,
-   * and each node has the certificate of the host name in the settings.
+   * Returns the host names that the certificate may carry. Azure's clusters announce nodes by IP
+   * address, but each has the certificate of the configured host name.
    */
   private List<String> names() {
     Set<String> names = new LinkedHashSet<>(List.of(address.getHost()));

@@ -3,7 +3,10 @@ package com.babelqueue.connect.broker.redis;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.args.Rawable;
 
-/** Gives a command an array itself, where Jedis would copy it. The array is not to be changed. */
+/**
+ * A command argument that wraps an array, which Jedis would otherwise copy. Do not modify the
+ * array.
+ */
 public final class UncopiedArgument implements Rawable {
   private final byte[] bytes;
 

@@ -1,12 +1,12 @@
 package com.babelqueue.connect.source.artemis;
 
-/** The outcomes of AMQP that this source uses, by the client's numbers. */
+/** The AMQP outcomes that this source uses, with the client's codes. */
 enum AmqpOutcome {
-  /** Done for good. */
+  /** Removes the message from its queue. */
   ACCEPTED(1),
-  /** To the dead-letter address at once. */
+  /** Sends the message to the dead-letter address at once. */
   REJECTED(2),
-  /** Back to its place in the queue, as if never delivered. */
+  /** Returns the message to its position in the queue, as if never delivered. */
   RELEASED(3);
 
   private final int code;

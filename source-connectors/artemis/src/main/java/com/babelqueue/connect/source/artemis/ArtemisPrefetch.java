@@ -8,17 +8,21 @@ import jakarta.jms.MessageConsumer;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * What one connection's client prefetches: its consumers' windows, and the account of what they
- * have buffered. Requeuing costs no delivery here. Thread-safe.
+ * The prefetch of one connection: its consumers' windows, and the count and size of what they have
+ * buffered. On Artemis, requeuing does not count as a delivery. Thread-safe.
  */
 final class ArtemisPrefetch extends ConsumerWindows implements BodyLimit {
 
   /**
-   * The client's own default. It asks for half at a time: at 20 ms some 25,000 messages a second.
+   * The largest window, the client's default. The client refills half at a time, which allows about
+   * 25,000 messages a second at a 20 ms round trip.
    */
   static final int MOST = 1_000;
 
-  /** A quarter is plenty for one queue, since the client asks for more long before it runs out. */
+  /**
+   * One queue's window is at most the task's capacity divided by this. A quarter is plenty, since
+   * the client refills long before it runs out.
+   */
   static final int SET_ASIDE = 4;
 
   static final CreditTerms TERMS = CreditTerms.refilledOnTake(MOST, SET_ASIDE);
@@ -27,7 +31,7 @@ final class ArtemisPrefetch extends ConsumerWindows implements BodyLimit {
   private final long largest;
   private final SessionSignals signals;
 
-  /** Messages that the client has received and not given out, those without a body included. */
+  /** The number of messages in the client's buffers, including those without a body. */
   private final AtomicInteger buffered = new AtomicInteger();
 
   /**
@@ -68,7 +72,9 @@ final class ArtemisPrefetch extends ConsumerWindows implements BodyLimit {
     budget.release(size > 0 ? 1 : 0, size, false);
   }
 
-  /** How many messages the client still had of consumers that are closed now. */
+  /**
+   * Returns and resets the number of messages still buffered, after their consumers were closed.
+   */
   int takeBuffered() {
     return Math.max(0, buffered.getAndSet(0));
   }

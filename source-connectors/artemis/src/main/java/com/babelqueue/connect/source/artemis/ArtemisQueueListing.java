@@ -45,7 +45,7 @@ final class ArtemisQueueListing implements QueueListing {
     if (((ArtemisSourceConfig) config).attachment().toTopics()) {
       throw topicsHaveNoWildcard();
     }
-    // A queue is listed as the pattern spells it, which the receiver understands too.
+    // Spell each queue as the pattern does; the receiver accepts either form.
     UnaryOperator<String> spelled =
         queue -> pattern.startsWith(QUEUE) && !queue.startsWith(QUEUE) ? QUEUE + queue : queue;
     List<String> queues =
@@ -59,7 +59,9 @@ final class ArtemisQueueListing implements QueueListing {
     return queues.stream().map(spelled).toList();
   }
 
-  /** A wildcard without matches has no queue whose description would mention the other nodes. */
+  /**
+   * Notes the other nodes here, since a wildcard without matches has no queue description to do so.
+   */
   @Override
   public void explain(SourceConfig config, List<String> patterns, QueueSurvey survey) {
     ArtemisSurvey.noteOtherNodes(((ArtemisSourceConfig) config).broker(), survey);
@@ -70,7 +72,10 @@ final class ArtemisQueueListing implements QueueListing {
         ArtemisSourceConfig.QUEUES.key(), "topics have to be named one by one", null);
   }
 
-  /** A queue's name is unique on its broker, so the address may be left out. */
+  /**
+   * Returns a matcher in which the address is optional, since a queue's name is unique on its
+   * broker.
+   */
   @Override
   public Predicate<String> matcher(String entry) {
     WildcardPattern pattern = new WildcardPattern(entry.replaceFirst("^" + QUEUE, ""));
@@ -81,7 +86,7 @@ final class ArtemisQueueListing implements QueueListing {
     };
   }
 
-  /** Where any queue's dead letters or expired messages go is for people to look at. */
+  /** Removes the queues on any dead-letter or expiry address, which are for people to inspect. */
   @Override
   public List<String> withoutDeadLetters(SourceConfig config, List<String> found)
       throws BrokerException {
@@ -105,7 +110,7 @@ final class ArtemisQueueListing implements QueueListing {
         });
   }
 
-  /** Those whose address has another name are given with it, as consumers name them. */
+  /** Lists the anycast queues, as {@code address::queue} if the address has another name. */
   private static List<String> queues(
       BrokerManagement management, BiConsumer<String, SkipReason> skipped) throws JMSException {
     List<String> queues = new ArrayList<>();
@@ -129,7 +134,7 @@ final class ArtemisQueueListing implements QueueListing {
     return queues;
   }
 
-  /** The address of a queue that may be given with it. */
+  /** Returns the address part of a qualified name, or else the whole name. */
   static String address(String queue) {
     return queue.split(QUALIFIER, 2)[0];
   }

@@ -13,23 +13,25 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Receives from Artemis over AMQP 1.0 and settles each message by itself; all JMS calls are made on
- * the engine's thread.
+ * Receives from Artemis over AMQP 1.0 and settles each message individually. All JMS calls are made
+ * on the engine's thread.
  *
- * <p>Handles are good in the session that delivered them, so every {@link #open} is an epoch of its
- * own. There are no locks. A settlement is not answered by the broker: it leaves in order and takes
- * effect when it arrives, and a connection lost before means a redelivery.
+ * <p>A handle is valid only in the session that delivered it, so every {@link #open} starts a new
+ * epoch. There are no locks. The broker does not confirm a settlement: if the connection is lost
+ * before it arrives, the message is redelivered.
  *
- * <p><b>Counts.</b> Handing back is AMQP's {@code released}, which leaves the delivery count alone:
- * nothing was tried, and the message returns to its place unless its address has a {@code
- * redelivery-delay}, which the broker applies here, too. After a lost connection the broker counts
- * what was delivered on it, prefetched messages included, up to its {@code max-delivery-attempts}
- * ({@link DeliveryLimits}). Closing a consumer or the connection counts nothing.
+ * <p><b>Delivery counts.</b> Requeuing uses AMQP's {@code released}, which leaves the count
+ * unchanged. The message returns to its position unless its address has a {@code redelivery-delay}.
+ * After a lost connection the broker counts everything delivered on it, prefetched messages
+ * included, up to its {@code max-delivery-attempts} ({@link DeliveryLimits}). Closing a consumer or
+ * the connection counts nothing.
  *
  * <p>Threads as {@link Receiver} says.
  */
 final class ArtemisReceiver extends PushReceiver<ArtemisSourceConfig, String, QueueSession> {
-  /** Settlements are not answered, so a batch saves only writes to the socket. */
+  /**
+   * The most settlements in a batch. They are not confirmed, so batching saves only socket writes.
+   */
   private static final int SETTLEMENT_BATCH = 100;
 
   private final ArtemisConnections connections;
@@ -38,7 +40,7 @@ final class ArtemisReceiver extends PushReceiver<ArtemisSourceConfig, String, Qu
   private final LongSupplier ticker;
 
   /**
-   * @param ticker nanoseconds that only grow
+   * @param ticker a monotonic clock, in nanoseconds
    */
   ArtemisReceiver(ArtemisSourceConfig config, LongSupplier ticker) {
     super(config, ArtemisPrefetch.TERMS);
@@ -79,7 +81,10 @@ final class ArtemisReceiver extends PushReceiver<ArtemisSourceConfig, String, Qu
     session().suspend();
   }
 
-  /** The client itself gives back what nobody has taken from it. */
+  /**
+   * Closes the consumers and returns nothing, since the client itself requeues what it has
+   * buffered.
+   */
   @Override
   public List<Delivery> drain(Duration wait) throws BrokerException {
     session().drain();
@@ -104,8 +109,8 @@ final class ArtemisReceiver extends PushReceiver<ArtemisSourceConfig, String, Qu
   }
 
   /**
-   * Artemis moves what is rejected to the dead-letter address at once, whatever the delivery count,
-   * and drops it where there is none. It stores no reason of ours.
+   * Rejects messages, without storing the reason. Artemis moves them to the dead-letter address at
+   * once, whatever the delivery count, and drops them if there is none.
    */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {

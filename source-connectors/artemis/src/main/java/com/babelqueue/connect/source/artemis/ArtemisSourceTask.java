@@ -8,7 +8,7 @@ import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
 import java.time.Clock;
 
-/** The task of {@link ArtemisSourceConnector}: the one source task, with Artemis below it. */
+/** The task of {@link ArtemisSourceConnector}. */
 public final class ArtemisSourceTask extends BridgeSourceTask {
   @Override
   protected BridgeSourceConnector connector() {

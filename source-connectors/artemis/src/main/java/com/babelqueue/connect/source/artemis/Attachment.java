@@ -12,21 +12,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a source is attached to what it reads: to a queue, or to a topic through a subscription.
- * Immutable.
+ * How a source consumes: from queues, or from topics through a subscription. Immutable.
  *
  * @param toTopics whether the names are those of topics
- * @param subscription what keeps a topic's messages while nobody reads them; null for one that ends
- *     with its consumer
+ * @param subscription the durable subscription; null for one that ends with its consumer
  * @param selector which messages to read; null for all
- * @param names the broker's name for each queue that the settings write otherwise
+ * @param names the broker's name for each queue that the settings spell differently
  */
 record Attachment(
     boolean toTopics,
     @Nullable String subscription,
     @Nullable String selector,
     Map<String, String> names) {
-  /** The same, but it leaves no subscription behind on the broker. */
+  /**
+   * Returns a copy without the durable subscription, so that a trial leaves nothing on the broker.
+   */
   Attachment forTrial() {
     return new Attachment(toTopics, null, selector, names);
   }
@@ -43,7 +43,7 @@ record Attachment(
     return new DestinationName(null, nameOf(written)).address();
   }
 
-  /** Tries the selector on a queue of its own, which ends with the connection. */
+  /** Tests the selector on a temporary queue, which ends with the connection. */
   void checkSelector(Session session) throws BrokerException, JMSException {
     if (selector == null) {
       return;
@@ -70,7 +70,7 @@ record Attachment(
       Topic topic = session.createTopic(nameOf(name));
       return subscription == null
           ? session.createConsumer(topic, selector)
-          // The broker keeps each under its name alone, whatever the topic.
+          // The broker identifies a subscription by name alone, so the name includes the topic.
           : session.createSharedDurableConsumer(topic, subscription + "." + nameOf(name), selector);
     } catch (InvalidSelectorException e) {
       throw invalidSelector(e);

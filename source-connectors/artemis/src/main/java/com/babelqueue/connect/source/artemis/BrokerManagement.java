@@ -12,20 +12,20 @@ import java.util.Map;
 import org.apache.qpid.jms.JmsConnection;
 
 /**
- * The questions that a source has for the broker's management address. Fails as {@link
- * ManagementClient} does, and is for the same thread.
+ * A source's queries to the broker's management address. Fails as {@link ManagementClient} does,
+ * and is for the same thread.
  */
 final class BrokerManagement implements AutoCloseable {
   private final ManagementClient client;
 
-  /** Many queues share a dead-letter address. */
+  /** Caches whether each dead-letter address has a queue, since many queues share one. */
   private final Map<String, Boolean> withQueue = new HashMap<>();
 
   BrokerManagement(JmsConnection connection) throws JMSException {
     this.client = ManagementClient.open(connection);
   }
 
-  /** Finds something out on a connection of its own. */
+  /** Runs a query on a new connection. */
   static <T> T ask(ArtemisSourceConfig config, Question<T> question) throws BrokerException {
     ArtemisConnections connections =
         new ArtemisConnections(config.broker(), config.connectorName() + "-search");
@@ -86,7 +86,7 @@ final class BrokerManagement implements AutoCloseable {
     client.close();
   }
 
-  /** What is to be found out on one connection. */
+  /** A query that runs on one management connection. */
   @FunctionalInterface
   interface Question<T> {
     T ask(BrokerManagement management) throws JMSException;

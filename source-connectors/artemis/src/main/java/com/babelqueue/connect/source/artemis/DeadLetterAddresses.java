@@ -14,8 +14,8 @@ import java.util.List;
 import org.apache.qpid.jms.JmsConnection;
 
 /**
- * Looks where the broker puts what is rejected. Without a dead-letter address, or with one that has
- * no queue, Artemis throws it away. Stateless.
+ * Checks that rejected messages are kept. Artemis drops them if there is no dead-letter address
+ * with a queue. Stateless.
  */
 final class DeadLetterAddresses {
   private static final EscapingLogger LOG = EscapingLogger.of(DeadLetterAddresses.class);
@@ -23,14 +23,14 @@ final class DeadLetterAddresses {
   private DeadLetterAddresses() {}
 
   /**
-   * Looks for the dead-letter addresses of the queues where messages may be rejected. That the user
-   * may not ask is only logged, since the queues may have them all the same.
+   * Checks the queues' dead-letter addresses, if the source rejects messages. A failed lookup is
+   * only a warning, since the addresses may still exist.
    *
-   * @throws BrokerException naming the policy, when a queue has none
+   * @throws BrokerException naming the policy, if a queue has none
    */
   static void check(JmsConnection connection, ArtemisSourceConfig config, Attachment attachment)
       throws BrokerException {
-    // Classic has one for all queues, unless told otherwise.
+    // By default, Classic has one dead-letter queue for all queues.
     if (!config.rejects() || ArtemisConnections.isClassic(connection)) {
       return;
     }

@@ -16,9 +16,9 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Makes deliveries of the client's messages. Used by the engine's thread alone. */
+/** Converts the client's messages to deliveries. Used only by the engine's thread. */
 final class DeliveryReader {
-  /** Java objects around a message: roughly what the client and a Delivery take. */
+  /** The approximate heap bytes that the client's objects and a Delivery take for one message. */
   private static final int FIXED_OVERHEAD = 1_024;
 
   private final long epoch;
@@ -26,7 +26,7 @@ final class DeliveryReader {
   private final ArtemisPrefetch prefetch;
 
   /**
-   * @param epoch the session in which handles are good
+   * @param epoch the session in which handles are valid
    * @param prefetch is told of each message that leaves the client
    */
   DeliveryReader(long epoch, DeliveryLimits limits, ArtemisPrefetch prefetch) {
@@ -36,7 +36,7 @@ final class DeliveryReader {
   }
 
   /**
-   * Reads a message; whatever is in it, so that none is in the way of those behind it.
+   * Reads a message, even a malformed one, so that it does not block later ones.
    *
    * @param queue as the settings name it
    */
@@ -90,7 +90,10 @@ final class DeliveryReader {
         .overhead(FIXED_OVERHEAD + keptByClient + NativeHeader.sizeOf(headers));
   }
 
-  /** Senders choose the id, and may give the same one again, but not in the same millisecond. */
+  /**
+   * Identifies a message by id and timestamp; null without both. Senders may reuse an id, but not
+   * in the same millisecond.
+   */
   private static @Nullable String identity(List<NativeHeader> metadata) {
     return NativeHeader.valueOf(metadata, ArtemisMetadata.MESSAGE_ID) instanceof String id
             && NativeHeader.valueOf(metadata, ArtemisMetadata.TIMESTAMP) instanceof Instant sent

@@ -15,16 +15,17 @@ import java.util.List;
 import java.util.Map;
 import org.apache.qpid.jms.JmsConnection;
 
-/** Finds out what {@code queue://} and {@code topic://} mean in a source's names. Stateless. */
+/** Resolves {@code queue://} and {@code topic://} in a source's queue names. Stateless. */
 final class Prefixes {
   private static final String SETTING = ArtemisSourceConfig.QUEUES.key();
 
   private Prefixes() {}
 
   /**
-   * The settings' attachment, with the broker's names. Asks only if a name has such a prefix.
+   * Returns the configured attachment with the broker's names. Queries the broker only if a name
+   * has a prefix.
    *
-   * @throws BrokerException when the settings ask for a kind of destination that cannot be read
+   * @throws BrokerException if the settings ask for a kind of destination that cannot be read
    */
   static Attachment resolve(
       JmsConnection connection, ArtemisSourceConfig config, ArtemisFailures failures)
@@ -53,7 +54,8 @@ final class Prefixes {
         DestinationName name = lookup.resolve(plain);
         QueueLookup.keptPrefix(SETTING, name).ifPresent(one -> PluginFindings.report(config, one));
         checkKind(name, attachment);
-        // A subscription that the acceptor's prefix has made has that prefix in its name.
+        // Keep an acceptor's prefix on a topic, since existing subscriptions have it in their
+        // names.
         if (!attachment.toTopics() || !lookup.hasAcceptorPrefix(plain)) {
           names.put(written, name.name() + written.substring(plain.length()));
         }
@@ -69,7 +71,7 @@ final class Prefixes {
       if (!ManagementClient.isRefusal(e)) {
         throw failures.inUse("cannot look up the queues", e);
       }
-      // A queue of that whole name may be in use.
+      // Keep the prefixes, since a queue with the full name may be in use.
       PluginFindings.report(
           config,
           Finding.warning(
@@ -83,7 +85,10 @@ final class Prefixes {
     }
   }
 
-  /** A consumer reads a queue that is named in full whatever its routing type. */
+  /**
+   * Refuses a prefix that contradicts the subscription setting. A qualified queue can be read
+   * whatever its routing type.
+   */
   private static void checkKind(DestinationName name, Attachment attachment)
       throws BrokerException {
     if (name.isQualified()) {

@@ -28,9 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates a source's queues without changing them. Only a consumer shows whether the user may
- * consume, but it also creates a queue that is missing, and may take a task's place. So each queue
- * is looked up first, and gets a trial consumer only where that does no harm. Used once, by one
- * thread.
+ * consume, but it also creates a missing queue, and may displace a task. So each queue is looked up
+ * first, and gets a trial consumer only if that is harmless. Used once, by one thread.
  */
 final class QueueCheck {
   private static final String SETTING = ArtemisSourceConfig.QUEUES.key();
@@ -71,7 +70,9 @@ final class QueueCheck {
     DeadLetterAddresses.check(connection, config, attachment);
   }
 
-  /** What a trial consumer may attach to; all where the broker does not tell. */
+  /**
+   * Returns the names to which a trial consumer may attach; all if the broker cannot be queried.
+   */
   private List<String> harmless(List<String> names) throws BrokerException, JMSException {
     if (ArtemisConnections.isClassic(connection)) {
       note("ActiveMQ Classic lists no queues", "this check has created any that were missing");
@@ -115,7 +116,8 @@ final class QueueCheck {
     if (name.isQualified()) {
       return missing(name, lookup);
     }
-    // For a name alone the broker takes a queue of that address, or else the queue of that name.
+    // For an unqualified name the broker picks a queue on that address, or else the queue of that
+    // name.
     Set<RoutingType> types = lookup.routingTypes(name.address());
     if (types.equals(Set.of(MULTICAST))) {
       throw Prefixes.needsSubscription(name.name());
@@ -133,11 +135,14 @@ final class QueueCheck {
     if (needsFullName(named) || (types.isEmpty() && !lookup.createsAddress(name.address()))) {
       throw writeInFull(named);
     }
-    // The name alone would create an address.
+    // The unqualified name would create an address.
     return spared(named.qualifiedName(), List.of(named));
   }
 
-  /** For a name that the broker takes for an address, of whose queues it gives a consumer one. */
+  /**
+   * Reports a name that is ambiguous, because the broker treats it as an address and picks one of
+   * its queues.
+   */
   private void reportOtherQueues(
       @Nullable QueueDescription named, List<QueueDescription> ofAddress) {
     List<QueueDescription> readable =
@@ -159,7 +164,7 @@ final class QueueCheck {
     }
   }
 
-  /** Whether the broker refuses a queue's consumer that does not name the address too. */
+  /** Whether the broker refuses a consumer of this queue unless the name is qualified. */
   private static boolean needsFullName(QueueDescription queue) {
     return queue.routingType() == MULTICAST && !queue.isAutoCreated();
   }

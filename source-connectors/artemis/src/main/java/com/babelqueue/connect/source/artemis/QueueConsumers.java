@@ -26,37 +26,39 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumers of a session, one for each queue, which come and go with the demand. Only those are
- * looked at that have said that they have something, so idle queues cost no time.
+ * The consumers of a session, one per queue, opened and closed on demand. Only those that have
+ * signalled a message are polled, so idle queues cost no time.
  *
- * <p>Their windows are the {@link CreditAllocator}'s. Where even one message of each queue is too
- * many, they have none and each message is asked for.
+ * <p>The {@link CreditAllocator} sets their prefetch windows. If even one message per queue is too
+ * much, they pull each message instead.
  *
- * <p>Closing a consumer is what takes back its credit; the broker then requeues what the client had
- * buffered, without any trace on its delivery count. What was taken can still be settled. A queue
- * that a standby could take over, or that the broker could purge or delete, keeps its consumer in a
- * pause and while it is idle.
+ * <p>Credit is revoked by closing the consumer; the broker then requeues what the client had
+ * buffered, without counting a delivery. Messages already taken can still be settled. A queue that
+ * a standby could take over, or that the broker could purge or delete, keeps its consumer while
+ * paused or idle.
  *
  * <p>Owned by the engine's thread.
  */
 final class QueueConsumers {
   /**
-   * How long the broker is given to put back what a closed consumer had buffered. It does so when
-   * its journal has written, after it has answered; a new consumer that came sooner would get what
-   * lies behind those messages first.
+   * The time allowed for the broker to requeue a closed consumer's buffer. It does so after its
+   * response, once the journal is written; an earlier new consumer would get later messages first.
    */
   static final Duration PUTTING_BACK = Duration.ofMillis(200);
 
-  /** A message may be held for minutes, which must not stall the others. */
+  /**
+   * The longest wait for closed links to detach. A message may be held for minutes, and must not
+   * stall the others.
+   */
   private static final Duration LONGEST_DETACH = Duration.ofSeconds(30);
 
-  /** One look at all queues takes no longer. */
+  /** The time limit of one poll of all queues. */
   private static final long LONGEST_LOOK = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** How long one wait of a consumer without prefetch may keep a wake-up waiting, in ms. */
+  /** The longest that pulling consumers block before checking for a wake-up. */
   private static final long PULL_MILLIS = 50;
 
-  /** How many messages a queue gives before it is the next one's turn. */
+  /** How many messages to take from one queue before moving to the next. */
   private static final int TURN = 10;
 
   private final List<String> queues;
@@ -70,16 +72,16 @@ final class QueueConsumers {
 
   private final CreditAllocator<String> credit;
 
-  /** By queue, in the order of {@link #queues}. */
+  /** The links by queue, in the order of {@link #queues}. */
   private final Map<String, Link> links = new LinkedHashMap<>();
 
-  /** Those that have a consumer. */
+  /** The links that have a consumer. */
   private final Map<MessageConsumer, Link> byConsumer = new LinkedHashMap<>();
 
-  /** Paused queues whose consumer may have something. */
+  /** The paused queues whose consumer may have messages. */
   private final Set<Link> skipped = new HashSet<>();
 
-  /** The settings' own until {@link #probe}. */
+  /** How consumers attach: as configured until {@link #probe} resolves it. */
   private Attachment attachment;
 
   private boolean open;
@@ -87,13 +89,13 @@ final class QueueConsumers {
   /** Whether the consumers have no prefetch. */
   private boolean asking;
 
-  /** Ticker value before which no new consumers come. */
+  /** The ticker value before which no new consumers are created. */
   private long openFrom;
 
-  /** Whose turn it is where each message is asked for. */
+  /** The index of the queue being pulled from, when there is no prefetch. */
   private int turn;
 
-  /** How many more messages that queue may give in this turn. */
+  /** How many more messages may be pulled from that queue in this turn. */
   private int leftInTurn;
 
   QueueConsumers(
@@ -122,10 +124,10 @@ final class QueueConsumers {
   }
 
   /**
-   * Sees to it that there are consumers, with the prefetch that is right now.
+   * Opens missing consumers and adjusts their prefetch.
    *
-   * @param unsettled whether messages that were taken are not settled yet
-   * @return false while there are none
+   * @param unsettled whether taken messages are still unsettled
+   * @return false while the consumers must stay closed
    */
   boolean fit(boolean unsettled) throws BrokerException {
     boolean asks = mustAsk();
@@ -156,7 +158,10 @@ final class QueueConsumers {
     return true;
   }
 
-  /** One message of each of several queues is assumed to fit until an overflow says otherwise. */
+  /**
+   * Whether to pull each message instead of prefetching. With several queues, one message of each
+   * is assumed to fit until an overflow.
+   */
   private boolean mustAsk() {
     ByteBudget budget = credit.budget();
     if (credit.isIsolated()) {
@@ -193,7 +198,7 @@ final class QueueConsumers {
   }
 
   /**
-   * Closes the consumers, unless one has to stay. They get no new credit while nothing is taken.
+   * Closes the consumers, unless one must stay open. They get no new credit while nothing is taken.
    */
   void suspend() throws BrokerException {
     if (queues.stream().noneMatch(this::keepsConsumer)) {
@@ -205,14 +210,14 @@ final class QueueConsumers {
     return Objects.requireNonNull(links.get(queue));
   }
 
-  /** Takes note that a message is settled, whichever way. */
+  /** Counts a message as settled, whatever the outcome. */
   void settled(Delivery delivery) {
     link(delivery.queue()).unsettled--;
   }
 
   /**
-   * The link of a closed consumer stays until its messages are settled, and the broker ends the
-   * next link to the same subscription along with it.
+   * Whether to wait before subscribing again. A closed consumer's link stays until its messages are
+   * settled, and the broker would end a new link to the same subscription along with it.
    */
   private boolean awaitsDetach(long now) {
     return attachment.toTopics() && now - openFrom < LONGEST_DETACH.toNanos();
@@ -222,7 +227,7 @@ final class QueueConsumers {
     return attachment;
   }
 
-  /** Whether each message has to be asked for. */
+  /** Whether each message must be pulled. */
   boolean areWithoutPrefetch() {
     return asking;
   }
@@ -234,7 +239,7 @@ final class QueueConsumers {
    */
   void probe(Attachment resolved) throws BrokerException {
     attachment = resolved;
-    // The answers of the lookup went through the same count, and are no requeued messages.
+    // Reset the count: it includes the lookup's responses, which are not requeued messages.
     prefetch.takeBuffered();
     asking = true;
     open = true;
@@ -281,8 +286,8 @@ final class QueueConsumers {
   }
 
   /**
-   * Gives the broker time again to put back what closed consumers had buffered. ActiveMQ Classic
-   * does so only when all that was taken from them is settled. Without effect on open ones.
+   * Restarts the delay for requeuing, if the consumers are closed. ActiveMQ Classic requeues their
+   * buffers only when all that was taken from them is settled.
    */
   void postpone() {
     if (!open) {
@@ -298,7 +303,7 @@ final class QueueConsumers {
     }
   }
 
-  /** Takes what is there, a few of each queue in turn. */
+  /** Takes the buffered messages without waiting, a few from each queue in turn. */
   List<Delivery> look(int max, long maxBytes) throws BrokerException {
     long until = ticker.getAsLong() + LONGEST_LOOK;
     List<Delivery> taken = new ArrayList<>();
@@ -309,7 +314,7 @@ final class QueueConsumers {
       }
     }
     skipped.clear();
-    // The client acknowledges to itself each message that is taken, which is what grants credit.
+    // Taking a message makes the client acknowledge it locally, which grants credit.
     WriteBatch batch = WriteBatch.open();
     try {
       while (taken.size() < max && bytes < maxBytes && ticker.getAsLong() - until < 0) {
@@ -330,7 +335,7 @@ final class QueueConsumers {
     return taken;
   }
 
-  /** Returns the bytes of what it took. */
+  /** Takes one consumer's buffered messages, and returns their size in bytes. */
   private long take(
       MessageConsumer consumer, Link link, int max, long maxBytes, List<Delivery> taken)
       throws BrokerException {
@@ -394,12 +399,12 @@ final class QueueConsumers {
   }
 
   private final class Link {
-    /** As the settings name it. */
+    /** The queue as the settings name it. */
     final String queue;
 
     @Nullable MessageConsumer consumer;
 
-    /** Ticker value before which it gets no consumer, since the broker is requeuing. */
+    /** The ticker value before which no consumer is created, since the broker is requeuing. */
     long openFrom = ticker.getAsLong();
 
     int unsettled;

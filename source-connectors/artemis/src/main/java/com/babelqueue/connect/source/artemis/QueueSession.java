@@ -19,23 +19,25 @@ import java.util.function.LongSupplier;
 import org.apache.qpid.jms.JmsConnection;
 
 /**
- * One connection with its sessions, from its opening to its loss: consumers come and go with the
- * demand, deliveries are settled one by one.
+ * One connection with its JMS sessions and consumers, from its opening to its loss.
  *
- * <p><b>Bound.</b> The client asks for more as soon as a message is taken from it, whatever is
- * still unsettled. So as many slots as the consumers' prefetch are never filled from it, and the
- * two together stay within {@code max.in.flight.messages}.
+ * <p><b>Limit.</b> The client grants new credit as soon as a message is taken, whatever is still
+ * unsettled. So capacity for the consumers' prefetch is reserved, and prefetched and unsettled
+ * messages together stay within {@code max.in.flight.messages}.
  *
- * <p>Owned by the engine's thread, but for {@link #signal}.
+ * <p>Owned by the engine's thread, except {@link #signal}.
  */
 final class QueueSession implements PushReceiver.Session, AutoCloseable {
-  /** Settles by name; not in JMS itself, hence no constant there. */
+  /** Qpid's session mode for settling single messages. JMS has no constant for it. */
   private static final int INDIVIDUAL_ACKNOWLEDGE = 101;
 
   /** The client's property that chooses how a message is settled. */
   private static final String SETTLEMENT = "JMS_AMQP_ACK_TYPE";
 
-  /** The client looks at all consumers of a session for each message that one of them gives out. */
+  /**
+   * The queues per session. The client visits all of a session's consumers for each message
+   * received.
+   */
   private static final int QUEUES_OF_A_SESSION = 50;
 
   private static final int MOST_SESSIONS = 16;
@@ -55,14 +57,14 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
   private final List<Session> sessions = new ArrayList<>();
   private final QueueConsumers consumers;
 
-  /** Messages taken and not settled. */
+  /** The number of messages taken and not settled. */
   private int unsettled;
 
   /**
    * Connects.
    *
    * @param epoch the number of the session
-   * @param ticker nanoseconds that only grow
+   * @param ticker a monotonic clock, in nanoseconds
    */
   QueueSession(
       ArtemisSourceConfig config,
@@ -96,16 +98,16 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     this.classic = ArtemisConnections.isClassic(connection);
     this.closeTimeout = connection.getCloseTimeout();
     if (closeTimeout > 0) {
-      // The client has the same limit for closing a consumer, whose answer comes behind all that is
-      // on its way for the prefetch. Giving up on it would cost the connection, and duplicates.
+      // The client uses the same timeout for closing a consumer, whose response arrives after all
+      // prefetched messages. A timeout there would end the connection and cause duplicates.
       connection.setCloseTimeout(Math.max(closeTimeout, connection.getRequestTimeout()));
     }
   }
 
   /**
-   * Checks every queue, without receiving anything. Comes before all other calls.
+   * Checks every queue, without receiving anything. Call it first.
    *
-   * @param trial whether it is only to find out if they can be read
+   * @param trial whether this only tests that the queues can be read
    */
   void check(boolean trial) throws BrokerException {
     Attachment attachment = Prefixes.resolve(connection, config, failures);
@@ -125,7 +127,7 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     DeadLetterAddresses.check(connection, config, attachment);
   }
 
-  /** With the broker's names for the queues, once they are checked. */
+  /** The attachment, which has the broker's queue names after {@link #check}. */
   Attachment attachment() {
     return consumers.attachment();
   }
@@ -151,9 +153,10 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
       signals.signal.await(QueueConsumers.PUTTING_BACK);
       return List.of();
     }
-    // One credit of each queue may be more than half, and something has to be left to receive into.
+    // Reserve at most half: one credit per queue may be more, and would leave no capacity to
+    // receive.
     int reserved = consumers.areWithoutPrefetch() ? 0 : Math.min(credit.reserved(), slots / 2);
-    // A paused queue may have taken all of that, and the engine then allows the others some more.
+    // A paused queue may have used all capacity; the engine then raises the limit for the others.
     int free = credit.hasPaused() ? maxMessages : slots - unsettled - reserved;
     if (free <= 0) {
       signals.signal.await(wait);
@@ -164,7 +167,10 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     return credit.budget().hasOverflowed() ? withBodies(taken) : taken;
   }
 
-  /** Hands back the first message that may have lost its body, and all behind it. */
+  /**
+   * Releases the first message that may have lost its body and all later ones, and returns the
+   * rest.
+   */
   private List<Delivery> withBodies(List<Delivery> taken) throws BrokerException {
     List<Delivery> whole = taken.stream().takeWhile(one -> one.body().length > 0).toList();
     settle(taken.subList(whole.size(), taken.size()), AmqpOutcome.RELEASED);
@@ -197,7 +203,7 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     consumers.close();
   }
 
-  /** Settles exactly these. */
+  /** Settles exactly these messages. */
   void settle(List<Delivery> deliveries, AmqpOutcome outcome) throws BrokerException {
     signals.signal.checkConnection();
     try {
@@ -228,9 +234,9 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
   }
 
   /**
-   * Settlements are not answered, but the broker does everything on a connection in its order, so
-   * the answer to a new session confirms them. Closing one does not: the client returns normally
-   * from that when the connection is lost.
+   * Waits until the broker has processed the settlements, which it does not confirm. It handles a
+   * connection in order, so the response to a new session proves it. Closing one would not: the
+   * client returns normally from that on a lost connection.
    */
   private void awaitAnswer() throws JMSException {
     connection.createSession(false, Session.AUTO_ACKNOWLEDGE).close();

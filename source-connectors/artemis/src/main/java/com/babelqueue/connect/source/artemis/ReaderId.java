@@ -9,15 +9,15 @@ import org.apache.qpid.jms.util.IdGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The container id of a task's connections, which is the same on every worker. The broker refuses
- * the next connection until it has given up the last, be that half-open or a frozen worker's. Until
- * then it holds messages for that one, and the next would get those behind them (SOURCE-6).
+ * The container id of a task's connections, the same on every worker. The broker thus refuses a new
+ * connection until it has dropped the last, which may be half-open or a frozen worker's. Otherwise
+ * the new one would overtake the messages held for the old one (SOURCE-6).
  *
  * <p>Owned by the engine's thread.
  */
 final class ReaderId extends IdGenerator {
 
-  /** Three times what Artemis waits for a silent connection by default. */
+  /** How long to wait for the old connection to end: three times Artemis' default idle timeout. */
   static final Duration LONGEST_WAIT = Duration.ofMinutes(3);
 
   private static final EscapingLogger LOG = EscapingLogger.of(ReaderId.class);
@@ -48,7 +48,10 @@ final class ReaderId extends IdGenerator {
     refusedSince = null;
   }
 
-  /** Another connection has the id. One that lasts is a live task of another Connect cluster. */
+  /**
+   * Records that another connection has the id. After {@link #LONGEST_WAIT} that must be another
+   * Connect cluster's live task, so this one takes a random id.
+   */
   void refused(long now) {
     if (refusedSince == null) {
       refusedSince = now;

@@ -10,15 +10,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the engine's thread which consumers have messages, and that the session is over. No JMS
- * call is made here. Thread-safe.
+ * Tells the engine's thread which consumers have messages, and when the session has ended. Makes no
+ * JMS calls. Thread-safe.
  */
 final class SessionSignals extends ConnectionLoss {
   final WakeupSignal signal = new WakeupSignal();
 
   private final ArtemisFailures failures;
 
-  /** Consumers that may have something, in the order of their turns; guarded by this. */
+  /** The consumers that may have messages, in the order of their turns; guarded by this. */
   private final Set<MessageConsumer> available = new LinkedHashSet<>();
 
   SessionSignals(ArtemisFailures failures) {
@@ -29,7 +29,7 @@ final class SessionSignals extends ConnectionLoss {
     return !available.isEmpty();
   }
 
-  /** The next consumer that may have something; null when none has said so. */
+  /** Removes and returns the next consumer that may have messages; null if none. */
   synchronized @Nullable MessageConsumer nextAvailable() {
     MessageConsumer next = available.isEmpty() ? null : available.iterator().next();
     available.remove(next);
@@ -41,7 +41,7 @@ final class SessionSignals extends ConnectionLoss {
     signal.fail(failures.inUse("the connection was lost", cause));
   }
 
-  /** Gives a consumer a turn, unless it is waiting for one. */
+  /** Queues a consumer for a turn, unless it is already queued. */
   synchronized void setAvailable(MessageConsumer consumer) {
     available.add(consumer);
   }

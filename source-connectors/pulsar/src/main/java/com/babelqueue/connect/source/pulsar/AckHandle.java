@@ -11,14 +11,14 @@ import org.apache.pulsar.client.api.MessageIdAdv;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What settles a message, in this session of the client or in a later one.
+ * The handle for settling a message, in this client session or a later one.
  *
  * @param source the topic or pattern that it came through, as the settings name it
- * @param id the client's name of the message
- * @param position the cluster's
- * @param origin what a copy needs beside body and properties
- * @param chunks the ids of all its entries where it came in chunks; else empty
- * @param hasBody false where the body was too large to load
+ * @param id the client's message id
+ * @param position where the cluster stores it
+ * @param origin what a dead-letter copy needs besides body and properties
+ * @param chunks the ids of all its entries if it came in chunks; else empty
+ * @param hasBody false if the body was too large to load
  */
 record AckHandle(
     String source,
@@ -37,7 +37,7 @@ record AckHandle(
         true);
   }
 
-  /** Of a message in chunks, which has the id that Pulsar's clients give it. */
+  /** Creates the handle of a chunked message, with the id that Pulsar's clients give it. */
   static AckHandle ofChunks(Taken any, MessageId first, MessageId last, List<MessageId> all) {
     MessageId id = ClientInternals.chunkedId(first, last);
     return new AckHandle(any.source(), id, Position.of(last), Origin.of(any.message()), all, true);
@@ -56,7 +56,7 @@ record AckHandle(
     return position.batchIndex() >= 0 && ((MessageIdAdv) id).getBatchSize() > 1;
   }
 
-  /** What to acknowledge, or to have redelivered. */
+  /** The ids to acknowledge, or to have redelivered. */
   List<MessageId> entries() {
     return chunks.isEmpty() ? List.of(id) : chunks;
   }
@@ -66,17 +66,17 @@ record AckHandle(
   }
 
   /**
-   * Where a message is stored; a redelivery has the same place.
+   * Where a message is stored; a redelivery has the same position.
    *
-   * @param batchIndex the message's place in its producer's batch; -1 without one
+   * @param batchIndex the message's index in its producer's batch; -1 without one
    */
   record Position(long ledger, long entry, int partition, int batchIndex) {
-    /** Where the batch is that the message is in. */
+    /** The position of the message's batch. */
     Position batch() {
       return new Position(ledger, entry, partition, -1);
     }
 
-    /** Names the place of a batch, or of a message without one. */
+    /** Names the entry: the batch, or the message if it has none. */
     String entryName() {
       return ledger + ":" + entry + ":" + partition;
     }

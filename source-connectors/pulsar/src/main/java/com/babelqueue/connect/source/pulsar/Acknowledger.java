@@ -20,14 +20,14 @@ import org.apache.pulsar.client.api.PulsarClientException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells Pulsar what became of messages and waits, for a bounded time, until it has stored that.
+ * Settles messages and waits, for a bounded time, until Pulsar has stored the result.
  *
- * <p>What gets no answer in time is handed back: if the acknowledgement was stored after all, that
- * changes nothing, and if not, the cluster delivers the message again. It takes the receiver's lock
- * for all but the waiting, so that messages are received meanwhile.
+ * <p>A message without a timely response is released: that changes nothing if the acknowledgement
+ * was stored, and otherwise causes a redelivery. The receiver's lock is not held while waiting, so
+ * receiving continues.
  */
 final class Acknowledger {
-  /** All of a call's answers come within it or count as missing. */
+  /** The time within which all responses to one call must arrive. */
   private static final Duration LIMIT = Duration.ofSeconds(1);
 
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -44,8 +44,8 @@ final class Acknowledger {
   }
 
   /**
-   * Acknowledges exactly these, also within a producer's batch. What fails is repeated while there
-   * is time, since the client makes a lost connection again by itself.
+   * Acknowledges exactly these messages, even within a producer's batch. Failures are retried while
+   * there is time, since the client reconnects by itself.
    *
    * @return what the caller has to {@link #release}
    */
@@ -107,7 +107,7 @@ final class Acknowledger {
                 CompletableFuture.failedFuture(new PulsarClientException.NotConnectedException()));
   }
 
-  /** Lets a moment pass; returns whether there is time for another attempt. */
+  /** Pauses briefly; returns whether there is time for another attempt. */
   private static boolean pause(long deadline) {
     if (deadline - System.nanoTime() <= PAUSE.toNanos()) {
       return false;
@@ -117,9 +117,9 @@ final class Acknowledger {
   }
 
   /**
-   * Copies these to their dead-letter topics.
+   * Copies messages to their dead-letter topics.
    *
-   * @param copied takes those whose copy is stored
+   * @param copied receives those whose copy is stored
    * @return the others
    */
   List<Unsettled> copy(List<Delivery> deliveries, String reason, List<Delivery> copied) {
@@ -141,11 +141,11 @@ final class Acknowledger {
   }
 
   /**
-   * Hands these back, to be delivered again soon. The caller holds the lock.
+   * Releases messages for prompt redelivery. The caller holds the lock.
    *
-   * <p>To the only reader of a subscription the cluster delivers all again when one message goes
-   * back. The client then throws away what it regards as sent before, which is everything for ever
-   * if it was about to reconnect (apache/pulsar#20032). A new consumer has no past.
+   * <p>A subscription's only reader gets new consumers instead of a negative acknowledgement. That
+   * would make the cluster redeliver everything, and a client that was about to reconnect would
+   * discard all of it as stale, forever (apache/pulsar#20032).
    */
   void release(List<Delivery> deliveries) {
     deliveries.forEach(delivery -> batches.returned(AckHandle.of(delivery)));
@@ -168,7 +168,7 @@ final class Acknowledger {
     return session.subscription(AckHandle.of(delivery).source());
   }
 
-  /** Null when the answer is good. */
+  /** Waits for a response, and returns the reason for its failure; null on success. */
   private static @Nullable String failure(CompletableFuture<?> answer, long deadline) {
     try {
       answer.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);

@@ -12,24 +12,23 @@ import org.apache.pulsar.client.api.TopicMessageId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers which messages of a producer's batch are settled while others of it are not. By default
- * a cluster knows whole batches only: when one message is handed back it delivers all of them
- * again, and so on until the whole batch is acknowledged.
+ * Tracks which messages of a partly settled producer batch are settled. By default a cluster tracks
+ * only whole batches: releasing one message redelivers all, until the whole batch is acknowledged.
  *
- * <p>A reset of the subscription must bring all of a batch again, and the client is not told of
- * one. So a batch's progress is dropped in two cases: the cluster may have the acknowledgement of
- * the whole batch and the connection has ended since, as it does at each reset; or the acknowledged
- * entry before the batch comes again.
+ * <p>A subscription reset must redeliver the whole batch, but the client is not told of it. So a
+ * batch's progress is dropped in two cases: the cluster may have the whole batch's acknowledgement
+ * and the connection has since ended, as it does at each reset; or the acknowledged entry before
+ * the batch is redelivered.
  *
  * <p>Guarded by the receiver's lock.
  */
 final class BatchProgress {
-  /** What another consumer settles in the end is forgotten some time. */
+  /** The size of each map. It is bounded, since another consumer may finish a batch. */
   private static final int REMEMBERED = 10_000;
 
   private final Map<Position, Batch> batches = BoundedMap.byInsertion(REMEMBERED);
 
-  /** By topic, a message of the entry whose acknowledgement was stored last. */
+  /** For each topic, a message of the entry whose acknowledgement was stored last. */
   private final Map<String, AckHandle> lastGone = BoundedMap.byInsertion(REMEMBERED);
 
   /** Partly settled batches, by the acknowledged entry before them. */
@@ -68,13 +67,16 @@ final class BatchProgress {
         following.put(gone.position().batch(), batch);
       }
     }
-    // Of what was handed back, messages may still be on their way.
+    // After a release, redeliveries of the batch may still be in flight.
     if (batch != null && batch.isSettled() && !batch.comesAgain) {
       batches.remove(handle.position().batch());
     }
   }
 
-  /** Limits a batch's progress to the present connection, once the cluster may be done with it. */
+  /**
+   * Ties a batch's progress to the current connection, once the cluster may have it fully
+   * acknowledged.
+   */
   void bind(AckHandle handle, PulsarSession session) {
     Batch batch = batches.get(handle.position().batch());
     if (batch != null && batch.attempted.cardinality() == batch.size) {
@@ -82,7 +84,7 @@ final class BatchProgress {
     }
   }
 
-  /** Notes that a message goes back, so that its batch will come again. */
+  /** Notes that a message is released, so its batch will be redelivered. */
   void returned(AckHandle handle) {
     if (handle.isBatched()) {
       Batch batch = of(handle);
@@ -92,7 +94,8 @@ final class BatchProgress {
   }
 
   /**
-   * Whether to drop a message that has arrived, since it only comes because others of its batch do.
+   * Whether to drop an arriving message that is already settled, and was only redelivered with its
+   * batch.
    */
   boolean drops(AckHandle handle, PulsarSession session) {
     Position position = handle.position();
@@ -113,7 +116,7 @@ final class BatchProgress {
     return false;
   }
 
-  /** Whether no message of the same batch as this one, which is settled, is unsettled. */
+  /** Whether the whole batch of this settled message is settled. */
   boolean isComplete(Position position) {
     Batch batch = batches.get(position.batch());
     return batch == null || batch.isSettled();
@@ -124,14 +127,13 @@ final class BatchProgress {
         handle.position().batch(), any -> new Batch(((MessageIdAdv) handle.id()).getBatchSize()));
   }
 
-  /** One batch. */
   private static final class Batch {
     private final int size;
 
-    /** By their places in the batch. */
+    /** The batch indexes of the settled messages. */
     private final BitSet settled = new BitSet();
 
-    /** Those whose acknowledgement was sent, with whatever result. */
+    /** The indexes whose acknowledgement was sent, whatever the result. */
     private final BitSet attempted = new BitSet();
 
     /** The only connection on which {@link #settled} holds; null for any. */

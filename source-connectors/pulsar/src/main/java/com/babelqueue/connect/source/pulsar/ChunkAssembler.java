@@ -18,12 +18,12 @@ import org.apache.pulsar.client.api.MessageId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins chunks to messages, in the order of their last chunks, and acknowledges nothing.
+ * Joins chunks into messages, in the order of their last chunks, and acknowledges nothing.
  *
- * <p>Incomplete messages take half of {@code max.in.flight.bytes}, or the size of one message.
- * Beyond that the payloads of some are evicted. When the last chunk of such a message arrives,
- * reading stops, the consumers are replaced, and the broker delivers its chunks again; this time
- * they stay in memory.
+ * <p>Incomplete messages may take half of {@code max.in.flight.bytes}, or the size of one message.
+ * Beyond that some payloads are evicted. When the last chunk of such a message arrives, reading
+ * stops, the consumers are replaced, and the broker redelivers its chunks, which then stay in
+ * memory.
  *
  * <p>A message that stalls is read again once, since another consumer may have had or acknowledged
  * the rest. If it stays incomplete, its chunks are delivered one by one as unreadable.
@@ -34,18 +34,27 @@ final class ChunkAssembler {
 
   private static final EscapingLogger LOG = EscapingLogger.of(ChunkAssembler.class);
 
-  /** Twice a producer's default send timeout. */
+  /**
+   * The time without a new chunk after which a message has stalled: twice a producer's default send
+   * timeout.
+   */
   private static final Duration STALL = Duration.ofMinutes(1);
 
   /** How long replacing the consumers waits for acknowledgements; a held message gets none. */
   private static final Duration SETTLING = Duration.ofSeconds(2);
 
-  /** The most that the time between two polls counts: nothing can arrive while nobody reads. */
+  /**
+   * The most that a gap between polls adds to {@link #clock}, since nothing arrives while nobody
+   * reads.
+   */
   private static final Duration LONGEST_STEP = Duration.ofSeconds(2);
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  /** More are forgotten, and stay on the broker unacknowledged. */
+  /**
+   * The most incomplete messages to track. Older ones are forgotten, and stay unacknowledged on the
+   * broker.
+   */
   private static final int MOST_INCOMPLETE = 10_000;
 
   private final DeliveryReader reader;
@@ -54,10 +63,10 @@ final class ChunkAssembler {
   private final long maxInMemory;
   private final Duration expiry;
 
-  /** In the order of their first chunks. */
+  /** The incomplete messages, in the order of their first chunks. */
   private final Map<Key, ChunkedMessage> incomplete = new LinkedHashMap<>();
 
-  /** When each was found to be stalled, by {@link #clock}. */
+  /** When each message was found to be stalled, by {@link #clock}. */
   private final Map<Key, Long> stalled = new HashMap<>();
 
   private final Deque<Delivery> ready = new ArrayDeque<>();
@@ -65,7 +74,7 @@ final class ChunkAssembler {
   /** The message for which the consumers were replaced, which is never evicted. */
   private @Nullable Key awaited;
 
-  /** When it began to need new consumers, by {@link #clock}; null while it does not. */
+  /** When new consumers became necessary, by {@link #clock}; null while they are not. */
   private @Nullable Long blockedAt;
 
   /** Nanoseconds spent reading. */
@@ -73,11 +82,11 @@ final class ChunkAssembler {
 
   private long checkedAt;
 
-  /** Ticker value; null before the first poll. */
+  /** The ticker value of the last poll; null before the first. */
   private @Nullable Long polledAt;
 
   /**
-   * @param redeliver has entries of a topic delivered again, if that is possible without new
+   * @param redeliver requests a topic's entries again, and returns false if that needs new
    *     consumers
    */
   ChunkAssembler(PulsarSourceConfig config, BiPredicate<String, List<MessageId>> redeliver) {
@@ -105,7 +114,10 @@ final class ChunkAssembler {
     }
   }
 
-  /** Stalled messages go first, then the newest, which are likely to be completed last. */
+  /**
+   * Evicts payloads beyond the limits: stalled messages first, then the newest, which are likely to
+   * complete last.
+   */
   private void evict() {
     if (incomplete.size() > MOST_INCOMPLETE) {
       incomplete.remove(incomplete.keySet().iterator().next());
@@ -139,7 +151,7 @@ final class ChunkAssembler {
   }
 
   /**
-   * Lets time pass, and deals with messages that have stalled.
+   * Advances the clock, and handles stalled messages.
    *
    * @param now the ticker's value
    */
@@ -195,13 +207,15 @@ final class ChunkAssembler {
     return !ready.isEmpty();
   }
 
-  /** Whether nothing may be taken until the consumers are replaced, since it would overtake. */
+  /** Whether reading must stop until the consumers are replaced, so that no message overtakes. */
   boolean isBlocked() {
     return blockedAt != null;
   }
 
   /**
-   * @param unsettled how many messages are with the engine
+   * Whether the consumers should be replaced now.
+   *
+   * @param unsettled how many messages the engine has not settled
    */
   boolean needsNewConsumers(int unsettled) {
     return blockedAt != null
@@ -210,9 +224,9 @@ final class ChunkAssembler {
   }
 
   /**
-   * All consumers have ended, so the broker delivers every chunk again.
+   * Forgets all chunks after the consumers have closed, since the broker redelivers them.
    *
-   * @return how many messages that concerns
+   * @return the number of messages affected
    */
   int consumersEnded() {
     int messages = incomplete.size() + ready.size();

@@ -48,7 +48,7 @@ final class ChunkPins {
     return !topics.isEmpty();
   }
 
-  /** To be called once consumers are closed. Never throws. */
+  /** Frees the pinned chunks; call it after closing the consumers. Never throws. */
   void free(PulsarClients clients, PulsarClient client) {
     CompletableFuture<?>[] freed =
         List.copyOf(topics).stream()

@@ -23,7 +23,7 @@ final class ChunkedMessage {
   private final DeliveryReader reader;
   private final NavigableMap<Integer, Chunk> chunks = new TreeMap<>();
 
-  /** Of all chunks, whether they are in memory or not. */
+  /** The size of all chunks, whether in memory or not. */
   private long bytes;
 
   private boolean inMemory = true;
@@ -32,7 +32,7 @@ final class ChunkedMessage {
   long progressAt;
 
   /**
-   * @param note that of any chunk
+   * @param note the note of any of its chunks
    */
   ChunkedMessage(String source, EntryNote note, DeliveryReader reader) {
     this.source = source;
@@ -44,8 +44,8 @@ final class ChunkedMessage {
   /**
    * Adds a chunk, in any order and any number of times.
    *
-   * @return chunks that turn out to be of an abandoned message: a producer that restarts under its
-   *     old name uses the same identifiers again
+   * @return chunks that turn out to belong to an abandoned message: a producer that restarts under
+   *     its old name reuses identifiers
    */
   List<Delivery> add(int index, Taken taken) {
     MessageId id = taken.message().getMessageId();
@@ -112,7 +112,7 @@ final class ChunkedMessage {
   }
 
   /**
-   * The message, once it is complete, and in memory or too large.
+   * Returns the joined message. It must be complete, and either in memory or too large.
    *
    * @param arrived the chunk that completed it
    */
@@ -128,7 +128,9 @@ final class ChunkedMessage {
     return reader.joined(parts, AckHandle.ofChunks(arrived, first, last, ids));
   }
 
-  /** Each chunk by itself, of a message in memory that will not be completed. */
+  /**
+   * Returns each chunk as a separate delivery, for a message in memory that will never complete.
+   */
   List<Delivery> parts() {
     return chunks.values().stream()
         .map(chunk -> reader.loneChunk(Objects.requireNonNull(chunk.taken), chunk.ids))
@@ -140,7 +142,7 @@ final class ChunkedMessage {
     final List<MessageId> ids = new ArrayList<>(1);
     final int size;
 
-    /** Null once it is evicted. */
+    /** The received chunk; null once evicted. */
     @Nullable Taken taken;
 
     Chunk(Taken taken) {

@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.config.ConfigDef;
 
-/** Says where rejected messages go, and which subscription keeps them (PUL-4). Immutable. */
+/**
+ * Names the topics for rejected messages, and the subscription that retains them (PUL-4).
+ * Immutable.
+ */
 final class DeadLetterNames {
   private static final Set<String> VARIABLES = Set.of("queue", "subscription");
 
@@ -38,7 +41,7 @@ final class DeadLetterNames {
     this.keeper = Objects.requireNonNullElse(SUBSCRIPTION.of(config), reader);
   }
 
-  /** Reports a name that is none, or that of a topic whose messages would go round for ever. */
+  /** Reports an invalid name, or one that equals a source topic and would loop its messages. */
   void check(List<String> queues, BiConsumer<String, String> problems) {
     if (!localName("any").matches("[^/\\s]+")) {
       problems.accept(TOPIC.key(), "must give the last part of a topic's name, such as orders.dlq");
@@ -47,7 +50,7 @@ final class DeadLetterNames {
     }
   }
 
-  /** The full name of the topic that takes what is rejected of this one. */
+  /** The full name of a topic's dead-letter topic. */
   String topicFor(PulsarTopic origin) {
     return namespace(origin.fullName()) + localName(origin.queue());
   }
@@ -56,7 +59,7 @@ final class DeadLetterNames {
     return keeper;
   }
 
-  /** The last part of the names of all these topics, as a wildcard. */
+  /** A wildcard that matches the local names of all dead-letter topics. */
   String wildcard() {
     return localName("*");
   }

@@ -23,18 +23,18 @@ import org.apache.pulsar.client.api.TypedMessageBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies rejected messages to the dead-letter topic beside theirs, since Pulsar's own dead-letter
- * policy only knows messages that were delivered too often (PUL-4, GATE-7). Body, schema,
- * properties, keys and event time stay as they were; the reason is one more property.
+ * Copies rejected messages to a dead-letter topic, since Pulsar's dead-letter policy covers only
+ * messages that were delivered too often (PUL-4, GATE-7). Body, schema, properties, keys and event
+ * time are kept; the reason is an added property.
  *
- * <p>The dead-letter topic gets a subscription, since a cluster keeps nothing that nobody has
- * subscribed to, and by default deletes the topic with it.
+ * <p>The dead-letter topic gets a subscription, since without one a cluster keeps no messages, and
+ * by default deletes the topic.
  *
- * <p>Producers are made when first needed and live as long as the client. The thread that settles
- * and the client's both ask for them, so they are guarded by this.
+ * <p>Producers are created on first use and live as long as the client. The settling thread and the
+ * client's threads both use them, so they are guarded by this.
  */
 final class DeadLetterProducers {
-  /** As on a dead-letter topic of Kafka. */
+  /** The property for the reason, named as on a Kafka dead-letter topic. */
   private static final String REASON = "bq-error-reason";
 
   private final PulsarClient client;
@@ -46,10 +46,10 @@ final class DeadLetterProducers {
     this.names = names;
   }
 
-  /** Sends a copy; the answer comes when the cluster has stored it. */
+  /** Sends a copy; the future completes when the cluster has stored it. */
   CompletableFuture<MessageId> send(Delivery delivery, String reason) {
     if (!AckHandle.of(delivery).hasBody()) {
-      // An empty copy would take the place of the message.
+      // An empty copy would replace the message.
       return CompletableFuture.failedFuture(
           new PulsarClientException.InvalidMessageException("the body is too large to load"));
     }
@@ -69,7 +69,7 @@ final class DeadLetterProducers {
                     : CompletableFuture.failedFuture(failure));
   }
 
-  /** A schema, if there is one, stays among the properties. */
+  /** Sends a copy without a schema; the schema header, if any, stays among the properties. */
   private CompletableFuture<MessageId> sendAsBytes(String topic, Delivery delivery, String reason) {
     List<NativeHeader> headers =
         NativeHeader.valueOf(delivery.headers(), SchemaHeader.HEADER.name()) == null
@@ -89,7 +89,7 @@ final class DeadLetterProducers {
                   schema == null ? Schema.BYTES : new EncodedSchema(SchemaHeader.read(schema)))
               .loadConf(Map.of("initialSubscriptionName", names.subscription()))
               .topic(target.topic())
-              // What came in chunks, or compressed, may be larger than one message.
+              // A message that came in chunks, or compressed, may exceed the size limit.
               .enableBatching(false)
               .enableChunking(true)
               .createAsync();

@@ -21,11 +21,11 @@ import org.apache.pulsar.client.api.MessageId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes deliveries of the client's messages. Immutable.
+ * Converts the client's messages to deliveries. Immutable.
  *
  * @param largestMessage the most bytes that a body may have
- * @param forwards whether an unreadable message would be written to the topic of ordinary ones
- * @param keyShared whether the subscription promises the order of each key
+ * @param forwards whether an unreadable message would be written to the ordinary topic
+ * @param keyShared whether the subscription guarantees the order of each key
  */
 record DeliveryReader(long largestMessage, boolean forwards, boolean keyShared) {
 
@@ -35,7 +35,9 @@ record DeliveryReader(long largestMessage, boolean forwards, boolean keyShared) 
     return size > largestMessage;
   }
 
-  /** A message that is complete in one entry, or an entry that cannot be part of one. */
+  /**
+   * Converts a message that is complete in one entry, or an entry that cannot be joined into one.
+   */
   Delivery delivery(Taken taken) {
     Message<byte[]> message = taken.message();
     AckHandle handle = AckHandle.of(taken.source(), message);
@@ -72,9 +74,9 @@ record DeliveryReader(long largestMessage, boolean forwards, boolean keyShared) 
   }
 
   /**
-   * A chunk whose message will not be completed.
+   * Converts a chunk whose message will never complete.
    *
-   * @param ids of all entries that hold it
+   * @param ids the ids of all entries that hold it
    */
   Delivery loneChunk(Taken chunk, List<MessageId> ids) {
     return read(
@@ -85,7 +87,7 @@ record DeliveryReader(long largestMessage, boolean forwards, boolean keyShared) 
             refuse(reading.body(chunk.payload()), "the other chunks of its message are missing"));
   }
 
-  /** A message of all its chunks, in their order. */
+  /** Joins and decompresses all chunks of a message, given in order. */
   Delivery joined(List<Taken> chunks, AckHandle handle) {
     Taken last = chunks.get(chunks.size() - 1);
     EntryNote note = Objects.requireNonNull(EntryNote.of(last.message()));
@@ -104,7 +106,10 @@ record DeliveryReader(long largestMessage, boolean forwards, boolean keyShared) 
     return joined;
   }
 
-  /** These bytes may become a dead letter, but never a record that passes for the message. */
+  /**
+   * Marks a body as unusable: it may become a dead letter, but never a record that passes for the
+   * message.
+   */
   private void refuse(DeliveryBuilder reading, String reason) {
     if (forwards) {
       reading.incomplete(reason);
@@ -114,7 +119,7 @@ record DeliveryReader(long largestMessage, boolean forwards, boolean keyShared) 
   }
 
   /**
-   * @param undecoded how the body is stored, where it is delivered so; else null
+   * @param undecoded how the body is stored, if it is delivered undecoded; else null
    */
   private Delivery read(
       Taken taken,
@@ -141,7 +146,7 @@ record DeliveryReader(long largestMessage, boolean forwards, boolean keyShared) 
         });
   }
 
-  /** What a Key_Shared subscription goes by; null for a message without any key. */
+  /** The key by which a Key_Shared subscription orders; null for a message without any key. */
   private static @Nullable String orderingKey(Message<byte[]> message) {
     return message.hasOrderingKey()
         ? NativeText.of(message.getOrderingKey())

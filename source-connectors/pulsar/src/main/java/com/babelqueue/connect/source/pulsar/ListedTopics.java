@@ -16,11 +16,11 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which of the topics that the settings list are there, and goes on looking for those
- * that are awaited. For one thread at a time.
+ * Checks which of the configured topics exist, and keeps polling for awaited ones. For one thread
+ * at a time.
  */
 final class ListedTopics {
-  /** What happens about a topic that does not exist. */
+  /** What to do about a topic that does not exist. */
   enum Missing {
     FAIL,
     AWAIT,
@@ -43,10 +43,10 @@ final class ListedTopics {
   private final PulsarClients clients;
   private final PulsarClient client;
 
-  /** The last question about each topic that was not found so far. */
+  /** The latest lookup of each topic that was not found yet. */
   private final Map<String, CompletableFuture<List<String>>> awaited = new LinkedHashMap<>();
 
-  /** Ticker value; null before the first {@link #appeared}. */
+  /** The ticker value of the last poll; null before the first {@link #appeared}. */
   private @Nullable Long askedAt;
 
   ListedTopics(PulsarSourceConfig config, PulsarClients clients, PulsarClient client) {
@@ -56,12 +56,12 @@ final class ListedTopics {
   }
 
   /**
-   * Looks for all of them at once.
+   * Looks up all topics in parallel.
    *
    * @param mayCreate false for a validation, which changes nothing
-   * @return those that are there, each with its number of partitions; 0 where it is not partitioned
-   * @throws BrokerException naming the setting at fault when a topic is missing, or when the bound
-   *     in flight cannot be kept with so many partitions
+   * @return the existing topics, each with its number of partitions; 0 if not partitioned
+   * @throws BrokerException naming the setting at fault if a topic is missing, or the in-flight
+   *     limit is too low for so many partitions
    */
   Map<String, Integer> find(Duration limit, boolean mayCreate) throws BrokerException {
     Missing missing = MISSING.of(config);
@@ -75,10 +75,10 @@ final class ListedTopics {
   }
 
   /**
-   * Takes the topics that are there out of the awaited ones. Only a missing topic is waited for; a
-   * missing right or cluster is thrown.
+   * Removes and returns the awaited topics that exist. Only a missing topic stays awaited; a
+   * missing permission or an unavailable cluster throws.
    *
-   * @param limit zero for the answers that have come
+   * @param limit zero to use only completed lookups
    */
   private Map<String, Integer> answers(Duration limit, boolean mustExist) throws BrokerException {
     Map<String, Integer> found = new LinkedHashMap<>();
@@ -114,7 +114,7 @@ final class ListedTopics {
     }
   }
 
-  /** As {@link #find}, those that were found since the last call; never waits. */
+  /** Returns the topics found since the last call, in the form of {@link #find}. Never waits. */
   Map<String, Integer> appeared(long now) throws BrokerException {
     if (awaited.isEmpty() || (askedAt != null && now - askedAt < LOOK_AGAIN.toNanos())) {
       return Map.of();

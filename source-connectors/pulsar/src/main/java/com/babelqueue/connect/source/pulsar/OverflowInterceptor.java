@@ -19,7 +19,7 @@ final class OverflowInterceptor implements ConsumerInterceptor<byte[]> {
   private final ByteBudget budget;
   private final ChunkPins pins;
 
-  /** Messages that have arrived and were not taken with their bodies. */
+  /** The number of messages that have arrived and were not taken with their bodies. */
   private final AtomicInteger waiting = new AtomicInteger();
 
   OverflowInterceptor(ByteBudget budget, ChunkPins pins) {
@@ -31,12 +31,15 @@ final class OverflowInterceptor implements ConsumerInterceptor<byte[]> {
     return Math.max(0, waiting.get());
   }
 
-  /** Returns how many messages went back to the broker with the consumers. */
+  /** Returns and resets the number of messages that the closed consumers requeued. */
   int consumersEnded() {
     return Math.max(0, waiting.getAndSet(0));
   }
 
-  /** The cluster delivers a producer's batch whole; cut short, its end would never get through. */
+  /**
+   * Whether a message is unbatched or first in its batch. Only such a one is refused: batches are
+   * redelivered whole, so a truncated one would never get through.
+   */
   private static boolean isApart(Message<?> message) {
     return Position.of(message.getMessageId()).batchIndex() <= 0;
   }
@@ -56,7 +59,7 @@ final class OverflowInterceptor implements ConsumerInterceptor<byte[]> {
     return message;
   }
 
-  /** Counts a message that was taken from the client; returns whether it surely has its body. */
+  /** Counts a message taken from the client; returns whether it certainly has its body. */
   boolean taken(Message<?> message) {
     budget.release(isApart(message) ? 1 : 0, message.size(), false);
     if (budget.hasOverflowed()) {

@@ -23,39 +23,36 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives from Pulsar as free slots allow and settles by message id.
+ * Receives from Pulsar within the free capacity, and settles by message id.
  *
- * <p><b>Handles.</b> A message id belongs to a subscription, not to a connection, so there is one
- * epoch for ever. The client reconnects by itself, and the cluster then delivers again what is
- * unsettled; so it does to the whole of a producer's batch when one message of it is handed back.
- * What is still in flight here, or settled already, is not handed on a second time. Neither a
- * dropped connection nor a message that is handed back therefore makes duplicates, unless another
- * consumer gets the messages.
+ * <p><b>Handles.</b> A message id belongs to a subscription, not to a connection, so there is only
+ * one epoch. The cluster redelivers what is unsettled when the client reconnects, and a producer's
+ * whole batch when one of its messages is released. Redeliveries of messages in flight or already
+ * settled are dropped. So neither causes duplicates, unless another consumer gets the messages.
  *
- * <p><b>Reading in batches</b> means taking what the client holds, up to the free slots; the
- * client's own batch receive has a size that is fixed when subscribing.
+ * <p><b>Batches.</b> A receive takes what the client holds, up to the free capacity; the client's
+ * batch receive has a size that is fixed when subscribing.
  *
- * <p><b>Suspension</b> leaves the subscriptions: permits that the cluster has cannot be taken back,
- * so a consumer that stays would still get messages. While something is unsettled, a consumer
- * without permits takes the place of the one that leaves, to settle it. The cluster then offers
- * what is unsettled to other consumers too; so it stays with us where the in-flight bound has ended
- * the permits already, as it does when Kafka stands still. The consumer of an Exclusive or Failover
- * subscription always stays, since a standby would take its place for good.
+ * <p><b>Suspension</b> closes the consumers, since permits cannot be revoked. While messages are
+ * unsettled, a consumer without permits replaces the closed one, to settle them. The cluster then
+ * also offers them to other consumers, so the consumer stays if the in-flight limit has already
+ * ended its permits, as when Kafka stalls. The consumer of an Exclusive or Failover subscription
+ * always stays, since a standby would take over permanently.
  *
- * <p><b>Stop.</b> Closing the consumers hands everything back at once and in its old place, which
- * negative acknowledgements, sent after a delay, do not. With no other consumer there, the cluster
- * then begins to count redeliveries anew.
+ * <p><b>Stop.</b> Closing the consumers requeues everything at once and in order, unlike negative
+ * acknowledgements, which are delayed. If no other consumer is connected, the cluster then resets
+ * the redelivery counts.
  *
- * <p>Threads as {@link Receiver} says. All state is guarded by this, which neither the engine's
- * thread holds while it waits for messages, nor the one that settles while it waits for answers.
+ * <p>Threads as {@link Receiver} says. All state is guarded by this; no thread holds the lock while
+ * it waits for messages or for settlement responses.
  */
 final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, PulsarSession> {
   static final long ONLY_EPOCH = 0;
 
-  /** One call acknowledges a whole list. */
+  /** The most settlements in a batch; one call acknowledges a whole list. */
   private static final int SETTLEMENT_BATCH = 500;
 
-  /** One topic may have a third of the capacity in transit; the rest waits for responses. */
+  /** One topic may prefetch a third of the capacity; the rest is for unsettled messages. */
   private static final CreditTerms TERMS = CreditTerms.refilledOnTake(Integer.MAX_VALUE, 3);
 
   private static final Duration MAX_WAIT = Duration.ofSeconds(1);
@@ -64,10 +61,10 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   private final PulsarClients clients;
   private final int settlementBatch;
 
-  /** What was returned and is not settled. */
+  /** The messages passed to the engine and not settled. */
   private final Set<Position> unsettled = new HashSet<>();
 
-  /** The entries of those among them that came in chunks. */
+  /** The entries of the unsettled messages that came in chunks. */
   private final Set<Position> unsettledChunks = new HashSet<>();
 
   private final DeliveryReader reader;
@@ -79,7 +76,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   private boolean drained;
 
   /**
-   * @param ticker nanoseconds that only grow
+   * @param ticker a monotonic clock, in nanoseconds
    */
   PulsarReceiver(PulsarSourceConfig config, LongSupplier ticker) {
     super(config, TERMS);
@@ -133,9 +130,9 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   }
 
   /**
-   * Takes what is there.
+   * Takes the available messages without waiting.
    *
-   * @param asks whether the next message is to give a signal where nothing is
+   * @param asks whether, if there are none, the next arrival should signal
    */
   private synchronized List<Delivery> look(int maxMessages, long maxBytes, boolean asks)
       throws BrokerException {
@@ -153,7 +150,10 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
     return taken;
   }
 
-  /** The messages that keep topics from getting permits, which a paused topic's must not. */
+  /**
+   * The unsettled messages that count against new permits; none while a topic is paused, which must
+   * not block the others.
+   */
   private int counted() {
     return credit.hasPaused() ? 0 : unsettled.size();
   }
@@ -204,9 +204,9 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   }
 
   /**
-   * Gives a chunk to the assembler, unless its message is in flight.
+   * Passes a chunk to the assembler, unless its message is in flight.
    *
-   * @return false for anything else, and for a chunk that is still encrypted
+   * @return false for a message that is not a chunk, or is still encrypted
    */
   private boolean assemble(Taken taken, ChunkAssembler chunks) {
     Message<byte[]> message = taken.message();
@@ -222,7 +222,10 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
     return true;
   }
 
-  /** A failure must wait until what was taken before it has been handed over. */
+  /**
+   * Takes the next message. Throws a failure only if nothing was taken yet, so that earlier
+   * messages are returned first.
+   */
   private @Nullable Taken next(boolean first) throws BrokerException {
     try {
       return session().take(counted());
@@ -241,7 +244,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
       return;
     }
     suspended = true;
-    // Before a reconnect, new consumers would only offer what is unsettled to others.
+    // Not before a reconnect: new consumers would only offer the unsettled messages to others.
     if (!unsettled.isEmpty() && !needsReconnect() && session().mayGetMore(unsettled.size())) {
       session().renewSubscriptions();
     }
@@ -254,7 +257,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
     }
   }
 
-  /** Nothing needs to be handed back by name: all of it goes back when the consumers close. */
+  /** Pauses the consumers and returns nothing, since closing them requeues everything. */
   @Override
   public synchronized List<Delivery> drain(Duration wait) throws BrokerException {
     drained = true;
@@ -272,7 +275,10 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
     return settlementBatch;
   }
 
-  /** With more, a producer's batch could count as gone while a part of it has no answer yet. */
+  /**
+   * Uses one thread. With more, a producer's batch could count as settled while part of it awaits a
+   * response.
+   */
   @Override
   public int settlementThreads() {
     return 1;
@@ -290,13 +296,16 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
     return failed;
   }
 
-  /** By default a cluster knows whole batches of a producer only. */
+  /**
+   * Whether the message's whole batch is settled, since by default a cluster tracks only whole
+   * batches.
+   */
   @Override
   public synchronized boolean isGoneForGood(Delivery settled) {
     return batches.isComplete(AckHandle.of(settled).position());
   }
 
-  /** {@inheritDoc} Here to the topic beside, see {@link DeadLetterNames}. */
+  /** {@inheritDoc} Here they are copied to the topic that {@link DeadLetterNames} names. */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {
     List<Delivery> copied = new ArrayList<>();
@@ -309,7 +318,9 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
     return failed;
   }
 
-  /** The cluster would deliver a message without a copy again in a tenth of a second, for ever. */
+  /**
+   * Keeps a message whose copy failed. If released, it would be redelivered every 100 ms, forever.
+   */
   @Override
   public boolean keepsUnrejected() {
     return true;

@@ -29,21 +29,21 @@ import org.apache.pulsar.common.api.EncryptionContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client and its subscriptions. The client outlives the subscriptions, which are left while
- * nobody reads. Guarded by the receiver's lock.
+ * A client and its subscriptions. The client outlives the consumers, which are closed while nobody
+ * reads. Guarded by the receiver's lock.
  *
- * <p>The bound: the unsettled messages and all that the client holds untaken, which the cluster
- * counts as delivered too, are together no more than {@link SourceConfig#MAX_IN_FLIGHT_MESSAGES},
- * which in turn is below the cluster's own limit for each consumer. Two things may exceed it: a
- * producer's batch, which comes whole, and the least that the client needs for each of many topics.
+ * <p>Unsettled and prefetched messages, which the cluster both counts as delivered, together stay
+ * within {@link SourceConfig#MAX_IN_FLIGHT_MESSAGES}, which is below the cluster's limit per
+ * consumer. Two things may exceed it: a producer's batch, which arrives whole, and the client's
+ * minimum prefetch for each of many topics.
  */
 final class PulsarSession implements PushReceiver.Session {
 
   private static final Duration OPEN_LIMIT = Duration.ofSeconds(8);
 
   /**
-   * The client comes back by itself, without a word to anybody. After this time it is an outage, of
-   * which the operator hears, and which ends by the backoff of the settings.
+   * How long the client may be disconnected, and silently reconnecting, before that is reported as
+   * an outage and retried with the configured backoff.
    */
   private static final Duration SILENT_LOSS = Duration.ofSeconds(5);
 
@@ -63,33 +63,33 @@ final class PulsarSession implements PushReceiver.Session {
   private final LongSupplier ticker;
   private final PermitRotation rotation = new PermitRotation();
 
-  /** What is read, in the order of {@link #subscriptions}, with the number of its partitions. */
+  /** The topics being read and their partition counts, in the order of {@link #subscriptions}. */
   private final Map<String, Integer> topics = new LinkedHashMap<>();
 
-  /** Empty while the subscriptions are left. */
+  /** The open subscriptions; empty after {@link #leave}. */
   private final List<TopicSubscription> subscriptions = new ArrayList<>();
 
-  /** Where the next take begins, so that no topic starves. */
+  /** The index of the topic at which the next take begins, so that none starves. */
   private int turn;
 
-  /** What {@link #reservedAtMost} was when this take began; 0 once the clients are paused. */
+  /** The value of {@link #reservedAtMost} when this take began; 0 once the consumers are paused. */
   private int reservedForTake;
 
   /**
-   * Whether a batch came that could not be decrypted: the cluster takes a permit for each of its
-   * messages, and the client gives back one.
+   * Whether a batch arrived that could not be decrypted. The cluster takes a permit for each of its
+   * messages, but the client returns only one.
    */
   private boolean permitsLost;
 
-  /** How many messages the smallest queues of all topics hold. */
+  /** The sum of all topics' minimum prefetch, in messages. */
   private int least;
 
-  /** Whether topics wait for their turn of {@link #rotation}, of which no signal tells. */
+  /** Whether topics are waiting for their turn in {@link #rotation}, which gives no signal. */
   private boolean rotating;
 
   private boolean lost;
 
-  /** Ticker value; meaningless unless lost. */
+  /** The ticker value at which the connection was lost; meaningless unless {@link #lost}. */
   private long lostAt;
 
   PulsarSession(
@@ -116,7 +116,7 @@ final class PulsarSession implements PushReceiver.Session {
     this.chunks = new ChunkAssembler(config, this::redeliver);
   }
 
-  /** Looks for the topics and subscribes to them. */
+  /** Looks up the topics and subscribes to them. */
   void open() throws BrokerException {
     topics.putAll(
         config.pattern() == null
@@ -137,7 +137,10 @@ final class PulsarSession implements PushReceiver.Session {
     clients.failures().prove();
   }
 
-  /** No probe subscribes, so only this shows that one topic does not respond while others do. */
+  /**
+   * Whether one subscription timed out while another works. Probes do not subscribe, so only this
+   * reveals a single unresponsive topic.
+   */
   private boolean timedOutAlone(BrokerException failure) {
     return (Causes.find(failure, TimeoutException.class).isPresent()
             || Causes.find(failure, PulsarClientException.TimeoutException.class).isPresent())
@@ -163,15 +166,15 @@ final class PulsarSession implements PushReceiver.Session {
   }
 
   private TopicSubscription begin(String topic) {
-    // Each topic that a pattern matches gets the first size, and their number is not known yet.
+    // Each topic that a pattern matches gets the initial size, and their number is not known yet.
     int window = config.pattern() == null ? credit.window(topic) : 1;
     ClientQueue queue = new ClientQueue(window, topics.getOrDefault(topic, 0));
     return TopicSubscription.begin(client, config, wakeup, topic, queue, overflow);
   }
 
   /**
-   * Changes a topic's window. Only a new consumer gives back the permits of an idle topic. The only
-   * reader of a subscription would lose it to a standby that way, so it keeps them, uncounted.
+   * Changes a topic's window. Only replacing the consumer frees an idle topic's permits. A
+   * subscription's only reader would lose it to a standby that way, so it keeps them, uncounted.
    */
   private void apply(Grant<String> grant, long now) {
     String topic = grant.queue();
@@ -180,7 +183,8 @@ final class PulsarSession implements PushReceiver.Session {
       return;
     }
     if (config.pattern() == null && credit.isPaused(PulsarTopic.of(topic.strip()).queue())) {
-      // It only seems idle, and leaving would give its unacknowledged messages to other tasks.
+      // A paused topic only seems idle, and leaving would give its unacknowledged messages to other
+      // tasks.
       return;
     }
     subscription(topic)
@@ -199,17 +203,16 @@ final class PulsarSession implements PushReceiver.Session {
             });
   }
 
-  /** Whether the subscriptions are there. */
   boolean isSubscribed() {
     return !subscriptions.isEmpty();
   }
 
   /**
-   * Comes back to subscriptions that were left, or that have lost permits, and begins those of
-   * topics that were awaited.
+   * Subscribes again after a {@link #leave} or lost permits, and to awaited topics that have
+   * appeared.
    *
-   * @param unsettled how many messages are with the engine
-   * @return whether they can be read now; if not, the signal says when to ask again
+   * @param unsettled how many messages the engine has not settled
+   * @return whether the subscriptions can be read now; if not, the signal says when to retry
    */
   boolean resubscribe(int unsettled, long now) throws BrokerException {
     chunks.tick(now);
@@ -238,9 +241,9 @@ final class PulsarSession implements PushReceiver.Session {
   }
 
   /**
-   * Lets the clients ask the cluster for more, as far as the bound allows.
+   * Lets the consumers request more messages, as far as the in-flight limit allows.
    *
-   * @param unsettled how many messages are with the engine
+   * @param unsettled how many messages the engine has not settled
    * @param now the ticker's value
    */
   void allow(int unsettled, long now) {
@@ -262,7 +265,7 @@ final class PulsarSession implements PushReceiver.Session {
       return;
     }
     if (unsettled == 0 && subscriptions.stream().noneMatch(TopicSubscription::hasArrived)) {
-      // Something must come, however many partitions there are.
+      // Allow at least one message, however many partitions there are.
       for (TopicSubscription subscription : subscriptions) {
         if (!subscription.hasPermits()) {
           subscription.pause(false);
@@ -276,7 +279,7 @@ final class PulsarSession implements PushReceiver.Session {
     return rotating;
   }
 
-  /** Looks after permits that should have brought something and did not. */
+  /** Sends the permits that the client may have withheld. */
   void repeatPermits() {
     subscriptions.forEach(TopicSubscription::repeatPermits);
   }
@@ -291,25 +294,25 @@ final class PulsarSession implements PushReceiver.Session {
     return reserved;
   }
 
-  /** The same when each topic has been asked for a message. */
+  /** The capacity reserved for prefetch once each topic has been asked for a message. */
   private int reservedAtMost() {
     return reserved() + (int) subscriptions.stream().filter(one -> !one.hasAsked()).count();
   }
 
   /**
-   * Whether the cluster may have permits that the bound has not ended.
+   * Whether the in-flight limit still allows permits, so that more messages may arrive.
    *
-   * @param unsettled how many messages are with the engine
+   * @param unsettled how many messages the engine has not settled
    */
   boolean mayGetMore(int unsettled) {
     return unsettled + reserved() <= credit.capacity();
   }
 
   /**
-   * Looks whether any of the topics has a connection; one that is away is its own trouble.
+   * Checks that at least one topic is connected; a single disconnected topic is no outage.
    *
    * @param now the ticker's value
-   * @throws BrokerException an outage, when none had one for a while
+   * @throws BrokerException an outage, if none was connected for {@link #SILENT_LOSS}
    */
   void checkConnection(long now) throws BrokerException {
     if (topics.isEmpty() || subscriptions.stream().anyMatch(TopicSubscription::isConnected)) {
@@ -322,12 +325,12 @@ final class PulsarSession implements PushReceiver.Session {
     }
   }
 
-  /** Lets the clients ask for nothing more. */
+  /** Stops all consumers from sending permits. */
   void pause() {
     subscriptions.forEach(subscription -> subscription.pause(true));
   }
 
-  /** Comes before several {@link #take}s, which then need not look at each topic again. */
+  /** Prepares a series of {@link #take}s, so that they need not each visit every topic. */
   void beginTaking() {
     turn = (turn + 1) % Math.max(1, subscriptions.size());
     reservedForTake = Math.max(1, reservedAtMost());
@@ -336,13 +339,13 @@ final class PulsarSession implements PushReceiver.Session {
   /**
    * Takes the next message of any topic.
    *
-   * @param unsettled how many messages are with the engine already
-   * @return null when there is none
+   * @param unsettled how many messages the engine has not settled
+   * @return null if there is none
    */
   @Nullable Taken take(int unsettled) throws BrokerException {
     schemas.check();
     if (reservedForTake > 0 && unsettled + reservedForTake > credit.capacity()) {
-      // The clients would fill the place of what is taken at once.
+      // Otherwise the client would at once request a replacement for each message taken.
       pause();
       reservedForTake = 0;
     }
@@ -371,7 +374,7 @@ final class PulsarSession implements PushReceiver.Session {
   /**
    * Asks every topic for its next message.
    *
-   * @param unsettled how many messages are with the engine already
+   * @param unsettled how many messages the engine has not settled
    */
   void ask(int unsettled) {
     if (unsettled + reservedAtMost() > credit.capacity()) {
@@ -380,7 +383,7 @@ final class PulsarSession implements PushReceiver.Session {
     subscriptions.forEach(TopicSubscription::ask);
   }
 
-  /** The subscription of a message; empty while there is none. */
+  /** The subscription of a topic or pattern; empty while it is not subscribed. */
   Optional<TopicSubscription> subscription(String source) {
     return subscriptions.stream()
         .filter(one -> one.name().equals(source) && one.isSubscribed())
@@ -398,7 +401,7 @@ final class PulsarSession implements PushReceiver.Session {
         .toList();
   }
 
-  /** Has some entries delivered again; returns false where that takes new consumers. */
+  /** Requests a redelivery of entries; returns false if that needs new consumers. */
   private boolean redeliver(String source, List<MessageId> ids) {
     if (isOnlyReader()) {
       return false;
@@ -420,7 +423,7 @@ final class PulsarSession implements PushReceiver.Session {
     return deadLetters;
   }
 
-  /** Leaves the subscriptions, so that others get what is sent. */
+  /** Closes the consumers, so that the cluster delivers to others. */
   void leave() {
     subscriptions.forEach(TopicSubscription::leave);
     subscriptions.forEach(subscription -> subscription.awaitLeft(clients));
@@ -431,8 +434,8 @@ final class PulsarSession implements PushReceiver.Session {
   }
 
   /**
-   * Puts new consumers without permits in the place of the present ones. They can settle what those
-   * brought, and the cluster delivers it again.
+   * Replaces the consumers with new ones without permits. These can still settle the old ones'
+   * messages, which the cluster also redelivers.
    */
   void renewSubscriptions() {
     leave();

@@ -91,7 +91,7 @@ public final class PulsarSourceConfig extends SourceConfig {
               "Where a new subscription starts: earliest (the oldest retained message) or latest "
                   + "(new messages).");
 
-  /** What a cluster allows unless its operator says otherwise. */
+  /** The cluster's limit of unacknowledged messages; the default is Pulsar's. */
   private static final Setting<Integer> MAX_UNACKED =
       Setting.integer("pulsar.max.unacked.messages", 50_000, Range.atLeast(0))
           .low(
@@ -101,10 +101,15 @@ public final class PulsarSourceConfig extends SourceConfig {
                   + "Prefetched messages count towards both; only a producer's last batch, which "
                   + "arrives whole, may exceed them.");
 
-  /** A few of a producer's batches, which come whole, would take all of the usual slots. */
+  /**
+   * The default of {@code max.in.flight.messages}. A few producer batches, which arrive whole,
+   * would fill the common default.
+   */
   private static final int IN_FLIGHT = 10_000;
 
-  /** Settings of the client's consumer that hold for {@link ChunkAssembler} in its place. */
+  /**
+   * A consumer setting that {@link ChunkAssembler} applies instead of the client, like the next.
+   */
   private static final String MAX_PENDING_CHUNKED =
       PassThrough.CONSUMER.prefix() + "maxPendingChunkedMessage";
 
@@ -128,7 +133,7 @@ public final class PulsarSourceConfig extends SourceConfig {
     this.settings = new PulsarSettings(this);
     this.keys = new EncryptionKeys(this, EncryptionKeys.PRIVATE);
     String text = TOPICS_PATTERN.of(this);
-    // The client compares it with full names, so that a short one would match nothing.
+    // The client matches full names, so a short pattern would match nothing.
     this.pattern =
         text == null
             ? null
@@ -226,7 +231,7 @@ public final class PulsarSourceConfig extends SourceConfig {
     return new DeadLetterNames(this);
   }
 
-  /** Null where the topics are listed. */
+  /** The topic pattern; null if the topics are listed. */
   @Nullable Pattern pattern() {
     return pattern;
   }
@@ -260,7 +265,7 @@ public final class PulsarSourceConfig extends SourceConfig {
     return Duration.ofMillis(limit(CHUNK_EXPIRY, DEFAULT_CHUNK_EXPIRY.toMillis()));
   }
 
-  /** To the client, zero and less mean no limit. */
+  /** Reads a limit; as in the client, zero or less means unlimited. */
   private long limit(String key, long byDefault) {
     String given = Objects.toString(originals().get(key), "").strip();
     long limit = given.isEmpty() ? byDefault : Long.parseLong(given);
@@ -274,12 +279,12 @@ public final class PulsarSourceConfig extends SourceConfig {
         subscriptionType() == SubscriptionType.Key_Shared);
   }
 
-  /** What passes to the client's consumer. */
+  /** The pass-through settings of the client's consumer. */
   Map<String, Object> consumerSettings() {
     return PassThrough.CONSUMER.of(this);
   }
 
-  /** Clients for these settings, with a failure table that has not seen them work. */
+  /** Creates a client factory whose failure table has not yet seen these settings work. */
   PulsarClients clients() {
     return new PulsarClients(settings, queuesSetting(), SUBSCRIPTION_TYPE.key());
   }
@@ -302,7 +307,10 @@ public final class PulsarSourceConfig extends SourceConfig {
     }
   }
 
-  /** Empty without an admin URL, and for a pattern. The caller closes it. */
+  /**
+   * Opens the topics' statistics, which the caller closes; empty without an admin URL, and for a
+   * pattern.
+   */
   Optional<TopicStats> openStats() throws BrokerException {
     String url = TopicStats.ADMIN_URL.of(this);
     return url.isBlank() || pattern != null

@@ -59,7 +59,7 @@ public final class PulsarSourceConnector extends BridgeSourceConnector {
       }
       new ListedTopics(config, clients, client).find(limit, false);
     } finally {
-      // Waiting for its threads would use up the time that validation has.
+      // Waiting for the client's threads would use up the validation's time.
       PulsarClients.abandon(client);
     }
   }

@@ -11,21 +11,21 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which topics a pattern skips, since the client does not say. It outlasts connections.
+ * Finds the topics that a pattern skips, which the client does not report. Outlives connections.
  * Guarded by the receiver's lock, except for {@link #current}.
  */
 final class SkippedTopics {
-  /** As often as the client looks for new topics. */
+  /** The time between listings, the same as the client's search for new topics. */
   private static final Duration INTERVAL = Duration.ofSeconds(30);
 
   private final SkippedQueues skipped = new SkippedQueues();
 
-  /** Null without a pattern. */
+  /** The topic pattern; null if the topics are listed. */
   private final @Nullable TopicPattern pattern;
 
   private @Nullable CompletableFuture<List<String>> listing;
 
-  /** Ticker value; null before the first listing. */
+  /** The ticker value of the last listing; null before the first. */
   private @Nullable Long askedAt;
 
   SkippedTopics(PulsarSourceConfig config) {
@@ -33,7 +33,10 @@ final class SkippedTopics {
     this.pattern = topics == null ? null : new TopicPattern(topics, config);
   }
 
-  /** Never waits. A listing that fails changes nothing; the client reports its own. */
+  /**
+   * Updates the skipped topics without waiting. A failed listing is ignored; the client reports its
+   * own.
+   */
   void refresh(PulsarClient client, long now) {
     if (pattern == null || !pattern.skipsAny()) {
       return;
@@ -50,7 +53,7 @@ final class SkippedTopics {
     }
   }
 
-  /** Any thread. */
+  /** Returns the skipped matches. Any thread. */
   List<SkippedMatches> current() {
     return skipped.current();
   }

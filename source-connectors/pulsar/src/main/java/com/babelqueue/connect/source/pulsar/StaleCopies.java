@@ -8,12 +8,12 @@ import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Recognizes the copy of an acknowledged message that was already on its way. New consumers get all
- * unsettled messages again, and an acknowledgement does not take those out of the client's queue. A
- * producer's batch comes again whole, so the unit is the entry: a batch or a single message.
+ * Recognizes redeliveries that were already in transit when their message was acknowledged. New
+ * consumers get all unsettled messages again, and an acknowledgement does not remove them from the
+ * client's queue. A producer's batch is redelivered whole, so the unit is the entry: a batch or a
+ * single message.
  *
- * <p>It belongs to one session, whose end is that of its connections. Guarded by the receiver's
- * lock.
+ * <p>It ends with its session, and so with its connections. Guarded by the receiver's lock.
  */
 @NullMarked
 final class StaleCopies {
@@ -22,7 +22,7 @@ final class StaleCopies {
   private final Map<Position, TopicSubscription> acknowledgedOn = new HashMap<>();
 
   /**
-   * @param unsettled the receiver's own set, which is only read
+   * @param unsettled the receiver's live set, which is only read
    */
   StaleCopies(Set<Position> unsettled) {
     this.unsettled = unsettled;
@@ -43,8 +43,8 @@ final class StaleCopies {
   }
 
   /**
-   * Whether to drop a message that has arrived. A reset of the subscription and a broker that has
-   * lost the acknowledgement both end the connection, and what they deliver must be handed on.
+   * Whether to drop an arriving message as a stale copy. After a reconnect none is dropped: that
+   * may mean a subscription reset, or a broker that lost the acknowledgement.
    */
   boolean drops(Position position) {
     TopicSubscription subscription = acknowledgedOn.get(position.batch());

@@ -4,7 +4,7 @@ import org.apache.pulsar.client.api.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message and where it came from.
+ * A message taken from the client, with its source and schema.
  *
  * @param source see {@link AckHandle#source}
  * @param schema the value of its schema header; null for plain bytes

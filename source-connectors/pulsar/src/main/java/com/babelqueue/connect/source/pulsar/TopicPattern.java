@@ -20,18 +20,18 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A source's pattern without the topics that it skips. Immutable. */
+/** A source's topic pattern, minus the topics that it skips. Immutable. */
 final class TopicPattern {
   private static final String SCHEME = "persistent://";
 
-  /** The client finds the namespace by splitting its pattern at slashes. */
+  /** An escaped slash, since the client finds the namespace by splitting its pattern at slashes. */
   private static final String SLASH = "\\x2F";
 
   private static final Pattern LIKE_A_REGEX = Pattern.compile("(^|[-_/])\\.\\*|[\\\\\\[(|+?^]");
 
   private final Pattern pattern;
 
-  /** Wildcards for names without the scheme; the first that matches gives the reason. */
+  /** The skipped topics, as wildcards without the scheme; the first match gives the reason. */
   private final Map<String, SkipReason> skips = new LinkedHashMap<>();
 
   /**
@@ -41,12 +41,12 @@ final class TopicPattern {
     this.pattern = pattern;
     EXCLUDE.of(config).forEach(entry -> skips.put(path(entry), SkipReason.EXCLUDED));
     if (config.rejects()) {
-      // A letter that was read would be rejected again, to one topic more each time.
+      // Reading dead letters would reject them again, each time to a further topic.
       skips.putIfAbsent(path(config.deadLetters().wildcard()), SkipReason.OWN_REJECTS);
     }
   }
 
-  /** Judges the settings for wildcards, with or without a pattern. */
+  /** Validates the wildcard settings, with or without a pattern. */
   static void check(PulsarSourceConfig config, BiConsumer<String, String> problems) {
     boolean hasPattern = config.pattern() != null;
     List<String> named = hasPattern ? List.of() : config.queues();
@@ -72,7 +72,7 @@ final class TopicPattern {
     };
   }
 
-  /** A short name is in the namespace of the pattern. */
+  /** Expands a name to {@code tenant/namespace/name}; a short one gets the pattern's namespace. */
   private String path(String entry) {
     return entry.contains("/") ? withoutScheme(entry) : namespace() + "/" + entry;
   }
@@ -85,16 +85,16 @@ final class TopicPattern {
     return !skips.isEmpty();
   }
 
-  /** As {@code tenant/namespace}. */
+  /** The pattern's namespace, as {@code tenant/namespace}. */
   String namespace() {
     String path = withoutScheme(pattern.pattern());
     return path.substring(0, path.lastIndexOf('/'));
   }
 
   /**
-   * What the client subscribes to. It matches {@code tenant/namespace/name}, without a partition.
-   * The first alternative only names the namespace; the second guards the whole of the user's
-   * pattern, which may have alternatives of its own.
+   * Returns the pattern for the client, which matches it against {@code tenant/namespace/name}
+   * without a partition. The first alternative only names the namespace; the second applies the
+   * exclusions to the user's whole pattern, which may itself have alternatives.
    */
   Pattern forClient() {
     if (!skipsAny()) {
@@ -138,7 +138,7 @@ final class TopicPattern {
     return topics.stream().map(TopicPattern::withoutScheme).filter(matches).sorted().toList();
   }
 
-  /** Adds the matches among a namespace's topics, and returns the first of those that are read. */
+  /** Adds a namespace's matching topics to the survey, and returns the first few that are read. */
   List<String> survey(Collection<String> topics, QueueSurvey survey) {
     Map<String, SkipReason> skipped = skippedAmong(topics);
     List<String> read = new ArrayList<>();

@@ -20,21 +20,23 @@ import org.apache.pulsar.client.api.PulsarClientException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One consumer of a topic, or of the topics of a pattern, from its subscribing to its close.
+ * One consumer of a topic, or of a pattern's topics, from subscribing to closing.
  *
- * <p>Pulsar pushes, within permits that the client hands out for the free places of its own queue.
- * A permit cannot be taken back, so the queue is small, and while paused the client hands out none.
- * {@link #queue} says how many messages the client may hold that nobody has taken.
+ * <p>Pulsar pushes within the permits that the client sends for the free space in its queue. A
+ * permit cannot be revoked, so the queue is small, and a paused client sends none. {@link #queue}
+ * limits how many messages the client may prefetch.
  *
  * <p>Guarded by the receiver's lock.
  */
 final class TopicSubscription {
   private static final EscapingLogger LOG = EscapingLogger.of(TopicSubscription.class);
 
-  /** The client waits no less before it sends a negative acknowledgement. */
+  /** The delay of a negative acknowledgement: the client's minimum. */
   private static final int REDELIVERY_DELAY_MS = 100;
 
-  /** How often the client looks for topics that fit a pattern, where the cluster does not tell. */
+  /**
+   * How often the client polls for topics that match a pattern, if the cluster does not push them.
+   */
   private static final int SEARCH_SECONDS = 30;
 
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
@@ -47,7 +49,7 @@ final class TopicSubscription {
   /** Whether {@link #await} has seen the consumer. */
   private boolean subscribed;
 
-  /** What the client has been asked for and nobody has taken; null when nothing was asked. */
+  /** The pending receive, until its message is taken; null if there is none. */
   private @Nullable CompletableFuture<Message<byte[]>> asked;
 
   private CompletableFuture<Void> leaving = CompletableFuture.completedFuture(null);
@@ -59,7 +61,7 @@ final class TopicSubscription {
   /** Whether the cluster may have got permits since the last message was taken. */
   private boolean permitted;
 
-  /** In ms; a connection that was lost takes its permits along. */
+  /** The client's last disconnect time in ms when permits were sent. A disconnect voids them. */
   private long lastLoss;
 
   private TopicSubscription(
@@ -77,9 +79,8 @@ final class TopicSubscription {
   /**
    * Begins to subscribe.
    *
-   * @param wakeup signalled when the subscribing ends and when a message that was asked for is
-   *     there
-   * @param topic a topic; a pattern where the settings hold one
+   * @param wakeup signalled when subscribing ends and when a requested message arrives
+   * @param topic a topic, or the pattern if the settings have one
    */
   static TopicSubscription begin(
       PulsarClient client,
@@ -92,7 +93,8 @@ final class TopicSubscription {
         client
             .newConsumer()
             .patternAutoDiscoveryPeriod(SEARCH_SECONDS, TimeUnit.SECONDS)
-            // The client's default is to keep what it cannot decrypt, and the place that it takes.
+            // By default the client keeps a message that it cannot decrypt, and the capacity that
+            // it takes.
             .cryptoFailureAction(ConsumerCryptoFailureAction.CONSUME)
             .loadConf(config.consumerSettings())
             .subscriptionName(config.subscriptionName())
@@ -103,7 +105,7 @@ final class TopicSubscription {
             .intercept(new OverflowInterceptor[] {overflow})
             .startPaused(true)
             .enableBatchIndexAcknowledgment(true)
-            // Acknowledgements come in lists already, and the answer says whether they are stored.
+            // Acknowledgements are already batched, and the receipt says whether they are stored.
             .acknowledgmentGroupTime(0, TimeUnit.MILLISECONDS)
             .isAckReceiptEnabled(true)
             .negativeAckRedeliveryDelay(REDELIVERY_DELAY_MS, TimeUnit.MILLISECONDS);
@@ -129,12 +131,11 @@ final class TopicSubscription {
     return subscribing.isDone();
   }
 
-  /** Whether {@link #consumer} is there. */
+  /** Whether subscribing has succeeded, so that {@link #consumer} is available. */
   boolean isSubscribed() {
     return subscribing.isDone() && !subscribing.isCompletedExceptionally();
   }
 
-  /** Waits until it is subscribed. */
   void await(PulsarClients clients, Duration limit) throws BrokerException {
     if (!subscribed) {
       queue.subscribed(clients.await(subscribing, limit, "subscribing to " + name));
@@ -142,19 +143,21 @@ final class TopicSubscription {
     }
   }
 
-  /** Says so when a pattern fits no topic, which may be a mistake. Good after {@link #await}. */
+  /**
+   * Warns if a pattern matches no topic, which may be a mistake. Call only after {@link #await}.
+   */
   void warnIfEmpty() {
     if (ClientInternals.partsOf(consumer()).isEmpty()) {
       LOG.warn("No topic fits {} so far", name);
     }
   }
 
-  /** Good after {@link #await}, when there is nothing left to wait for. */
+  /** Returns the consumer. Call only after {@link #await}, or it may block. */
   Consumer<byte[]> consumer() {
     return subscribing.join();
   }
 
-  /** Lets the client fill its queue, or not. What is on its way still comes. */
+  /** Stops or resumes the sending of permits. Messages in transit still arrive. */
   void pause(boolean pause) {
     if (paused != pause && subscribed) {
       paused = pause;
@@ -175,12 +178,12 @@ final class TopicSubscription {
   }
 
   /**
-   * Gives out a permit that the client may have kept: it counts the place of a message free only
-   * after it has handed the message over, which can be after {@link #pause} has let permits go.
-   * Nothing would ever come then. Where the client keeps none, nothing is given out.
+   * Sends a permit that the client may have withheld. It frees a message's permit only after
+   * handing the message over, possibly after {@link #pause} has sent the others, and then nothing
+   * would ever arrive. Has no effect if none was withheld.
    */
   void repeatPermits() {
-    // With a request open and unanswered the client holds no message whose place is taken.
+    // While a receive is pending, the client holds no message that still uses a permit.
     if (paused && permitted && asked != null && !asked.isDone()) {
       consumer().resume();
       consumer().pause();
@@ -192,12 +195,12 @@ final class TopicSubscription {
     return asked != null;
   }
 
-  /** Whether a message that was asked for is there and has not been taken. */
+  /** Whether a requested message has arrived and not been taken. */
   boolean hasArrived() {
     return asked != null && asked.isDone();
   }
 
-  /** Asks for the next message, with a signal when it is there. */
+  /** Requests the next message, and signals when it arrives. */
   void ask() {
     if (asked == null) {
       asked = consumer().receiveAsync();
@@ -206,24 +209,23 @@ final class TopicSubscription {
   }
 
   /**
-   * Signals when the future itself is done. The one that {@code whenComplete} returns is done only
-   * after its action: whoever looked at that one upon the signal could find nothing, and wait for a
-   * signal that had been given.
+   * Signals when the future is done. Callers must check this future, not the one from {@code
+   * whenComplete}: that completes after the signal, so they could wait for a signal already given.
    */
   private void signalAfter(CompletableFuture<?> future) {
     CompletableFuture<?> unused = future.whenComplete((result, failure) -> wakeup.wakeup());
   }
 
   /**
-   * Takes the next message, if it is there.
+   * Takes the next message without waiting.
    *
-   * @return null when none is
-   * @throws BrokerException when the client has given the consumer up; it will not come back
+   * @return null if there is none
+   * @throws BrokerException if the client has permanently failed the consumer
    */
   @Nullable Message<byte[]> take(PulsarClients clients) throws BrokerException {
     if (asked == null && queue.hasCommon()) {
-      // Taking on this thread would race with the client's, which then asks partitions for more
-      // than the common queue has room for.
+      // Taking on this thread would race with the client's, which would then request more from the
+      // partitions than the shared queue holds.
       ask();
     }
     if (asked != null && !asked.isDone()) {
@@ -253,10 +255,11 @@ final class TopicSubscription {
   }
 
   /**
-   * Acknowledges messages, which the answer says that the cluster has stored. Without a connection
-   * the client would say so at once, keep the ids to itself, and lose them with the worker.
+   * Acknowledges messages; the future completes when the cluster has stored that. Fails while
+   * disconnected, since the client would report success, keep the ids in memory, and lose them with
+   * the worker.
    *
-   * @param topic of all of them, with its partition
+   * @param topic the messages' topic, with its partition
    */
   CompletableFuture<Void> acknowledge(String topic, List<MessageId> ids) {
     Consumer<byte[]> reader = readerOf(topic);
@@ -270,12 +273,17 @@ final class TopicSubscription {
     return CompletableFuture.failedFuture(new PulsarClientException.NotConnectedException());
   }
 
-  /** Whether the consumer has neither left nor been disconnected. Good after {@link #await}. */
+  /**
+   * Whether the consumer has neither left nor been disconnected. Call only after {@link #await}.
+   */
   boolean hasFirstConnection() {
     return !left && consumer().getLastDisconnectedTimestamp() == 0;
   }
 
-  /** Whether the client has a connection for any of its topics. Good after {@link #await}. */
+  /**
+   * Whether any of the consumer's topics is connected, or it has none. Call only after {@link
+   * #await}.
+   */
   boolean isConnected() {
     List<? extends Consumer<byte[]>> parts = ClientInternals.partsOf(consumer());
     return parts.isEmpty() || parts.stream().anyMatch(Consumer::isConnected);
@@ -290,16 +298,13 @@ final class TopicSubscription {
     return consumer();
   }
 
-  /**
-   * Begins to leave the subscription; the cluster delivers what is unsettled to others, or here
-   * again.
-   */
+  /** Begins to close the consumer; the cluster then redelivers its unsettled messages. */
   void leave() {
     left = true;
     leaving = subscribing.thenCompose(Consumer::closeAsync);
   }
 
-  /** Waits until it is left. */
+  /** Waits briefly for the consumer to close. */
   void awaitLeft(PulsarClients clients) {
     try {
       clients.await(leaving, CLOSE_LIMIT, "leaving " + name);

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class WriterSchemas {
   private static final Duration LOOKUP_LIMIT = Duration.ofSeconds(8);
 
-  /** The characters of all that is remembered; beyond them it is forgotten. */
+  /** The cache's size in characters, beyond which it is cleared. */
   private static final int CAPACITY = 4 * 1024 * 1024;
 
-  /** What an entry counts for beside its text. */
+  /** The size counted for a cache entry in addition to its text. */
   private static final int ENTRY = 256;
 
   /** The errors with which a broker that is up fails to read one schema. */
@@ -41,7 +41,7 @@ final class WriterSchemas {
   private final Map<Version, Optional<String>> known = new HashMap<>();
   private int size;
 
-  /** Null until a lookup has failed with the connection. */
+  /** The first lookup failure that ends the session; null until then. */
   private @Nullable BrokerException failure;
 
   WriterSchemas(PulsarClients clients, PulsarClient client) {
@@ -49,7 +49,10 @@ final class WriterSchemas {
     this.client = client;
   }
 
-  /** Repeats a failure: its message returns only with a new session, and none may overtake it. */
+  /**
+   * Rethrows an earlier failure: its message is redelivered only in a new session, and none may
+   * overtake it.
+   */
   void check() throws BrokerException {
     if (failure != null) {
       throw failure;
@@ -57,7 +60,7 @@ final class WriterSchemas {
   }
 
   /**
-   * A message with its schema. The first message of each version waits for the cluster.
+   * Attaches its schema to a message. The first message of each version waits for a lookup.
    *
    * @param source see {@link AckHandle#source}
    */
@@ -102,7 +105,7 @@ final class WriterSchemas {
   }
 
   /**
-   * @param ledger tells a topic from a deleted one of its name, whose versions had the same numbers
+   * @param ledger distinguishes a topic from a deleted one of the same name and version numbers
    */
   private record Version(String topic, long ledger, String number) {}
 }

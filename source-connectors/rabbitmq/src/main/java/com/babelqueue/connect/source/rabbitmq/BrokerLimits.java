@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The limits that a broker sets on consuming. No client can ask for them, and the broker closes the
- * connection that exceeds one, so they are learned from the reason that it gives.
+ * The broker's limits on consuming. Clients cannot query them, so they are learned from the reason
+ * with which the broker closes a connection that exceeds one.
  *
  * <p>It outlives connections. Owned by the engine's thread.
  */
@@ -22,11 +22,11 @@ final class BrokerLimits {
   private static final Pattern CONSUMERS =
       Pattern.compile("reached maximum \\(([1-9]\\d{0,8})\\) of consumers per channel");
 
-  /** As CloudAMQP's shared plans put it. */
+  /** The close reason with which CloudAMQP's shared plans limit unacknowledged messages. */
   private static final Pattern UNACKNOWLEDGED =
       Pattern.compile("Too many unacked messages \\(max ([1-9]\\d{0,8})\\)");
 
-  /** The quota of a user or a node, which other connections share. */
+  /** The close reason for a user's or node's channel quota, which other connections share. */
   private static final Pattern CHANNELS =
       Pattern.compile("number of channels opened .* has reached the maximum");
 
@@ -34,7 +34,7 @@ final class BrokerLimits {
   private int consumers = Integer.MAX_VALUE;
   private int unacknowledged = Integer.MAX_VALUE;
 
-  /** Takes a limit from a connection that has ended, if the broker closed it for one. */
+  /** Learns a limit from a closed connection, if the broker closed it for exceeding one. */
   void learn(Connection ended) {
     ShutdownSignalException signal = ended.getCloseReason();
     if (signal == null || !(signal.getReason() instanceof AMQP.Connection.Close close)) {

@@ -30,32 +30,31 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumers of a connection, one for each queue, with the windows that the {@link
- * CreditAllocator} gives them. AMQP fixes a prefetch when a consumer starts, so a window changes by
- * replacing its consumer. A quorum queue requeues what is in transit to a cancelled consumer, out
- * of order and at the cost of a delivery; so one is replaced only when it has used up its window,
- * or is idle.
+ * The consumers of a connection, one per queue, with the windows from the {@link CreditAllocator}.
+ * AMQP fixes the prefetch when a consumer starts, so changing a window replaces the consumer. A
+ * quorum queue requeues what is in transit to a cancelled consumer, out of order and at the cost of
+ * a delivery; so a consumer is replaced only when its window is used up, or it is idle.
  *
- * <p>Two kinds of queue notice the end of a consumer (SOURCE-19). One with a single active consumer
- * keeps its consumer and its window. One that may be auto-delete gets its next consumer before the
- * last one ends; where it is to have no window, that is a <b>placeholder</b> with a prefetch of
+ * <p>Two kinds of queue react to the end of a consumer (SOURCE-19). One with a single active
+ * consumer keeps its consumer and window. One that may be auto-delete gets its next consumer before
+ * the last one ends; if it is to have no window, that is a <b>placeholder</b> with a prefetch of
  * one.
  *
- * <p>Of a thousand queues each response would be a round trip. So the client registers only the
- * first consumer of a channel, whose end says that all before it have ended; the others share
- * {@link #unregistered}.
+ * <p>Waiting for each consumer's response would cost a round trip per queue. So only a channel's
+ * first consumer is registered with the client, and is cancelled last, which confirms the others'
+ * end. The others are in {@link #unregistered}.
  *
  * <p>Owned by the engine's thread.
  */
 final class ChannelConsumers {
 
-  /** After so long a broker has sent all that it had when it got credit. */
+  /** The time within which a broker delivers the messages that new credit allows. */
   static final Duration CREDIT_SPENT = Duration.ofSeconds(2);
 
-  /** Between the broker's response that a consumer ended and the last callback to it. */
+  /** The longest wait from the broker's cancel response to the consumer's last callback. */
   private static final Duration CANCEL_WAIT = Duration.ofSeconds(5);
 
-  /** Up to nearly a minute between two waits. */
+  /** Limits the backoff of {@link #awaitUsedUp} to nearly a minute. */
   private static final int MOST_DOUBLINGS = 8;
 
   /** How much longer than one channel the others may take to respond. */
@@ -69,10 +68,13 @@ final class ChannelConsumers {
   private final RabbitMqFailures failures;
   private final Map<String, Running> running = new HashMap<>();
 
-  /** By tag, ended ones too, since something may still come. The client's threads read it. */
+  /**
+   * The unregistered consumers by tag, including ended ones, which may still get deliveries. The
+   * client's threads read it.
+   */
   private final Map<String, QueueConsumer> unregistered = new ConcurrentHashMap<>();
 
-  /** By queue, the one ended consumer that {@link #unregistered} still has. */
+  /** For each queue, the tag of the one ended consumer still in {@link #unregistered}. */
   private final Map<String, String> endedTags = new HashMap<>();
 
   /** The running consumers that are {@link QueueConsumer#park parked}. */
@@ -80,10 +82,10 @@ final class ChannelConsumers {
 
   private long tags;
 
-  /** What the broker gives a channel's next consumer. Written by the thread that starts that. */
+  /** The prefetch that each channel's next consumer gets. Written by the thread that starts it. */
   private final Map<Channel, Integer> prefetch = new ConcurrentHashMap<>();
 
-  /** Buffered or unsettled messages of consumers that have ended. */
+  /** The number of buffered or unsettled messages of consumers that have ended. */
   private int orphans;
 
   /** When the broker last got credit, by {@link System#nanoTime}. */
@@ -92,7 +94,9 @@ final class ChannelConsumers {
   /** How long the broker's last response took, in ns. Written by whichever thread asked. */
   private volatile long roundTrip;
 
-  /** {@link #awaitUsedUp} backs off while it waits in vain, since that delays messages. */
+  /**
+   * Consecutive timeouts of {@link #awaitUsedUp}, which then backs off, since it delays messages.
+   */
   private int vainWaits;
 
   private long awaitFrom = System.nanoTime();
@@ -129,7 +133,7 @@ final class ChannelConsumers {
     return inspected.of(queue).mayAutoDelete() && channels.haveSpareConsumer();
   }
 
-  /** Whether the queue has a consumer whose window the engine's messages do not use up. */
+  /** Whether the queue has a consumer whose window is not filled by unsettled messages. */
   boolean hasCredit(String queue) {
     Running consumer = running.get(queue);
     return consumer != null
@@ -137,7 +141,7 @@ final class ChannelConsumers {
         && !consumer.consumer.hasDropped();
   }
 
-  /** Whether the broker has got no credit for so long. */
+  /** Whether the broker has received no credit for this long. */
   boolean gaveNoCreditFor(Duration time) {
     return System.nanoTime() - creditAt >= time.toNanos();
   }
@@ -190,7 +194,8 @@ final class ChannelConsumers {
   }
 
   /**
-   * Nothing is acknowledged meanwhile, so a queue with a backlog gets there within a round trip.
+   * Waits until the consumer has reached its prefetch limit. With a backlog that takes one round
+   * trip, since nothing is acknowledged meanwhile.
    */
   private void awaitUsedUp(Running consumer) throws BrokerException, InterruptedException {
     if (System.nanoTime() - awaitFrom < 0 || delivered(consumer) >= consumer.window) {
@@ -204,7 +209,10 @@ final class ChannelConsumers {
     awaitFrom = System.nanoTime() + (usedUp ? 0 : CreditAllocator.TURN.toNanos() << vainWaits);
   }
 
-  /** A window grows with its use, and one that held messages fill is not used again. */
+  /**
+   * Reports queues whose window stays filled by held messages. Windows grow only with use, so
+   * theirs would not.
+   */
   private void reportStarved() {
     long now = System.nanoTime();
     if (running.size() < 2 || now - starvedCheckedAt < CREDIT_SPENT.toNanos()) {
@@ -232,7 +240,7 @@ final class ChannelConsumers {
             && System.nanoTime() - consumer.creditAt >= CREDIT_SPENT.toNanos());
   }
 
-  /** The most {@link PrefetchBuffer#arrivals} that there can be while nothing is settled. */
+  /** The highest value that {@link PrefetchBuffer#arrivals} can reach while nothing is settled. */
   long lastArrival() {
     long open = running.values().stream().mapToLong(one -> one.window - one.unsettled).sum();
     // Nothing may arrive between the two counts.
@@ -241,7 +249,7 @@ final class ChannelConsumers {
     }
   }
 
-  /** Null for a message of a consumer that has ended. */
+  /** Returns the running consumer that received a delivery; null if it has ended. */
   private @Nullable Running consumerOf(Delivery delivery) {
     Running consumer = running.get(delivery.queue());
     return consumer != null && consumer.consumer.received(delivery) ? consumer : null;
@@ -252,8 +260,8 @@ final class ChannelConsumers {
     running.keySet().forEach(queue -> inUse.add(channels.of(queue)));
     List<Running> started = new ArrayList<>();
     for (Grant<String> grant : grants) {
-      // In turns, the response to a registered consumer comes behind what those before it were
-      // sent.
+      // When queues take turns, register each consumer: its response arrives after the deliveries
+      // to earlier ones.
       boolean registered = inUse.add(channels.of(grant.queue())) || credit.takesTurns();
       started.add(create(grant.queue(), grant.window(), registered));
     }
@@ -261,7 +269,7 @@ final class ChannelConsumers {
     started.forEach(this::granted);
   }
 
-  /** Starts a parked placeholder on each queue that {@link #mustOverlap}. For a new connection. */
+  /** Starts a parked placeholder on each queue that {@link #mustOverlap}, on a new connection. */
   void startPlaceholders(List<String> queues) throws BrokerException {
     List<Running> started =
         queues.stream().filter(this::mustOverlap).map(queue -> create(queue, 1, true)).toList();
@@ -298,7 +306,7 @@ final class ChannelConsumers {
     credit.granted(consumer.queue(), consumer.window, creditAt);
   }
 
-  /** Any thread, but one at a time for each channel. */
+  /** Sets the prefetch and starts a consumer. Any thread, but one at a time for each channel. */
   private void begin(Running one) throws BrokerException {
     Channel channel = one.consumer.getChannel();
     try {
@@ -348,7 +356,7 @@ final class ChannelConsumers {
     }
   }
 
-  /** Takes the queues' windows away for a pause; what was pushed before is in the buffer then. */
+  /** Revokes the queues' windows for a pause. Afterwards, all that was pushed is in the buffer. */
   void suspend() throws BrokerException, InterruptedException {
     replace(
         running.values().stream()
@@ -358,7 +366,7 @@ final class ChannelConsumers {
         0);
   }
 
-  /** Gives the queues of these consumers another window, or with zero none. */
+  /** Replaces these consumers with ones that have this window; zero ends their credit. */
   private void replace(List<Running> old, int window) throws BrokerException, InterruptedException {
     List<Running> ending = new ArrayList<>();
     for (Running consumer : old) {
@@ -367,7 +375,7 @@ final class ChannelConsumers {
             window == 0 && consumer.window == 1
                 ? consumer
                 : create(consumer.queue(), Math.max(1, window), consumer.tag == null);
-        // In turns, not even one message of each queue fits into the buffer.
+        // When queues take turns, not even one message of each fits into the buffer.
         asPlaceholder(consumer.next, window == 0 && credit.takesTurns());
       }
       if (consumer.next != consumer) {
@@ -414,7 +422,7 @@ final class ChannelConsumers {
     }
   }
 
-  /** Takes note that the engine has these now. */
+  /** Counts these deliveries as unacknowledged. */
   void taken(List<Delivery> deliveries) {
     long now = System.nanoTime();
     for (Delivery delivery : deliveries) {
@@ -426,7 +434,7 @@ final class ChannelConsumers {
     }
   }
 
-  /** Takes note that these are settled, whichever way. */
+  /** Counts these deliveries as settled, whatever the outcome. */
   void settled(List<Delivery> deliveries) {
     creditAt = System.nanoTime();
     for (Delivery delivery : deliveries) {
@@ -444,10 +452,10 @@ final class ChannelConsumers {
     final QueueConsumer consumer;
     final int window;
 
-    /** Null where the client registers it. */
+    /** The consumer tag; null if the client registers the consumer. */
     final @Nullable String tag;
 
-    /** With the engine. */
+    /** The number of its messages that the engine has taken and not settled. */
     int unsettled;
 
     long creditAt;
@@ -469,7 +477,7 @@ final class ChannelConsumers {
     }
   }
 
-  /** Hands on what comes for consumers that the client does not know. Client's threads. */
+  /** Dispatches callbacks to the unregistered consumers, on the client's threads. */
   private final class Unregistered extends DefaultConsumer {
     Unregistered(Channel channel) {
       super(channel);

@@ -25,22 +25,21 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The channels of one connection from their opening to their end, which is also the life of their
- * delivery tags: an epoch. The end of any channel ends it.
+ * The channels of one connection, and so the lifetime of their delivery tags: an epoch. The session
+ * ends when any channel closes.
  *
- * <p>All calls come from the engine's thread, which waits for any other that uses a channel; {@link
- * #signal} is for any.
+ * <p>All calls come from the engine's thread, which waits for any other thread that uses a channel;
+ * {@link #signal} is for any thread.
  */
 final class ChannelSession implements PushReceiver.Session {
-  /** Bounds the farewell, in ms. */
   private static final int CLOSE_TIMEOUT_MS = 2_000;
 
-  /** How long nothing comes when nothing is on its way. */
+  /** The time without arrivals after which nothing is assumed to be in transit. */
   private static final Duration LULL = Duration.ofMillis(200);
 
   private static final Duration LONGEST_LULL = Duration.ofSeconds(1);
 
-  /** Between two checks whether a queue has requeued. */
+  /** The interval between checks whether a queue has requeued its messages. */
   private static final Duration REQUEUE_CHECK = Duration.ofMillis(50);
 
   private static final EscapingLogger LOG = EscapingLogger.of(ChannelSession.class);
@@ -85,7 +84,7 @@ final class ChannelSession implements PushReceiver.Session {
     consumers = new ChannelConsumers(channels, epoch, buffer, credit, inspected, failures);
   }
 
-  /** On the client's threads. */
+  /** Fails the session when a channel closes. Called on the client's threads. */
   private void closed(ShutdownSignalException signal) {
     buffer
         .signal()
@@ -95,10 +94,10 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /**
-   * Opens the channels on a connection. Closes the connection when that fails.
+   * Opens the channels on a connection, and closes the connection if that fails.
    *
    * @param epoch the number of this session
-   * @throws BrokerException as the failure table says
+   * @throws BrokerException as classified by {@link RabbitMqFailures}
    */
   static ChannelSession open(
       RabbitMqSourceConfig config,
@@ -118,7 +117,7 @@ final class ChannelSession implements PushReceiver.Session {
     }
   }
 
-  /** Looks whether the queues are there, or declares them. */
+  /** Checks that the queues exist, or declares them. */
   void lookForQueues(RabbitMqSourceConfig config) throws BrokerException {
     SideBySide.ask(
         queues,
@@ -127,7 +126,10 @@ final class ChannelSession implements PushReceiver.Session {
         queue -> lookFor(queue, config));
   }
 
-  /** On a channel of its own where it may have one, since a channel waits for each answer. */
+  /**
+   * Checks or declares one queue. Among several, each gets a new channel if possible, since a
+   * channel handles one request at a time.
+   */
   private String lookFor(String queue, RabbitMqSourceConfig config) throws BrokerException {
     try {
       Channel own = queues.size() == 1 ? null : connection.createChannel();
@@ -164,7 +166,7 @@ final class ChannelSession implements PushReceiver.Session {
     consumers.adjust(buffer.bytes() < maxBytes);
     boolean brief = credit.hasWaiting() || buffer.hasRefused();
     buffer.await(brief && wait.compareTo(CreditAllocator.TURN) > 0 ? CreditAllocator.TURN : wait);
-    // What was pushed before a failure is void: its tags died with their channel.
+    // Messages pushed before a failure are void: their tags ended with their channel.
     buffer.signal().check();
     List<Delivery> taken = buffer.take(maxMessages, maxBytes);
     if (!taken.isEmpty()) {
@@ -184,8 +186,9 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /**
-   * Not before all that was kept is taken. The rest is requeued by closing the channels: only that
-   * keeps its order with what is still in transit, and costs each message exactly one delivery.
+   * Whether the overflow may be requeued: not before all kept messages are taken. It is requeued by
+   * closing the channels, since only that keeps its order with messages in transit, and costs each
+   * exactly one delivery.
    */
   @Override
   public boolean mayRequeueOverflow() {
@@ -196,7 +199,8 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /**
-   * Stops the broker from delivering, as soon as that is safe. What it pushed stays. Idempotent.
+   * Stops the broker from delivering, as soon as that is safe. Pushed messages stay buffered.
+   * Idempotent.
    */
   void suspend() throws BrokerException, InterruptedException {
     suspended = true;
@@ -207,8 +211,8 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /**
-   * A quorum queue requeues what is on its way to a cancelled consumer, out of order and at the
-   * cost of a delivery. So consumers are cancelled only when nothing can be on its way.
+   * Cancels the consumers of a suspended session once nothing can be in transit. A quorum queue
+   * would requeue such messages out of order, and at the cost of a delivery.
    */
   void cancelIfSuspended() throws BrokerException, InterruptedException {
     buffer.signal().check();
@@ -222,7 +226,10 @@ final class ChannelSession implements PushReceiver.Session {
     }
   }
 
-  /** The response comes behind the deliveries. Of many queues each would take a round trip. */
+  /**
+   * Whether the only queue is empty; the count's response arrives after all deliveries. False for
+   * several queues, since each would take a round trip.
+   */
   private boolean hasSentAll() throws BrokerException {
     if (queues.size() != 1) {
       return false;
@@ -246,10 +253,10 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /**
-   * Waits until queues have no consumer, which is when they have requeued what a closed channel
-   * left. A consumer that came sooner would get the messages behind those. Where others consume too
-   * there is no order to keep, and the time runs out. {@link #handOver} has waited for a queue that
-   * always has a consumer.
+   * Waits until the queues have no consumer, and so have requeued what a closed channel left. An
+   * earlier consumer would get later messages first. If others consume too, there is no order to
+   * keep, and the wait times out. {@link #handOver} has already waited for a queue that always has
+   * a consumer.
    */
   void awaitRequeued(Collection<String> overflowed, Duration limit)
       throws BrokerException, InterruptedException {
@@ -268,20 +275,19 @@ final class ChannelSession implements PushReceiver.Session {
     }
   }
 
-  /** The queues of which messages were refused. */
+  /** The queues whose messages the buffer refused. */
   Set<String> overflowedQueues() {
     return buffer.refusedQueues();
   }
 
   /**
-   * Says that only settlements and the end follow. Consumers are left alone, since a quorum queue
-   * without a delivery limit puts what is on its way to a cancelled consumer behind everything
-   * else.
+   * Prepares for closing; only settlements follow. Consumers are not cancelled, since a quorum
+   * queue without a delivery limit would move their messages in transit to its tail.
    */
   void drain(Duration wait) throws BrokerException, InterruptedException {
     drained = true;
     if (buffer.hasRefused()) {
-      // The next prefetch goes by the largest of the messages that are requeued.
+      // Let the rest arrive, since the largest requeued message determines the next prefetch.
       buffer.awaitQuiet(Long.MAX_VALUE, LULL, wait);
       return;
     }
@@ -293,7 +299,10 @@ final class ChannelSession implements PushReceiver.Session {
     }
   }
 
-  /** Acknowledges exactly these. With exactly once it also sees that the broker has heard it. */
+  /**
+   * Acknowledges exactly these messages. With exactly-once, also waits until the broker has handled
+   * that.
+   */
   void accept(List<Delivery> deliveries) throws BrokerException {
     buffer.signal().checkConnection();
     try {
@@ -329,10 +338,10 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /**
-   * Gives these back. Before {@link #drain} exactly these, oldest first whatever the order of the
-   * list. After it, when everything unsettled goes back, by closing the channels: a quorum queue
-   * without a delivery limit puts what is given back by name behind everything else, but what a
-   * closed channel leaves, returned or not, into its old place, as a classic queue always does.
+   * Requeues messages. Before {@link #drain} it requeues exactly these, oldest first. Afterwards it
+   * requeues everything unsettled by closing the channels: a quorum queue without a delivery limit
+   * moves individually requeued messages to its tail, but keeps the position of those that a closed
+   * channel leaves. A classic queue always keeps it.
    */
   void release(List<Delivery> deliveries) throws BrokerException {
     buffer.signal().check();
@@ -383,11 +392,14 @@ final class ChannelSession implements PushReceiver.Session {
     connection.abort(CLOSE_TIMEOUT_MS);
     limits.learn(connection);
     int unseen = buffer.close();
-    // Only what went back by our own choice counts.
+    // Count only the messages that the task chose to requeue.
     credit.budget().requeued(drained ? unseen : 0);
   }
 
-  /** The tags of what is about to be settled, by channel and in ascending order. */
+  /**
+   * Counts this epoch's deliveries as settled, and returns their tags by channel, in ascending
+   * order.
+   */
   private Map<Channel, List<Long>> tagsOf(List<Delivery> deliveries) {
     List<Delivery> own = deliveries.stream().filter(delivery -> delivery.epoch() == epoch).toList();
     consumers.settled(own);

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The delivery tags of one channel that are out and not settled, which decides how many of them one
- * frame may settle: AMQP's {@code multiple} means every unsettled tag up to the one named, so it
- * may be used only while all of those are meant.
+ * The unsettled delivery tags of one channel, which decide how many one frame may settle. AMQP's
+ * {@code multiple} covers every unsettled tag up to the named one, so it is used only if all of
+ * those are meant.
  *
  * <p>Owned by the engine's thread.
  */
@@ -26,7 +26,6 @@ final class DeliveryTags {
 
   private long highest;
 
-  /** Takes note of a delivery. */
   void add(long tag) {
     if (tag < highest) {
       gaps.remove(tag);
@@ -39,19 +38,18 @@ final class DeliveryTags {
     unsettled.add(tag);
   }
 
-  /** Forgets a tag that is settled by itself; false when it is not out. */
+  /** Removes a tag that is settled individually; false if it was not unsettled. */
   boolean remove(long tag) {
     return unsettled.remove(tag);
   }
 
-  /** How many are out. */
   int size() {
     return unsettled.size();
   }
 
   /**
-   * Takes tags out and says how to tell the broker in as few frames as are safe. Tags that are not
-   * out are left out.
+   * Removes tags, and returns the fewest frames that safely settle them. Ignores tags that are not
+   * unsettled.
    */
   List<Frame> settle(Collection<Long> tags) {
     Set<Long> meant = new HashSet<>(tags);

@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * What a task knows of its queues. Each is inspected once, and not after every reconnect, since
+ * Caches the traits of a task's queues. Each is inspected once, not after every reconnect, since
  * each probe leaves a line in the broker's log. Owned by the engine's thread.
  */
 final class InspectedQueues {
   private final Map<String, QueueTraits> traits = new HashMap<>();
 
-  /** Whether none has passed its inspection yet. */
+  /** Whether no queue has passed its inspection yet. */
   boolean isEmpty() {
     return traits.isEmpty();
   }

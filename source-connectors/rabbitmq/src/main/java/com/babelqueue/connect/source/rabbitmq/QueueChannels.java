@@ -25,7 +25,10 @@ import java.util.function.Function;
  * Does not change once open.
  */
 final class QueueChannels {
-  /** An inspection has a channel for each queue that it checks in parallel. */
+  /**
+   * The most channels to leave for an inspection, which needs one per queue that it checks in
+   * parallel.
+   */
   private static final int LEFT_FOR_INSPECTION = 64;
 
   private static final String THREADS = "rabbitmq-channels";
@@ -36,9 +39,9 @@ final class QueueChannels {
   private final boolean spareConsumer;
 
   /**
-   * Opens them. When that fails, the caller closes the connection.
+   * Opens the channels. If that fails, the caller closes the connection.
    *
-   * @param closed told of the end of each channel, on the client's threads
+   * @param closed called when a channel closes, on the client's threads
    */
   QueueChannels(
       Connection connection,
@@ -50,7 +53,8 @@ final class QueueChannels {
     int count = count(queues.size(), limits.queuesPerChannel(), connection);
     int mostOnOne = (queues.size() + count - 1) / count;
     if (mostOnOne > limits.consumersPerChannel()) {
-      // Each further attempt would count towards the delivery limit of the messages that it gets.
+      // Fail now: each further attempt would count towards the delivery limit of the messages that
+      // it gets.
       throw BrokerException.unusable(
           RabbitMqSourceConfig.QUEUES.key(),
           "this task has "
@@ -69,14 +73,17 @@ final class QueueChannels {
     }
   }
 
-  /** A limit on channels is known, and one on consumers only assumed, so the first wins. */
+  /**
+   * Returns how many channels to open. The known channel limit takes precedence over the assumed
+   * consumer limit.
+   */
   private static int count(int queues, int queuesOfAChannel, Connection connection) {
     int wanted = (queues - 1) / queuesOfAChannel + 1;
     int allowed = channelMax(connection) - Math.min(queues, leftForInspection(connection));
     return Math.max(1, Math.min(wanted, allowed));
   }
 
-  /** How many channels a connection has free beside those on which it consumes. */
+  /** How many of a connection's channels are kept free of consumers. */
   static int leftForInspection(Connection connection) {
     return Math.max(1, Math.min(channelMax(connection) / 4, LEFT_FOR_INSPECTION));
   }
@@ -106,12 +113,12 @@ final class QueueChannels {
     return Objects.requireNonNull(tags.get(channel));
   }
 
-  /** Whether a channel may have a consumer beside those of its queues. */
+  /** Whether each channel may have one more consumer than it has queues. */
   boolean haveSpareConsumer() {
     return spareConsumer;
   }
 
-  /** Groups things by the channel of their queue, and keeps their order. */
+  /** Groups items by their queue's channel, keeping their order. */
   <T> Map<Channel, List<T>> group(Collection<T> things, Function<T, String> queueOf) {
     Map<Channel, List<T>> groups = new LinkedHashMap<>();
     for (T thing : things) {
@@ -121,8 +128,8 @@ final class QueueChannels {
   }
 
   /**
-   * Does something with each thing: those of one channel in their order, and the channels in
-   * parallel, so that their round trips do not add up.
+   * Runs an action on each item: in order within a channel, and the channels in parallel, so that
+   * their round trips overlap.
    */
   <T> void forEach(List<T> things, Function<T, String> queueOf, Action<T> action)
       throws BrokerException {
@@ -140,7 +147,7 @@ final class QueueChannels {
         });
   }
 
-  /** Closes them, and returns once the broker has handled all that was sent on them. */
+  /** Closes the channels, and returns once the broker has handled all that was sent on them. */
   void close(RabbitMqFailures failures) throws BrokerException {
     SideBySide.ask(
         all,
@@ -155,7 +162,7 @@ final class QueueChannels {
         });
   }
 
-  /** What {@link #forEach} does, on any thread. */
+  /** An action for {@link #forEach}; may run on any thread. */
   @FunctionalInterface
   interface Action<T> {
     void on(T thing) throws BrokerException;

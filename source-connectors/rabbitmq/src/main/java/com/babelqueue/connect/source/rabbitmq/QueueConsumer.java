@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The client calls it on a thread of its own, one call at a time and in the order of the wire.
  */
 final class QueueConsumer extends DefaultConsumer {
-  /** Where a consumer begins, and where each message of a stream stands. */
+  /** The consumer argument for a stream's start, and the header with each message's offset. */
   private static final String STREAM_OFFSET = "x-stream-offset";
 
-  /** Java objects around a message: roughly what a Delivery with its lists takes. */
+  /** The approximate heap bytes of a Delivery and its lists. */
   private static final int FIXED_OVERHEAD = 512;
 
   private final String queue;
@@ -50,28 +50,31 @@ final class QueueConsumer extends DefaultConsumer {
   private final Redeliveries redeliveries;
   private final CountDownLatch ended = new CountDownLatch(1);
 
-  /** Written by the client's thread. */
+  /** See {@link #firstPosition()}. Written by the client's thread. */
   private volatile @Nullable Long firstPosition;
 
   /** See {@link #park}. Written by the engine's thread. */
   private volatile boolean parked;
 
   /**
-   * The tag of the message that it dropped while parked, or zero. Both threads write it in turn.
+   * The tag of the message dropped while parked, or zero. The client's and the engine's threads
+   * write it in turn.
    */
   private volatile long droppedTag;
 
-  /** Null until it begins; owned by the engine's thread, or one that it waits for. */
+  /**
+   * The consumer tag; null until it begins. Owned by the engine's thread, or one that it waits for.
+   */
   private @Nullable String tag;
 
-  /** Whether the client knows it, and says so when it ended; likewise. */
+  /** Whether the client knows this consumer, and so reports its end. Owned like {@link #tag}. */
   private boolean registered;
 
   /**
    * @param queue as the settings name it
-   * @param epoch the channel's
-   * @param buffer takes deliveries, and the end of the consumer when the broker brings it about
-   * @param streamOffset where to begin with a stream; null for any other queue
+   * @param epoch the channel's epoch
+   * @param buffer receives the deliveries, and a failure if the broker cancels the consumer
+   * @param streamOffset where to start in a stream; null for any other queue
    */
   QueueConsumer(
       Channel channel,
@@ -93,7 +96,7 @@ final class QueueConsumer extends DefaultConsumer {
     return queue;
   }
 
-  /** A delivery's tag, which is good on the channel of its queue. */
+  /** A delivery's tag, valid on the channel of its queue. */
   static long tagOf(Delivery delivery) {
     return ((Handle) delivery.handle()).tag();
   }
@@ -103,7 +106,7 @@ final class QueueConsumer extends DefaultConsumer {
     return ((Handle) delivery.handle()).consumer() == this;
   }
 
-  /** Lets the broker push as much as the channel's prefetch allows now. */
+  /** Starts consuming with the channel's current prefetch. */
   void begin() throws IOException {
     Map<String, Object> arguments =
         streamOffset == null ? Map.of() : Map.of(STREAM_OFFSET, streamOffset);
@@ -112,8 +115,8 @@ final class QueueConsumer extends DefaultConsumer {
   }
 
   /**
-   * The same without waiting for an answer: the broker closes the channel when it refuses. The
-   * client does not know this consumer then, and leaves what comes to the channel's default one.
+   * Starts consuming without waiting for a response; a refusal closes the channel. The client does
+   * not register this consumer, and passes its deliveries to the channel's default consumer.
    */
   void begin(String chosenTag) throws IOException {
     tag = chosenTag;
@@ -122,7 +125,7 @@ final class QueueConsumer extends DefaultConsumer {
   }
 
   /**
-   * Makes a consumer with a prefetch of one drop the body of its next message, and leave that
+   * Makes a consumer with a prefetch of one drop its next message's body and leave it
    * unacknowledged. It then has no credit and takes no memory, which AMQP 0-9-1 offers in no other
    * way. Only for a classic queue, where a requeue keeps the order and counts towards no limit.
    */
@@ -140,10 +143,10 @@ final class QueueConsumer extends DefaultConsumer {
   }
 
   /**
-   * Requeues the dropped message, so that the queue's first one arrives next. Without one it stays
-   * parked, since a message that has overtaken others may be in transit.
+   * Requeues the dropped message, so that the queue's first one arrives next. If none was dropped
+   * yet, the consumer stays parked, since a message that overtook others may be in transit.
    *
-   * @param tags those of its channel
+   * @param tags the tags of its channel
    */
   void unpark(DeliveryTags tags) throws IOException {
     long dropped = droppedTag;
@@ -156,12 +159,12 @@ final class QueueConsumer extends DefaultConsumer {
     }
   }
 
-  /** Whether {@link #awaitEnd} tells something about this one. */
+  /** Whether the client reports this consumer's end, which {@link #awaitEnd} needs. */
   boolean isRegistered() {
     return registered;
   }
 
-  /** Stops the broker; {@link #awaitEnd} says when all is in the buffer. */
+  /** Cancels the consumer; {@link #awaitEnd} waits until its deliveries are in the buffer. */
   void end() throws IOException {
     if (registered) {
       getChannel().basicCancel(tag);
@@ -199,12 +202,12 @@ final class QueueConsumer extends DefaultConsumer {
     buffer.offer(queue, delivery, delivery.size(), delivery.isRedelivered());
   }
 
-  /** Where in its stream the first message stood, kept or refused; null before it and on queues. */
+  /** The stream offset of the first message, kept or refused; null before it, and for queues. */
   @Nullable Long firstPosition() {
     return firstPosition;
   }
 
-  /** Reads all that does not depend on the queue, and returns the headers. */
+  /** Reads the parts of a delivery that do not depend on its queue, and returns the headers. */
   static List<NativeHeader> read(
       DeliveryBuilder reading,
       Envelope envelope,
@@ -229,7 +232,10 @@ final class QueueConsumer extends DefaultConsumer {
     return headers;
   }
 
-  /** Returns the properties that describe the body as the delivery has it. */
+  /**
+   * Reads the body, decoding an AMQP 1.0 value, and returns the properties that describe the
+   * result.
+   */
   private static AMQP.BasicProperties readBody(
       DeliveryBuilder reading, AMQP.BasicProperties properties, byte[] body) {
     OptionalLong oversize = OversizeBodies.sizeOf(body);
@@ -239,7 +245,7 @@ final class QueueConsumer extends DefaultConsumer {
           .properties(RabbitMqProperties.read(properties).build());
       return properties;
     }
-    // Whatever decoding throws, the message is here in full.
+    // Set the raw body first, so that the message is complete even if decoding throws.
     reading.body(body).properties(RabbitMqProperties.read(properties).build());
     Optional<Amqp10Value> value = Amqp10Value.of(properties.getType(), body);
     if (value.isEmpty()) {
@@ -258,7 +264,10 @@ final class QueueConsumer extends DefaultConsumer {
     return described;
   }
 
-  /** The broker ended it: its queue was deleted, or moved to another node. */
+  /**
+   * Fails the session when the broker cancels the consumer: its queue was deleted, or moved to
+   * another node.
+   */
   @Override
   public void handleCancel(String consumerTag) {
     buffer
@@ -280,18 +289,18 @@ final class QueueConsumer extends DefaultConsumer {
   }
 
   /**
-   * Waits until everything pushed before the consumer ended is in the buffer; the broker's word
-   * that it ended may overtake deliveries inside the client.
+   * Waits until everything pushed before the consumer ended is in the buffer. The cancel response
+   * may overtake deliveries inside the client.
    *
-   * @return false when the time is up
+   * @return false on a timeout
    */
   boolean awaitEnd(Duration wait) throws InterruptedException {
     return ended.await(wait.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /**
-   * Only a redelivery is looked at: the header of a first delivery can but come from the publisher,
-   * who republished a message of some other queue.
+   * Returns a message's delivery count; 0 if unknown. The header is trusted only on a redelivery:
+   * on a first delivery it comes from a publisher that republished the message.
    */
   private int deliveryCount(Envelope envelope, List<NativeHeader> headers) {
     if (envelope.isRedeliver()) {

@@ -16,22 +16,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives from RabbitMQ as it likes to deliver: it pushes, within a prefetch, and each channel
- * counts deliveries anew, so that every {@link #open} is an epoch of its own.
+ * Receives from RabbitMQ queues, which push within a prefetch. Delivery tags are per channel, so
+ * every {@link #open} starts a new epoch.
  *
- * <p>Pushing begins with the first {@link #receive} and after each {@link #suspend}, so that
- * nothing is taken from a queue that nobody polls for. The prefetch of all queues together stays
- * within {@link SourceConfig#MAX_IN_FLIGHT_MESSAGES}, but for one message of each of many. There
- * are no locks; a broker that closes the channel because deliveries were unsettled for too long
- * (consumer_timeout) begins a new epoch.
+ * <p>Pushing begins with the first {@link #receive}, also after a {@link #suspend}, so that nothing
+ * is taken while nobody polls. The prefetch of all queues together stays within {@link
+ * SourceConfig#MAX_IN_FLIGHT_MESSAGES}, except for one message of each of many queues. There are no
+ * locks; if the broker closes a channel for its consumer_timeout, a new epoch begins.
  *
  * <p>Threads as {@link Receiver} says.
  */
 final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, ChannelSession> {
-  /** One frame may settle a whole run, so the batch is large; it never waits for long. */
+  /**
+   * The most settlements in a batch. It is large, since one frame can settle many; a batch never
+   * waits long.
+   */
   private static final int SETTLEMENT_BATCH = 250;
 
-  /** With exactly once the broker answers each batch. */
+  /** The batch size with exactly-once, where each batch costs a round trip. */
   private static final int ANSWERED_BATCH = 1_000;
 
   /** How long a queue may take to requeue what a closed channel left. */
@@ -50,7 +52,10 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   /** The last session; null before the first. Owned by the engine's thread. */
   private @Nullable ChannelSession last;
 
-  /** {@link #credit}, unless the broker allows fewer messages than that. Likewise. */
+  /**
+   * The allocator in use: {@link #credit}, unless the broker allows fewer messages. Owned by the
+   * engine's thread.
+   */
   private CreditAllocator<String> allowed = credit;
 
   RabbitMqReceiver(RabbitMqSourceConfig config) {
@@ -60,7 +65,7 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
 
   @Override
   protected ChannelSession connect() throws BrokerException {
-    // Among many queues, the first message of each is beyond an allocator's capacity.
+    // Among many queues, the first message of each is not counted in an allocator's capacity.
     int most = Math.max(1, limits.unacknowledged() - config.queues().size());
     allowed =
         most < SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config)
@@ -75,7 +80,7 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
             limits,
             epoch(),
             connections.open());
-    // Not in check, so that the last session stays open if one queue fails.
+    // This runs here and not in check(), so that the last session stays open if one queue fails.
     try {
       // The inspection finds a missing queue too, and with many queues each check takes seconds.
       if (!inspected.isEmpty() || config.declaration().declares() || config.queues().size() == 1) {
@@ -151,7 +156,10 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
     }
   }
 
-  /** What was pushed has no lock to renew, and waits in the buffer. */
+  /**
+   * Completes a pending suspension and returns nothing. Pushed messages have no lock to renew, and
+   * wait in the buffer.
+   */
   @Override
   public List<Delivery> late() throws BrokerException {
     try {
@@ -162,12 +170,14 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
     return List.of();
   }
 
-  /** Whether the broker has pushed more than is kept, while kept messages may still wait. */
+  /** Whether the broker pushed more than the buffer keeps; kept messages may still be waiting. */
   boolean hasOverflowed() {
     return credit.budget().hasOverflowed();
   }
 
-  /** Nothing needs to be handed back by name: what was pushed goes back with the channel. */
+  /**
+   * Prepares for closing and returns nothing, since closing the channels requeues what was pushed.
+   */
   @Override
   public List<Delivery> drain(Duration wait) throws BrokerException, InterruptedException {
     session().drain(wait);
@@ -198,8 +208,8 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   }
 
   /**
-   * RabbitMQ stores its own reason in {@code x-death}; ours has no place there. A queue without a
-   * dead-letter exchange drops what is rejected.
+   * Rejects messages without the reason; RabbitMQ records its own in {@code x-death}. A queue
+   * without a dead-letter exchange drops them.
    */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The settings of the RabbitMQ source. Immutable; any thread may read it. */
 public final class RabbitMqSourceConfig extends SourceConfig {
-  /** AMQP 0-9-1 carries names as short strings. */
+  /** The queues to read. AMQP 0-9-1 limits a name to 255 bytes. */
   static final Setting<List<String>> QUEUES =
       Setting.list("rabbitmq.queues", NO_DEFAULT_VALUE, new QueueNames(255))
           .high(
@@ -119,7 +119,7 @@ public final class RabbitMqSourceConfig extends SourceConfig {
     return declaration;
   }
 
-  /** A queue that a wildcard found stays gone once it is deleted. */
+  /** Returns a queue's declaration. A wildcard's match is never created, so it stays deleted. */
   QueueDeclaration declarationOf(String queue) {
     return NamedQueues.isMatch(this, queue) ? declaration.ofExisting() : declaration;
   }
@@ -129,18 +129,18 @@ public final class RabbitMqSourceConfig extends SourceConfig {
     return streamStart() != null;
   }
 
-  /** Where to begin with a stream, as the client sends it; null where queues are no streams. */
+  /** Where to start in a stream, as the client sends it; null if the queues are not streams. */
   @Nullable Object streamStart() {
     return StreamStart.parse(STREAM_OFFSET.of(this));
   }
 
-  /** Null where no policy sets one. */
+  /** The delivery limit that a policy sets; null for none. */
   @Nullable Long deliveryLimitByPolicy() {
     String limit = DELIVERY_LIMIT_BY_POLICY.of(this);
     return limit == null || limit.isEmpty() ? null : Long.valueOf(limit);
   }
 
-  /** The first key that says reject; only where {@link #rejects()}. */
+  /** The first key whose value is reject. Call only if {@link #rejects()}. */
   String rejectingSetting() {
     return Stream.of(POISON_POLICY.key(), OVERSIZE_POLICY.key(), DROPPED_RECORDS.key())
         .filter(key -> "reject".equalsIgnoreCase(getString(key)))

@@ -9,7 +9,7 @@ import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.StoredPosition;
 import java.time.Clock;
 
-/** Reads its share of the queues; everything but the broker is {@link BridgeSourceTask}'s. */
+/** The task of {@link RabbitMqSourceConnector}. */
 public final class RabbitMqSourceTask extends BridgeSourceTask {
   @Override
   protected BridgeSourceConnector connector() {

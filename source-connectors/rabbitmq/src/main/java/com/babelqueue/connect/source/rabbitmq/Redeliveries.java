@@ -10,16 +10,16 @@ import java.util.regex.Pattern;
 
 /** How a broker requeues messages, and counts that on quorum queues. */
 enum Redeliveries {
-  /** Every requeue raises {@code x-delivery-count}. */
+  /** RabbitMQ up to 4.2, where every requeue raises {@code x-delivery-count}. */
   UP_TO_4_2,
 
   /**
-   * Every requeue raises {@code x-acquired-count}. A {@code basic.nack} no longer counts towards
-   * the delivery limit; a {@code basic.reject} does.
+   * RabbitMQ from 4.3, where every requeue raises {@code x-acquired-count}. A {@code basic.nack} no
+   * longer counts towards the delivery limit; a {@code basic.reject} does.
    */
   FROM_4_3,
 
-  /** Of several messages in one frame, Qpid Broker-J requeues only the last. */
+  /** Any other broker. Qpid Broker-J requeues only the last of several messages in one frame. */
   OTHER_BROKER;
 
   private static final String DELIVERY_COUNT = "x-delivery-count";
@@ -36,9 +36,9 @@ enum Redeliveries {
   }
 
   /**
-   * How often a redelivered message has been delivered, this time included; 0 where its queue does
-   * not count. The header that this broker always writes comes first, since the other may be the
-   * publisher's; the other serves where a broker does not report its true version.
+   * Returns a redelivered message's delivery count, including this delivery; 0 if its queue does
+   * not count. This version's header is preferred, since the other may be the publisher's; the
+   * other is the fallback for a broker that misreports its version.
    */
   int deliveryCount(List<NativeHeader> headers) {
     int count = count(headers, this == FROM_4_3 ? ACQUIRED_COUNT : DELIVERY_COUNT);

@@ -26,16 +26,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads streams from where Connect has stored that they were read (SOURCE-12).
+ * Reads streams from the offsets that Connect has stored (SOURCE-12).
  *
- * <p>A stream keeps its messages whoever reads them. So an acknowledgement only lets the broker
- * push more, and is sent as soon as the engine has the message; a new connection goes on behind the
- * last one of those, and what the engine has stays good.
+ * <p>A stream keeps its messages whoever reads them. So an acknowledgement only grants credit, and
+ * is sent as soon as the engine takes the message. A new connection continues after the last
+ * message taken, and the engine's deliveries stay valid.
  *
  * <p>Threads as {@link Receiver} says.
  */
 final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
-  /** Bounds the farewell, in ms. */
   private static final int CLOSE_TIMEOUT_MS = 2_000;
 
   private final RabbitMqConnections connections;
@@ -43,12 +42,12 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   private final LongSupplier ticker;
   private final BrokerLimits limits = new BrokerLimits();
 
-  /** Where each stream goes on, or the settings have it begin; owned by the engine's thread. */
+  /** Each stream's next offset, or else the configured start; owned by the engine's thread. */
   private final Map<String, Object> next = new HashMap<>();
 
   /**
-   * Only for its capacity, which streams share evenly: an idle one keeps nothing from the others,
-   * since messages are acknowledged as they are taken. Owned by the engine's thread, like the next.
+   * Supplies the capacity, which streams share evenly: messages are acknowledged when taken, so an
+   * idle stream holds nothing back. Owned by the engine's thread, like the next field.
    */
   private final CreditAllocator<String> allocator;
 
@@ -57,21 +56,21 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   private @Nullable Connection connection;
   private @Nullable QueueChannels channels;
 
-  /** What the present consumers may have on their way; zero while there are none. */
+  /** The total prefetch of the current consumers; zero before there are any. */
   private int credit;
 
   /** Whether the queues have been found to be streams. */
   private boolean inspected;
 
-  /** Ticker value of the moment when reading began; null before. */
+  /** The ticker value at which reading began; null before. */
   private @Nullable Long begun;
 
-  /** The present channels'; replaced by the engine's thread, read by any. */
+  /** The buffer of the current channels; replaced by the engine's thread, read by any. */
   private volatile PrefetchBuffer<Delivery> buffer;
 
   /**
-   * @param stored finds the offset of the next message of each stream that was read before
-   * @param ticker nanoseconds that only grow
+   * @param stored looks up the next offset of each stream that was read before
+   * @param ticker a monotonic clock, in nanoseconds
    */
   StreamReceiver(
       RabbitMqSourceConfig config,
@@ -98,7 +97,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     before.forEach(next::replace);
   }
 
-  /** RabbitMQ serves a stream only on nodes that have a replica of it, so all are tried. */
+  /** Tries each node in turn, since RabbitMQ serves a stream only on nodes with a replica. */
   @Override
   public void open() throws BrokerException {
     for (int untried = connections.nodes() - 1; ; untried--) {
@@ -127,7 +126,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     consume(opened);
   }
 
-  /** Where to go on with streams that were read before. */
+  /** The next offsets of the streams that were read before. */
   private Map<String, Long> positions() {
     Map<String, Long> read = new HashMap<>();
     next.forEach(
@@ -139,13 +138,13 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     return read;
   }
 
-  /** Begins on new channels, since a prefetch is fixed once a consumer has begun. */
+  /** Starts the consumers on new channels, since a running consumer's prefetch is fixed. */
   private void consume(Connection opened) throws BrokerException {
     RabbitMqFailures failures = connections.failures();
     List<String> queues = config.queues();
     long now = ticker.getAsLong();
     buffer.close();
-    // One of each stream, or some would only be read again and again.
+    // Admit one message of each stream, or some would be refused and reread forever.
     allocator.budget().alwaysAdmit(queues.size());
     consumers.clear();
     PrefetchBuffer<Delivery> pushed = new PrefetchBuffer<>(allocator.budget());
@@ -176,7 +175,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     begun = begun == null ? (Long) now : begun;
   }
 
-  /** Any thread, but one at a time for each channel. */
+  /** Declares a stream and starts its consumer. Any thread, but one at a time for each channel. */
   private void begin(QueueConsumer consumer, int window) throws BrokerException {
     RabbitMqFailures failures = connections.failures();
     Channel channel = consumer.getChannel();
@@ -194,7 +193,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     return Math.min(allocator.safeCapacity(), limits.unacknowledged());
   }
 
-  /** Where to begin now. */
+  /** Returns the position from which to consume a stream now. */
   private Object from(String queue, long now) {
     Object place = Objects.requireNonNull(next.get(queue));
     return begun == null ? place : StreamStart.again(place, Duration.ofNanos(now - begun));
@@ -205,7 +204,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
       throws BrokerException, InterruptedException {
     buffer.signal().check();
     if (buffer.size() == 0 && (buffer.hasRefused() || capacity() / 2 >= credit)) {
-      // All that was kept is taken, so what was refused or is on its way is simply read again.
+      // All kept messages are taken, so those refused or in transit are simply read again.
       consumers.forEach(this::readAgain);
       consume(Objects.requireNonNull(connection));
     }
@@ -215,7 +214,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     List<Delivery> taken = buffer.take(maxMessages, maxBytes);
     askForMore(taken);
     long now = ticker.getAsLong();
-    // Only now is it sure that the engine gets them.
+    // Advance the offsets only now that the engine is certain to get the messages.
     for (Delivery delivery : taken) {
       allocator.received(delivery.queue(), delivery.size(), false, now);
       next.put(delivery.queue(), Objects.requireNonNull(delivery.position()) + 1);
@@ -223,7 +222,10 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     return taken;
   }
 
-  /** The first that was refused of a stream may have been the first of all. */
+  /**
+   * Pins a stream's start to its first delivered offset, since even that message may have been
+   * refused.
+   */
   private void readAgain(QueueConsumer consumer) {
     Long first = consumer.firstPosition();
     if (first != null && !(next.get(consumer.queue()) instanceof Long)) {
@@ -231,7 +233,10 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     }
   }
 
-  /** All before them on their channels were taken too. */
+  /**
+   * Acknowledges the taken messages to grant credit. One frame per channel suffices, since all
+   * earlier ones were taken too.
+   */
   private void askForMore(List<Delivery> taken) throws BrokerException {
     try {
       for (Map.Entry<Channel, List<Delivery>> on :
@@ -244,7 +249,9 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     }
   }
 
-  /** So that all messages before one that ends the connection are read. */
+  /**
+   * Switches to one message at a time, so that all before one that ends the connection are read.
+   */
   @Override
   public void isolate(boolean oneAtATime) {
     allocator.isolate(oneAtATime);
@@ -255,17 +262,19 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     buffer.signal().wakeup();
   }
 
-  /** The broker pushes no more than the prefetch, and nobody else misses it. */
+  /**
+   * Does nothing: the broker pushes no more than the prefetch, and other readers do not miss it.
+   */
   @Override
   public void suspend() {}
 
-  /** What no {@link #receive} returned is read again. */
+  /** Returns nothing, since messages that {@link #receive} did not return are read again. */
   @Override
   public List<Delivery> drain(Duration wait) {
     return List.of();
   }
 
-  /** Handles are not needed, so none expires. */
+  /** Returns a constant, since handles are not needed and never expire. */
   @Override
   public long epoch() {
     return 1;
@@ -276,19 +285,19 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     return 1;
   }
 
-  /** Connect has stored how far the stream was read, or will; the broker need not know. */
+  /** Does nothing, since Connect stores the stream's offset. */
   @Override
   public List<Unsettled> accept(List<Delivery> deliveries) {
     return List.of();
   }
 
-  /** Validation refuses the settings that would ask for it. */
+  /** Always throws; validation refuses the settings that would reject. */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) {
     throw new UnsupportedOperationException("nothing is rejected on a stream");
   }
 
-  /** A task that stops hands back what Connect has not stored: it stays in the stream. */
+  /** Does nothing, since the messages stay in the stream and the next task reads them again. */
   @Override
   public List<Unsettled> release(List<Delivery> deliveries) {
     return List.of();

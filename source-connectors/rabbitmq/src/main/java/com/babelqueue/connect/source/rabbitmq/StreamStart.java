@@ -10,7 +10,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads where to begin with a stream. Stateless. */
+/** Parses the start position of a stream. Stateless. */
 final class StreamStart {
   private static final Set<String> WORDS = Set.of("first", "last", "next");
 
@@ -24,8 +24,8 @@ final class StreamStart {
   /**
    * Parses the setting.
    *
-   * @return one of the broker's words, an offset or a time, as the client sends it; null for none
-   * @throws ConfigException when it is something else
+   * @return a keyword, an offset or a time, as the client sends it; null if empty
+   * @throws ConfigException for any other value
    */
   static @Nullable Object parse(String value) {
     if (value.isEmpty()) {
@@ -42,14 +42,14 @@ final class StreamStart {
   }
 
   /**
-   * Where to begin anew with a stream that has given nothing yet, so that nothing is passed over
-   * that came meanwhile.
+   * Returns where to restart a stream that has delivered nothing yet, so that messages published
+   * meanwhile are not skipped.
    *
-   * @param place where it began
-   * @param since how long ago that was
+   * @param place the original start
+   * @param since how long ago reading began
    */
   static Object again(Object place, Duration since) {
-    // The broker takes a length of time by its own clock, in whole seconds.
+    // The broker measures an interval by its own clock, in whole seconds.
     return place.equals("next") || place.equals("last") ? since.toSeconds() + 1 + "s" : place;
   }
 }

@@ -19,21 +19,29 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a quorum queue's order over two stops in a row. The queue puts what a channel leaves behind
- * what still waits from an earlier requeue, so a channel that ends amid redeliveries takes the rest
- * of them first, and leaves them all together. Owned by the engine's thread.
+ * Keeps a quorum queue's order across two stops in a row. The queue puts a closed channel's
+ * messages behind those still waiting from an earlier requeue. So a channel that closes amid
+ * redeliveries first takes the rest of them, and requeues all together. Owned by the engine's
+ * thread.
  */
 final class WaitingRedeliveries {
-  /** Up to so many new messages are taken with the last redeliveries, at the cost of a delivery. */
+  /**
+   * The most messages to take at once. Up to this many new ones may be among them, and lose a
+   * delivery.
+   */
   private static final int STEP = 500;
 
-  /** A queue with a single active consumer sends nothing to another. */
+  /**
+   * The longest wait for a message. A queue with a single active consumer sends none to another.
+   */
   private static final Duration LULL = Duration.ofMillis(500);
 
-  /** Those whose latest delivery was a redelivery that can spare another. */
+  /** The queues whose latest delivery was a redelivery that is not near its limit. */
   private final Set<String> queues = new LinkedHashSet<>();
 
-  /** Takes each delivery, in its queue's order. Only a quorum queue counts deliveries. */
+  /**
+   * Records a delivery; call it for each, in queue order. Only a quorum queue counts deliveries.
+   */
   void note(Delivery delivery) {
     if (delivery.isRedelivered()
         && delivery.deliveryCount() > 1
@@ -45,7 +53,7 @@ final class WaitingRedeliveries {
   }
 
   /**
-   * Has their channels take them, unread, just before those are closed.
+   * Takes the waiting redeliveries onto their channels, unread, just before those close.
    *
    * @param capacity how many messages may be in transit
    */
@@ -64,7 +72,7 @@ final class WaitingRedeliveries {
       while (more && System.nanoTime() - end < 0) {
         Optional<QueueCounts> counts = QueueCounts.of(channel, queue, System::nanoTime);
         if (counts.isEmpty()) {
-          // The others go first, so that a silent queue does not use up their time.
+          // Retry it last, so that an unresponsive queue does not use up the others' time.
           waiting.add(queue);
           break;
         }
@@ -82,12 +90,12 @@ final class WaitingRedeliveries {
     }
   }
 
-  /** Drops the bodies. The client calls it on a thread of its own. */
+  /** A consumer that takes messages and drops their bodies. Called on the client's thread. */
   private static final class Taker extends DefaultConsumer {
     private final Semaphore arrived = new Semaphore(0);
     private volatile boolean metNewOne;
 
-    /** Owned by the engine's thread, like the next. */
+    /** The number of messages still expected. Owned by the engine's thread, like the tag. */
     private int expected;
 
     private String tag = "";
@@ -111,7 +119,7 @@ final class WaitingRedeliveries {
      * Frees the channel's spare consumer, once nothing is in transit to it. The channel keeps what
      * it took.
      *
-     * @return false when the time is up
+     * @return false on a timeout
      */
     boolean cancel(long end) throws IOException, InterruptedException {
       while (expected > 0) {
@@ -124,7 +132,7 @@ final class WaitingRedeliveries {
       return true;
     }
 
-    /** After a lull no more are expected. */
+    /** Waits for one message. After a lull, no more are expected. */
     private boolean awaitOne(long end) throws InterruptedException {
       long wait = Math.min(LULL.toNanos(), end - System.nanoTime());
       boolean came = arrived.tryAcquire(wait, TimeUnit.NANOSECONDS);

@@ -23,39 +23,42 @@ import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * Keeps a task that has been replaced from changing a queue, which it would do under the same
- * processing list or consumer name as its successor.
+ * Keeps a replaced task from changing a queue, which it would do under the same processing list or
+ * consumer name as its successor.
  *
- * <p>A key beside the queue holds {@code <token>:<heartbeat>}. The token is the time at which the
- * owner started, and each change is a script that first refuses a lower one. So the task that
- * started last wins, also where a failover has brought back an older value.
+ * <p>A key beside the queue holds {@code <token>:<heartbeat>}. The token is the owner's start time,
+ * and each change is a script that first refuses a lower token. So the task that started last wins,
+ * even if a failover has restored an older value.
  *
  * <p>The heartbeat's last 15 digits are the number of the owner's last settlement that the server
- * carried out. After a lost connection nothing else tells an element that was not removed from an
- * equal one that was moved into the processing list since. The 15 digits before them are the number
- * of the last settlement that was sent before the claim. One that the network delivers later is
- * refused, since recovery has done its work and it would remove an equal new message.
+ * executed. After a lost connection, only that distinguishes an element that was not removed from
+ * an equal one moved in since. The 15 digits before them are the number of the last settlement sent
+ * before the claim. If the network delivers such a settlement later, it is refused: recovery has
+ * done its work, and it would remove an equal new message.
  *
- * <p>Connect stops a replaced task within seconds. One that it leaves running is the only one, or
- * its clock is behind: it takes the queue back when the heartbeat has stopped for {@link #SILENCE}.
+ * <p>Connect stops a replaced task within seconds. One that keeps running is the only one, or its
+ * clock is behind: it takes the queue back when the heartbeat has stopped for {@link #SILENCE}.
  *
- * <p>The engine's thread claims, while no other thread uses this; any thread makes scripts.
+ * <p>The engine's thread claims, while no other thread uses this; any thread builds scripts.
  */
 final class Fence {
   static final Duration SILENCE = Duration.ofSeconds(15);
 
   private static final long HEARTBEAT_MILLIS = SILENCE.toMillis() / 5;
 
-  /** An owner that runs has a heartbeat within this time, even if it waits for messages. */
+  /** The longest gap between a running owner's heartbeats, even while it waits for messages. */
   static final long LONGEST_GAP_MILLIS = HEARTBEAT_MILLIS + 2 * OpenConnections.BLOCK.toMillis();
 
   private static final Pattern VALUE = Pattern.compile("\\d+:(\\d{1,15})\\d{30}");
   private static final String FENCED = "FENCED ";
 
-  /** A script cannot pass more arguments to one command. */
+  /** The most arguments that a script can pass to one command. */
   private static final int MOST_ARGUMENTS = 7_000;
 
-  /** The key expires after a week without a heartbeat, so that a deleted connector leaves none. */
+  /**
+   * The ownership check that starts each script. The key expires after a week without a heartbeat,
+   * so a deleted connector leaves none.
+   */
   private static final String GUARD =
       """
       local unknown = string.rep('9', 15)
@@ -80,8 +83,8 @@ final class Fence {
       """;
 
   /**
-   * A server without memory takes the key with the first script after it has some again. One that
-   * has lost the key may have carried out every settlement so far.
+   * The script that claims the queue. A server that is out of memory stores the key with a later
+   * script. One that has lost the key may have executed every settlement so far.
    */
   private static final byte[] CLAIM =
       guarded(
@@ -103,19 +106,24 @@ final class Fence {
   private volatile long token;
   private volatile boolean active;
 
-  /** Counted by the thread that settles, and by those that recover after a claim. */
+  /**
+   * The number of the latest settlement. Incremented by the settling thread, and by those that
+   * recover after a claim.
+   */
   private final AtomicLong settlements = new AtomicLong();
 
-  /** No later settlement was carried out, as of the last claim. */
+  /** The last settlement that may have been executed, as of the last claim. */
   private volatile long lastSettled;
 
-  /** The other owner's value, and when it was first seen; null while this task is the owner. */
+  /**
+   * The other owner's value, first seen at {@link #otherSince}; null while this task is the owner.
+   */
   private @Nullable String other;
 
   private Instant otherSince = Instant.EPOCH;
 
   /**
-   * Makes one that guards nothing until it is claimed.
+   * Creates a fence that guards nothing until it is claimed.
    *
    * @param started when the task started
    */
@@ -128,12 +136,17 @@ final class Fence {
     this.token = ChronoUnit.MICROS.between(Instant.EPOCH, started);
   }
 
-  /** A script for {@link #script}; its own keys and arguments begin with the second. */
+  /**
+   * Builds a guarded script for {@link #script}; the body's keys and arguments start at index 2.
+   */
   static byte[] guarded(String body) {
     return (GUARD + body).getBytes(UTF_8);
   }
 
-  /** At most how many ms ago the owner with this value was last heard of; empty for no owner. */
+  /**
+   * Returns an upper bound, in ms, of the time since this owner value's heartbeat; empty for no
+   * owner.
+   */
   static Optional<Long> silence(@Nullable String value, Clock clock) {
     Matcher parts = VALUE.matcher(String.valueOf(value));
     return parts.matches()
@@ -148,7 +161,7 @@ final class Fence {
         && String.valueOf(failure.getMessage()).startsWith(FENCED);
   }
 
-  /** The outage that a replaced task is in. */
+  /** Returns the outage that a replaced task reports. */
   static BrokerException replaced(String doing, Throwable refusal) {
     return BrokerException.outage(
         doing
@@ -157,7 +170,7 @@ final class Fence {
         refusal);
   }
 
-  /** Asks for the queue, over each new connection; {@link #awaitClaim} reads the response. */
+  /** Claims the queue, on each new connection; {@link #awaitClaim} reads the response. */
   void sendClaim(Connection connection) {
     active = true;
     lastSettled = settlements.get();
@@ -209,7 +222,7 @@ final class Fence {
     return settlements.incrementAndGet();
   }
 
-  /** A settlement's number as the key holds it. */
+  /** Formats a settlement's number as the key holds it. */
   static String digits(long settlement) {
     return String.format(Locale.ROOT, "%015d", settlement);
   }
@@ -219,15 +232,15 @@ final class Fence {
     return lastSettled;
   }
 
-  /** Whether scripts are guarded; if not, the user may be allowed none at all. */
+  /** Whether commands are guarded. If not, the user may not be allowed to run scripts at all. */
   boolean isActive() {
     return active;
   }
 
   /**
-   * Begins the call of a script; its arguments are to be added.
+   * Starts a script call, to which the caller adds the arguments.
    *
-   * @param keys at least one unless this is active
+   * @param keys at least one unless the fence is active
    */
   CommandArguments script(byte[] guarded, List<byte[]> keys) {
     CommandArguments call = new CommandArguments(Command.EVAL).add(guarded).add(1 + keys.size());
@@ -236,7 +249,10 @@ final class Fence {
     return call.add(active ? token + ":" + clock.millis() / HEARTBEAT_MILLIS : "");
   }
 
-  /** The same command on a key, for the queue's owner only. */
+  /**
+   * Wraps a command so that only the queue's owner can run it; unchanged if the fence is inactive
+   * or the command too long.
+   */
   CommandArguments guard(CommandArguments command, byte[] onKey) {
     if (!active || command.size() > MOST_ARGUMENTS) {
       return command;

@@ -12,34 +12,34 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
- * Warns, once for each list, where a job framework uses it otherwise than the source reads it. It
- * goes by the key and the first element alone: the source's user may see none of the framework's
+ * Warns, once for each list, if a job framework uses it differently than the source reads it. Only
+ * the key and the first element are examined, since the source's user may not see the framework's
  * other keys. Thread-safe.
  */
 final class FrameworkLists {
 
-  /** The default queue, and its lists for priorities. */
+  /** Matches Celery's default queue and its priority lists. */
   private static final Pattern CELERY = Pattern.compile("celery(\\x06\\x16\\d)?");
 
   private static final Pattern UUID =
       Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
-  /** What validation puts in place of a wildcard, twice for each. */
+  /** Matches the sample text that validation substitutes for a wildcard, in two variants. */
   private static final Pattern EXAMPLE = Pattern.compile("0_-[01]");
 
-  /** So much of each end of an element is searched for a framework's members. */
+  /** How many bytes at each end of an element are searched for a framework's fields. */
   private static final int SEARCHED_BYTES = 4096;
 
   private final RedisSourceConfig config;
 
-  /** The queues of which there is nothing more to say. */
+  /** The queues that need no further check. */
   private final Set<String> judged = ConcurrentHashMap.newKeySet();
 
   FrameworkLists(RedisSourceConfig config) {
     this.config = config;
   }
 
-  /** Judges the keys and wildcards of settings that are being validated. */
+  /** Checks the keys and wildcards of settings that are being validated. */
   void checkSettings() {
     config.queues().stream()
         .map(queue -> EXAMPLE.matcher(queue).replaceAll("*"))
@@ -48,7 +48,7 @@ final class FrameworkLists {
         .forEach(this::warn);
   }
 
-  /** Judges the queues that a task reads now, before anything is taken from them. */
+  /** Checks the keys of a task's current queues, before anything is taken from them. */
   void checkKeys() {
     judged.retainAll(Set.copyOf(config.queues()));
     for (String queue : config.queues()) {
@@ -56,7 +56,7 @@ final class FrameworkLists {
     }
   }
 
-  /** Judges a queue whose key said nothing by the first element that it gives. */
+  /** Checks a queue's first element, unless its key has already caused a warning. */
   void checkElement(String queue, byte[] element) {
     if (judged.add(queue)) {
       ofElement(queue, element).ifPresent(this::warn);

@@ -13,20 +13,21 @@ import redis.clients.jedis.Response;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * Moves named elements from a list to another in one round trip: by a script, or without a {@link
+ * Moves given elements from one list to another in one round trip: by a script, or without a {@link
  * Fence} by a transaction.
  *
- * <p>A transaction of Redis has no conditions and does not roll back. So what it has pushed without
- * finding it in the source is removed afterwards, and what it has removed without being able to
- * push it is put back to the source's tail. Used by one thread.
+ * <p>A Redis transaction has no conditions and no rollback. So an element that it pushed but did
+ * not find in the source is removed afterwards, and one that it removed but could not push returns
+ * to the source's tail. Used by one thread.
  */
 final class ListMove {
   /**
-   * The push comes first, so that a refusal loses nothing. An element that was too large to be read
-   * is known by its size; it is usually the oldest, and then LMOVE spares the replicas its bytes.
+   * The script that moves elements. It pushes first, so that a refusal loses nothing. An element
+   * too large to load is identified by its size; it is usually the oldest, and then LMOVE avoids
+   * replicating its bytes.
    *
-   * <p>A move takes no memory, but a full server refuses it unless the script has written before.
-   * An LREM that finds nothing counts as that.
+   * <p>A move takes no memory, but a full server refuses it unless the script has already written.
+   * An LREM that finds nothing counts as a write.
    */
   private static final byte[] SCRIPT =
       Fence.guarded(
@@ -87,22 +88,26 @@ final class ListMove {
     this.pushed = pushed;
   }
 
-  /** Looks for each element from a processing list's tail and puts it before the queue's head. */
+  /**
+   * Returns a move that searches a processing list from its tail, and pushes to the queue's head.
+   */
   static ListMove tailToHead(Connection connection, byte[] processing, byte[] queue, ListEnd head) {
     return new ListMove(connection, processing, ListEnd.LEFT, ListEnd.RIGHT, queue, head);
   }
 
-  /** Looks for each element from the source's head and puts it at the target's right end. */
+  /**
+   * Returns a move that searches the source from its head, and pushes to the target's right end.
+   */
   static ListMove headToTail(Connection connection, byte[] source, ListEnd head, byte[] target) {
     return new ListMove(connection, source, head, head, target, ListEnd.RIGHT);
   }
 
   /**
-   * Moves elements, one after the other.
+   * Moves elements in order.
    *
    * @return for each whether it was in the source; one that was not is not moved
-   * @throws redis.clients.jedis.exceptions.JedisException when the server refuses, and the source
-   *     still has all it had, or when it is gone
+   * @throws redis.clients.jedis.exceptions.JedisException if the server refuses, which loses no
+   *     element, or is unavailable
    */
   List<Boolean> run(List<byte[]> elements, Fence fence) {
     if (!fence.isActive()) {
@@ -134,7 +139,7 @@ final class ListMove {
     queued.add(pipeline.sendCommand(pushed.push(), withKey(target, elements)));
     Response<Object> executed = pipeline.sendCommand(new CommandArguments(Command.EXEC));
     pipeline.sync();
-    // A command that was not even queued says why; EXEC would only say that it gave up.
+    // A command that was not queued reports why; EXEC would only report the abort.
     queued.forEach(Response::get);
     return found(elements, (List<?>) executed.get());
   }

@@ -20,21 +20,21 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Moves elements from the head of a queue to the tail of a processing list (RED-2), as many as
- * asked for in one round trip, each of them atomically.
+ * Moves elements from the head of a queue to the tail of a processing list (RED-2), many in one
+ * round trip and each atomically.
  *
- * <p>Every round trip ends by asking for the queue's length, so that the next one moves no more
- * than is there, and waits only where nothing is. What a server has moved is in the processing list
- * whether or not its answer arrives.
+ * <p>Every round trip ends by reading the queue's length, so the next one moves no more than that,
+ * and blocks only on an empty queue. A moved element is in the processing list even if the response
+ * is lost.
  *
- * <p>Nobody can ask Redis for so many bytes. So it begins with a few elements, and asks for as many
- * as fit by the size of the latest. The script of a {@link Fence} stops when it has moved enough
- * bytes; without one, what comes beyond that goes back to the queue unread.
+ * <p>Redis cannot limit a request by bytes. So a pull starts with a few elements, and then asks for
+ * as many as fit by the latest sizes. The script of a {@link Fence} stops at the byte limit;
+ * without one, the excess returns to the queue unread.
  *
- * <p>A server without memory moves nothing, and would never be emptied; nor does a node of a
- * cluster while it gives away the lists' hash slot, which lasts for ever where that was
- * interrupted. Elements are then read where they are, and removed from the queue when they are
- * settled ({@link UnmovedElements}). Used by one thread at a time.
+ * <p>A server that is out of memory moves nothing, and would never be drained. Nor does a cluster
+ * node while it migrates the lists' hash slot, which lasts forever if interrupted. Elements are
+ * then read in place, and removed from the queue when settled ({@link UnmovedElements}). Used by
+ * one thread at a time.
  */
 final class ListPull {
   private static final Duration BLOCK = OpenConnections.BLOCK;
@@ -44,7 +44,7 @@ final class ListPull {
   /** How many elements are asked for before the size of any is known. */
   private static final int FIRST = 8;
 
-  /** Moves up to so many elements, until they have so many bytes. */
+  /** The script that moves elements up to a count and a byte limit. */
   private static final byte[] SCRIPT =
       Fence.guarded(
           """
@@ -68,20 +68,20 @@ final class ListPull {
   /** The queue's name if it is one of Laravel's; null for any other. */
   private final @Nullable String laravelQueue;
 
-  /** In the processing list already, to be given out first. */
+  /** Elements that are already in the processing list, which are returned first. */
   private final Deque<byte[]> left = new ArrayDeque<>();
 
-  /** The queue's length when it was last asked for. */
+  /** The queue's length when it was last read. */
   private long backlog;
 
-  /** The same, for any thread. */
+  /** A copy of {@link #backlog} for other threads. */
   private volatile long waiting;
 
-  /** What the next elements are taken to have, in bytes; 0 before the first. */
+  /** The expected size of the next elements, in bytes; 0 before the first. */
   private long expectedSize;
 
   /**
-   * @param maxBytes what one pull may bring; a larger element comes alone
+   * @param maxBytes the byte limit of one pull; a larger element comes alone
    * @param laravel whether the queue is one of Laravel's
    */
   ListPull(QueueLists lists, Fence fence, long maxBytes, UnmovedElements unmoved, boolean laravel) {
@@ -94,24 +94,26 @@ final class ListPull {
     this.laravelQueue = laravel ? lists.queue() : null;
   }
 
-  /** Has elements given out that are in the processing list already. Before the first pull. */
+  /**
+   * Makes pulls first return these elements of the processing list. Call it before the first pull.
+   */
   void giveOutFirst(List<byte[]> elements) {
     left.addAll(elements);
   }
 
-  /** Whether some of those have still to be given out. */
+  /** Whether elements from {@link #giveOutFirst} remain. */
   boolean hasLeft() {
     return !left.isEmpty();
   }
 
   /**
-   * Moves what is there.
+   * Moves and returns the available elements.
    *
-   * @param connection used by nobody else; answers may take {@link #BLOCK} longer than usual
+   * @param connection for exclusive use; responses may take {@link #BLOCK} longer than usual
    * @param max the most elements to move, at least 1
-   * @param waits whether to wait for the first one, for {@link #BLOCK} at the most
-   * @return the elements in the queue's order; empty when none came in time
-   * @throws redis.clients.jedis.exceptions.JedisException when the server refuses or is gone
+   * @param waits whether to wait up to {@link #BLOCK} for the first one
+   * @return the elements in the queue's order; empty if none came in time
+   * @throws redis.clients.jedis.exceptions.JedisException if the server refuses or is unavailable
    */
   List<byte[]> pull(BoundedConnection connection, int max, boolean waits)
       throws InterruptedException {
@@ -183,7 +185,10 @@ final class ListPull {
     receive(connection, 1, pulled);
   }
 
-  /** A script cannot wait; a move of the queue's head to where it is does, and changes nothing. */
+  /**
+   * Moves elements with the fenced script. A script cannot block, so waiting uses a BLMOVE of the
+   * queue's head onto itself.
+   */
   private void moveByScript(
       BoundedConnection connection, int count, boolean waits, List<byte[]> pulled) {
     List<Supplier<@Nullable Object>> readers = new ArrayList<>();
@@ -226,10 +231,9 @@ final class ListPull {
   }
 
   /**
-   * Reads what moves have brought, one by one, since together they may be more than there is memory
-   * for.
+   * Reads the moved elements one by one, since together they may exceed the memory.
    *
-   * @throws JedisDataException when the server refused one; what came before it is in {@code
+   * @throws JedisDataException if the server refused a move; the earlier elements are in {@code
    *     pulled}
    */
   private void receive(BoundedConnection connection, int count, List<byte[]> pulled) {
@@ -265,7 +269,7 @@ final class ListPull {
     }
   }
 
-  /** The latest are at the processing list's tail. */
+  /** Requeues the most recently moved elements, which are at the processing list's tail. */
   private void giveBack(BoundedConnection connection, int count) {
     for (int i = 0; i < count; i++) {
       connection.sendCommand(
@@ -278,7 +282,7 @@ final class ListPull {
     try {
       Replies.read(count, connection::skimOne);
     } catch (JedisDataException e) {
-      // Only a new connection finds what is left there.
+      // Only the recovery after a reconnect finds the remaining elements.
       throw new JedisException("elements are left in the processing list", e);
     }
     backlog += count;
@@ -301,7 +305,7 @@ final class ListPull {
       elements.add((byte[]) one.get(0));
     }
     if (elements.isEmpty() && waits) {
-      // Nothing that waits for an element is allowed either.
+      // Sleep, since the server refuses blocking moves too.
       Thread.sleep(BLOCK.toMillis());
     }
     unmoved.add(elements);

@@ -24,38 +24,40 @@ import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Protocol.Command;
 
 /**
- * Receives by the reliable list (RED-2 to RED-4): elements are moved from the head of a queue to a
- * processing list of this task's own, and removed from there when they are settled.
+ * Receives by the reliable list pattern (RED-2 to RED-4): elements move from the head of a queue to
+ * this task's processing list, and are removed from it when settled.
  *
  * <p><b>Handles.</b> An element stays in the processing list whatever happens to a connection, so
- * there is one epoch for ever, and what was in flight when a connection broke is settled after it
- * is back. What the server had moved without our hearing of it is then found in the processing list
- * and goes back to the head of the queue. So does everything in it when a task starts: a crash left
- * it.
+ * there is only one epoch, and messages in flight are settled after a reconnect. Elements whose
+ * move's response was lost are then found in the processing list and requeued. So is everything in
+ * it when a task starts, which a crash left there.
  *
- * <p><b>Order.</b> Elements leave a queue at the head and are handed back to the head, the oldest
+ * <p><b>Order.</b> Elements leave a queue at the head and are requeued to the head, the oldest
  * last, so a queue that one task reads keeps its order.
  *
- * <p><b>Locks and counts.</b> Redis has neither: an element in a processing list is out of everyone
- * else's reach, and nobody counts how often it was delivered (RED-5).
+ * <p><b>Locks and counts.</b> Redis has neither: no other consumer reads a processing list, and
+ * deliveries are not counted (RED-5).
  *
  * <p>A task shares its processing list with the one that it has replaced; see {@link Fence}.
  */
 final class ListReceiver extends RedisReceiver {
-  /** By queue. */
+  /** The unacknowledged elements of each queue. */
   private final Map<String, UnacknowledgedElements> unacknowledged = new ConcurrentHashMap<>();
 
-  /** By queue. */
+  /** The unmoved elements of each queue. */
   private final Map<String, UnmovedElements> unmoved = new ConcurrentHashMap<>();
 
   /**
-   * Elements that were in a processing list before this task or connection. Pull threads take them
-   * out; told apart by identity.
+   * Elements that were in a processing list before this task or connection, compared by identity.
+   * Pull threads remove them.
    */
   private final Set<byte[]> leftBehind =
       Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
 
-  /** Written by the engine's thread before pull threads start; they read it. */
+  /**
+   * The current session; null while disconnected. Written by the engine's thread before the pull
+   * threads, which read it, start.
+   */
   private volatile @Nullable Session session;
 
   private final FrameworkLists frameworks;
@@ -88,7 +90,7 @@ final class ListReceiver extends RedisReceiver {
                   lent, lists, fence(lists.queue()), ofQueue, connections.failures());
           leftBehind.addAll(ListRecovery.run(lists, processing, begun, config, own, ofQueue));
         });
-    // The engine now gives up what it has of other queues; should one come back, these are strays.
+    // The engine drops its messages of removed queues; if such a queue returns, they are strays.
     Set<String> queues = Set.copyOf(config.queues());
     unacknowledged.keySet().retainAll(queues);
     unmoved.keySet().retainAll(queues);
@@ -102,7 +104,7 @@ final class ListReceiver extends RedisReceiver {
         : new CommandArguments(Command.LLEN).add(queue);
   }
 
-  /** What recovery has left in a processing list is to be had from an empty queue too. */
+  /** Also includes empty queues whose processing list holds recovered elements. */
   @Override
   protected Set<String> filled(List<String> idle) throws BrokerException {
     Set<String> filled = new HashSet<>(super.filled(idle));
@@ -158,7 +160,8 @@ final class ListReceiver extends RedisReceiver {
     reading
         .body(frame.body())
         .headers(frame.headers())
-        // The whole frame is kept to be found again; its headers are about what is not the body.
+        // The whole frame is kept for its removal, and its headers take about as much as the
+        // non-body part.
         .overhead(framed ? 2 * element.length - frame.body().length : 0);
   }
 
@@ -200,7 +203,7 @@ final class ListReceiver extends RedisReceiver {
     return missing(shares.values().stream().flatMap(List::stream).toList(), found);
   }
 
-  /** Moves elements as they are, so the reason is lost; the list has no place for one (RED-10). */
+  /** Moves elements unchanged to the dead-letter list, which cannot hold the reason (RED-10). */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {
     return letGo(
@@ -249,7 +252,9 @@ final class ListReceiver extends RedisReceiver {
     return missing;
   }
 
-  /** A way out of the processing list of a queue; says of each delivery whether it was there. */
+  /**
+   * Moves deliveries out of a queue's processing list, and returns for each whether it was there.
+   */
   @FunctionalInterface
   private interface Move {
     List<Boolean> run(String queue, List<Delivery> share) throws BrokerException;

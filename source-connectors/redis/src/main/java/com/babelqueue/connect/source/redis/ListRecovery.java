@@ -8,10 +8,10 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Brings a processing list into line with what the task has not settled, before anything is
- * received over a new connection: what else is there goes back to the queue. With exactly once it
- * stays, and is received first: only what is in that list can be in Kafka already. Stateless;
- * called for many queues side by side.
+ * Reconciles a processing list with the task's unsettled messages, before a new connection
+ * receives. Other elements, the strays, are requeued. With exactly-once they stay and are received
+ * first, since only elements of that list can already be in Kafka. Stateless; called for many
+ * queues in parallel.
  */
 final class ListRecovery {
   private static final EscapingLogger LOG = EscapingLogger.of(ListRecovery.class);
@@ -19,12 +19,12 @@ final class ListRecovery {
   private ListRecovery() {}
 
   /**
-   * Looks after the lists of one queue.
+   * Recovers the lists of one queue.
    *
-   * @param processing the task's list, over a connection that nobody else uses
-   * @param own what the task has in hand
-   * @param unmoved which of it is in the queue
-   * @return what stays in the processing list and will be received from there
+   * @param processing the task's list, on a connection for exclusive use
+   * @param own the task's unsettled elements
+   * @param unmoved those of them that are still in the queue
+   * @return the elements that stay in the processing list and will be received from there
    */
   static List<byte[]> run(
       QueueLists lists,
@@ -52,7 +52,7 @@ final class ListRecovery {
       if (!RedisFailures.cannotMove(e)) {
         throw e;
       }
-      // Such as for lack of memory, of which they free some once they are in Kafka.
+      // The server cannot move them, as when out of memory. Receiving them in place frees some.
     }
     UnacknowledgedElements.Findings findings = processing.reconcile(own);
     own.rolledBack(!findings.missing().stream().allMatch(unmoved::has));

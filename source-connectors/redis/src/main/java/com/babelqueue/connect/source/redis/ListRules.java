@@ -16,8 +16,8 @@ import java.util.function.Function;
 import redis.clients.jedis.Connection;
 
 /**
- * What must hold between the names of lists: two readers never share a processing list, no list is
- * both read and written, and a cluster keeps a queue's lists on one node. Stateless.
+ * Validates the names of lists: two readers never share a processing list, no list is both read and
+ * written, and a cluster keeps a queue's lists on one node. Stateless.
  */
 final class ListRules {
 
@@ -76,10 +76,10 @@ final class ListRules {
   }
 
   /**
-   * Checks the hash slots on a server with one address, which is asked whether it is sharded.
+   * Checks the hash slots on a server with one address, which is probed for sharding.
    *
-   * @throws BrokerException where no message could be received
-   * @throws redis.clients.jedis.exceptions.JedisException when the connection is lost
+   * @throws BrokerException if no message could be received
+   * @throws redis.clients.jedis.exceptions.JedisException if the connection is lost
    */
   static void probeSlots(Connection connection, RedisSourceConfig config, List<QueueLists> some)
       throws BrokerException {

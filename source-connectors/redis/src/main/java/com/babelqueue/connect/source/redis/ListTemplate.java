@@ -4,7 +4,7 @@ import com.babelqueue.connect.broker.settings.ValueCheck;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The name of a list in which {@code ${queue}} and the like stand for what differs. Stateless. */
+/** Fills in list names with variables such as {@code ${queue}}. Stateless. */
 final class ListTemplate {
   static final String QUEUE = "${queue}";
   static final String CONNECTOR = "${connector}";
@@ -24,7 +24,7 @@ final class ListTemplate {
         .replace(QUEUE, queue);
   }
 
-  /** Refuses a blank template and names that stand for nothing. */
+  /** Refuses a blank template and unknown variables. */
   private static void check(String name, String template) {
     if (template.isBlank() || fill(template, "", "", 0).contains("${")) {
       throw new ConfigException(name, template, "must be " + VALIDATOR);

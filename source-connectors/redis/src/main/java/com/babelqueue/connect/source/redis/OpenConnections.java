@@ -27,14 +27,17 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * The connections that live between a connect and a disconnect: to each node that has queues one
- * that settles, and as many others as threads ask for at once. Thread-safe.
+ * The connections between one connect and disconnect. Each node with queues has one for settling,
+ * and as many others as threads borrow at once. Thread-safe.
  */
 final class OpenConnections {
-  /** Far below the second that a receiver may take, so that a stop is not held up. */
+  /**
+   * How long a command may block: well below a receiver's one second, so that a stop is not
+   * delayed.
+   */
   static final Duration BLOCK = Duration.ofMillis(500);
 
-  /** How many that nobody uses stay open, to each node; recovery needs more for a moment. */
+  /** The most idle connections to keep for each node; recovery briefly needs more. */
   private static final int KEPT = RedisReceiver.PULL_THREADS + 1;
 
   private static final Set<Object> NOTHING = Set.of(0L, List.of());
@@ -44,18 +47,18 @@ final class OpenConnections {
   private final RedisConnections connections;
   private final MasterWatch master;
 
-  /** No larger value is loaded. */
+  /** The size of the largest value to load, in bytes. */
   private final long largest;
 
-  /** Whose commands the server may still carry out; null where it certainly does not. */
+  /** The previous connections, whose commands the server may still execute; null once it cannot. */
   private @Nullable OpenConnections earlier;
 
-  /** Guarded by itself, like {@link #closed}. */
+  /** All connections. Guarded by itself, like {@link #closed}. */
   private final List<Member> members = new ArrayList<>();
 
   private boolean closed;
 
-  /** By queue; queues of one node share it. Does not change once open. */
+  /** The node of each queue. Does not change once open. */
   private final Map<String, Node> nodes = new HashMap<>();
 
   private OpenConnections(
@@ -68,9 +71,9 @@ final class OpenConnections {
   }
 
   /**
-   * Opens them.
+   * Opens a settling connection to each node.
    *
-   * @param earlier those before them; null where there were none
+   * @param earlier the previous connections; null if there were none
    */
   static OpenConnections open(
       RedisConnections connections, RedisSourceConfig config, @Nullable OpenConnections earlier)
@@ -107,7 +110,7 @@ final class OpenConnections {
     }
   }
 
-  /** Does something for each queue, side by side, each over a connection of its own. */
+  /** Runs a task for each queue in parallel, each on a borrowed connection. */
   void forEach(List<QueueLists> all, Task task) throws BrokerException {
     SideBySide.ask(
         all,
@@ -124,14 +127,14 @@ final class OpenConnections {
     return Objects.requireNonNull(nodes.get(queue));
   }
 
-  /** What settles messages of a queue. Used by one thread at a time. */
+  /** The connection that settles a queue's messages. Used by one thread at a time. */
   BoundedConnection settling(String queue) {
     return node(queue).settling();
   }
 
   /**
-   * A connection for one thread, on which commands may wait for {@link #BLOCK}. Whoever fails on it
-   * keeps it: nothing is known of the answers that are still to come.
+   * Lends a connection to one thread; its commands may block for {@link #BLOCK}. Do not give it
+   * back after a failure, since responses may still be outstanding.
    */
   BoundedConnection lend(String queue) throws BrokerException {
     BoundedConnection free = node(queue).free().poll();
@@ -151,9 +154,9 @@ final class OpenConnections {
   }
 
   /**
-   * Asks something of each of many queues, in one round trip to each node.
+   * Sends a probe for each queue, in one round trip to each node.
    *
-   * @return those of which the answer is neither 0 nor an empty list; it may be a refusal
+   * @return the queues whose response is neither 0 nor an empty list, including errors
    */
   Set<String> holding(List<String> queues, Function<String, CommandArguments> question)
       throws BrokerException {
@@ -186,9 +189,9 @@ final class OpenConnections {
   }
 
   /**
-   * A server that has not noticed the end of a connection still carries out what came over it. Only
-   * when it does not is a queue at rest. Where the user may not close connections, the longest that
-   * a command can wait has to do.
+   * Ensures that the server executes no more commands of earlier connections, whose end it may not
+   * have noticed. It closes them there or, if the user may not, waits as long as a command can
+   * block.
    */
   void awaitSilence() throws BrokerException {
     boolean certain = true;
@@ -212,9 +215,9 @@ final class OpenConnections {
   }
 
   /**
-   * Closes what the task before this one has left, on whichever worker that was: a link that went
-   * silent may bring its commands as soon as it speaks again. It is known by its name alone, so
-   * nothing is closed where the settings give one, which others may have too.
+   * Closes the connections that the previous task left on any worker, since a half-open one may
+   * still deliver commands. They are found by name, so nothing is closed if the settings give a
+   * name, which others may share.
    */
   void closeNamesakes() throws BrokerException {
     if (!connections.haveOwnName()) {
@@ -222,7 +225,7 @@ final class OpenConnections {
     }
     try {
       for (Node node : new HashSet<>(nodes.values())) {
-        // The list of all clients is one value, and no message.
+        // The client list is one large value, to which the message size limit must not apply.
         node.settling().limit(Long.MAX_VALUE);
         for (RedisClientId namesake : RedisClientId.namesakes(node.settling())) {
           namesake.close(node.settling());
@@ -234,7 +237,10 @@ final class OpenConnections {
     }
   }
 
-  /** A queue on the node of an earlier connection; one of each node if its own is not read now. */
+  /**
+   * Returns a queue on an earlier connection's node, or one on each node if its queue is no longer
+   * read.
+   */
   private List<String> waysTo(Member member) {
     if (nodes.containsKey(member.queue())) {
       return List.of(member.queue());
@@ -263,14 +269,14 @@ final class OpenConnections {
     master.verify();
   }
 
-  /** Judges what went wrong over one of them. */
+  /** Classifies a failure on one of these connections. */
   BrokerException failed(String doing, JedisException e) {
     return Fence.hasRefused(e)
         ? Fence.replaced(doing, e)
         : connections.failures().inUse(doing, RedisSourceConfig.QUEUES.key(), e);
   }
 
-  /** Closes the connections; a pull under way fails. Never throws. */
+  /** Closes the connections; a running pull fails. Never throws. */
   void close() {
     synchronized (members) {
       closed = true;
@@ -286,20 +292,20 @@ final class OpenConnections {
   }
 
   /**
-   * One of the connections.
+   * One connection.
    *
-   * @param queue on whose node it ends
+   * @param queue a queue on its node
    */
   private record Member(String queue, Connection connection, Optional<RedisClientId> clientId) {}
 
   /**
-   * What leads to one node.
+   * The connections to one node.
    *
-   * @param free those that wait for a thread; used in turn, since a server may close idle ones
+   * @param free the idle ones; used in turn, since a server may close idle connections
    */
   private record Node(BoundedConnection settling, Queue<BoundedConnection> free) {}
 
-  /** What is done for one of many queues. */
+  /** The work that {@link #forEach} does for one queue. */
   @FunctionalInterface
   interface Task {
     void run(QueueLists lists, BoundedConnection lent) throws BrokerException;

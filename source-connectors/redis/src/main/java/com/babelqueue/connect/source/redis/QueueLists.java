@@ -9,11 +9,11 @@ import java.util.List;
 /**
  * The keys of the three lists that reading a queue needs.
  *
- * @param queue what producers push to
- * @param processing what one reader has received and not settled
- * @param deadLetter what takes rejected messages (RED-10)
+ * @param queue the list that producers push to
+ * @param processing one reader's received and unsettled elements
+ * @param deadLetter the list for rejected messages (RED-10)
  * @param head the end of the queue that has its oldest element. The other two lists always have
- *     theirs at the left, so that what they hold means the same after a change of direction
+ *     theirs at the left, so a change of direction does not affect them
  */
 record QueueLists(String queue, String processing, String deadLetter, ListEnd head) {
   byte[] queueKey() {
@@ -28,7 +28,10 @@ record QueueLists(String queue, String processing, String deadLetter, ListEnd he
     return deadLetter.getBytes(UTF_8);
   }
 
-  /** Whether a cluster can move an element between the queue and this other list of it. */
+  /**
+   * Whether another list is in the queue's hash slot, so that a cluster can move elements between
+   * them.
+   */
   boolean sharesSlot(String other) {
     return HashSlots.same(List.of(queue, other));
   }

@@ -6,32 +6,31 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which entries of a stream the task has received and not settled, so that they can be told
- * apart from what the server delivered without our hearing of it, and where a group has to begin
- * that somebody deleted.
+ * Tracks the entries of a stream that the task has received and not settled. That distinguishes
+ * them from deliveries whose response was lost, and shows where a deleted group must restart.
  *
  * <p>Thread-safe: a pull thread receives, the engine's thread takes, another one settles.
  */
 final class ReceivedEntries {
-  /** How far an entry is. */
+  /** The processing stage of an entry. */
   enum Stage {
-    /** The engine does not have it yet. */
+    /** Received from the server, but not yet passed to the engine. */
     RECEIVED,
-    /** The engine will settle it one way or the other. */
+    /** Passed to the engine, which will settle it. */
     TAKEN,
-    /** It is done, and the server is being told. */
+    /** Finished; its acknowledgement is not yet confirmed. */
     DONE,
-    /** It is to come again. */
+    /** Released for redelivery. */
     RETURNED
   }
 
-  /** Guarded by this. */
+  /** The stage of each unsettled entry; guarded by this. */
   private final TreeMap<Place, Stage> entries = new TreeMap<>();
 
-  /** The last that was ever received; guarded by this. */
+  /** The highest id ever received; guarded by this. */
   private @Nullable Place last;
 
-  /** Takes note of an entry; false when the task has it already. */
+  /** Records a received entry; false if the task already has it. */
   synchronized boolean add(String id) {
     Place place = Place.of(id);
     last = last == null || last.compareTo(place) < 0 ? place : last;
@@ -42,7 +41,7 @@ final class ReceivedEntries {
     return fresh;
   }
 
-  /** Whether the task has it. */
+  /** Whether the task has this entry and has not released it. */
   synchronized boolean has(String id) {
     return entries.getOrDefault(Place.of(id), Stage.RETURNED) != Stage.RETURNED;
   }
@@ -51,12 +50,12 @@ final class ReceivedEntries {
     entries.put(Place.of(id), stage);
   }
 
-  /** The server knows that it is done. */
+  /** Forgets an entry whose acknowledgement the server has confirmed. */
   synchronized void settled(String id) {
     entries.remove(Place.of(id));
   }
 
-  /** Forgets all of a stage: they came again, or will. */
+  /** Forgets all entries in a stage, since they were or will be redelivered. */
   synchronized void forget(Stage stage) {
     entries.values().removeIf(stage::equals);
   }
@@ -65,7 +64,7 @@ final class ReceivedEntries {
     return entries.values().stream().filter(stage::equals).count();
   }
 
-  /** What is done although the server has not said that it knows. */
+  /** The ids of finished entries whose acknowledgement is unconfirmed. */
   synchronized List<String> doubtful() {
     return entries.entrySet().stream()
         .filter(entry -> entry.getValue() == Stage.DONE)
@@ -74,17 +73,17 @@ final class ReceivedEntries {
         .toList();
   }
 
-  /** Behind which entry all lie that are not done; null when none was ever received. */
+  /** Returns the id after which all unsettled entries lie; null if none was ever received. */
   synchronized @Nullable String resumeAfter() {
     Place after = entries.isEmpty() ? last : entries.firstKey().previous();
     return after == null ? null : after.toString();
   }
 
   /**
-   * The place of an entry in its stream.
+   * The id of a stream entry.
    *
-   * @param time the server's, in epoch ms; unsigned, like the number
-   * @param number counts the entries of that time
+   * @param time the server's time in epoch ms; unsigned, like the number
+   * @param number the sequence number within that time
    */
   private record Place(long time, long number) implements Comparable<Place> {
     static Place of(String id) {
@@ -94,7 +93,7 @@ final class ReceivedEntries {
           Long.parseUnsignedLong(id.substring(dash + 1)));
     }
 
-    /** The last place before this one, which is not the first. */
+    /** Returns the greatest id below this one, which must not be 0-0. */
     Place previous() {
       return number == 0 ? new Place(time - 1, -1) : new Place(time, number - 1);
     }

@@ -16,34 +16,34 @@ import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * The server's end of a connection, by which it can be closed over another one.
+ * A connection's identity on the server, by which another connection can close it.
  *
- * <p>A network that was cut delivers late what it still holds, so a server may carry out commands
- * of a connection that its client has long given up. Once the server's end is closed it does not.
+ * <p>After a network partition, a server may still receive and execute commands of a connection
+ * that its client gave up long ago. Closing the server's end prevents that.
  *
- * @param id the server's number for it
- * @param address where the server sees the client; together with the number it names no other
- *     connection, even after a restart of the server
+ * @param id the server's client id
+ * @param address the client's address as the server sees it; with the id it is unique, even across
+ *     server restarts
  */
 record RedisClientId(String id, String address) {
-  /** With the dash, or {@code lib-name} would be read as {@code name}. */
+  /** Matches a field. Names include dashes, or {@code lib-name} would be read as {@code name}. */
   private static final Pattern FIELD = Pattern.compile("([\\w-]+)=(\\S*)");
 
   /**
-   * Asks the server.
+   * Looks up a connection's identity.
    *
-   * @return empty when the user may not ask
-   * @throws redis.clients.jedis.exceptions.JedisException when the server is gone
+   * @return empty if the user lacks the permission
+   * @throws redis.clients.jedis.exceptions.JedisException if the server is unavailable
    */
   static Optional<RedisClientId> of(Connection connection) {
     return ask(connection, "INFO").stream().findFirst().map(RedisClientId::read);
   }
 
   /**
-   * The other connections to the same server that have the name, user and database of this one.
+   * Lists the server's other connections with this one's name, user and database.
    *
-   * @return none when the user may not ask
-   * @throws redis.clients.jedis.exceptions.JedisException when the server is gone
+   * @return none if the user lacks the permission
+   * @throws redis.clients.jedis.exceptions.JedisException if the server is unavailable
    */
   static List<RedisClientId> namesakes(Connection connection) {
     List<RedisClientId> namesakes = new ArrayList<>();
@@ -58,7 +58,7 @@ record RedisClientId(String id, String address) {
   }
 
   private static boolean isNamesake(Map<String, String> own, Map<String, String> other) {
-    // Where the user may not name connections, all that have no name would be taken for ours.
+    // If the user may not name connections, every unnamed one would match.
     return !"".equals(own.get("name"))
         && !read(own).equals(read(other))
         && Stream.of("name", "db", "user")
@@ -90,11 +90,11 @@ record RedisClientId(String id, String address) {
   }
 
   /**
-   * Closes it.
+   * Closes this connection on the server.
    *
    * @param other a connection to the same server
-   * @return whether it is certainly gone; false when the user may not close connections
-   * @throws redis.clients.jedis.exceptions.JedisException when the server is gone
+   * @return whether it is certainly closed; false if the user may not close connections
+   * @throws redis.clients.jedis.exceptions.JedisException if the server is unavailable
    */
   boolean close(Connection other) {
     try {

@@ -19,15 +19,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds queues among a server's lists. An empty list does not exist, so a queue shows only while it
- * has messages, or while this connector has received some that it did not settle. Stateless.
+ * Finds queues among a server's keys. An empty list does not exist, so it is found only while it
+ * has messages, or while this connector has unsettled ones. Stateless.
  */
 final class RedisQueueListing implements QueueListing {
-  /** What others have in flight, and what wakes up Laravel's workers (RED-2, 9, 10). */
+  /** Matches other consumers' processing lists and Laravel's notification lists (RED-2, 9, 10). */
   private static final Pattern SIDE_LISTS =
       Pattern.compile(".+(:processing|:notify)", Pattern.DOTALL);
 
-  /** What others have dead-lettered, whatever this source's own template is. */
+  /** Matches other consumers' dead-letter lists, whatever this source's template is. */
   private static final Pattern DEAD_LETTERS = Pattern.compile(".+\\.dlq", Pattern.DOTALL);
 
   private static final String ANY = "*";
@@ -43,7 +43,7 @@ final class RedisQueueListing implements QueueListing {
     return false;
   }
 
-  /** Unlike a list, an empty stream keeps its key. */
+  /** True only for streams: unlike a list, an empty stream keeps its key. */
   @Override
   public boolean dropsMissingQueuesLater(SourceConfig config) {
     return ((RedisSourceConfig) config).readsStreams();
@@ -94,7 +94,7 @@ final class RedisQueueListing implements QueueListing {
     return queues;
   }
 
-  /** The listing sees only keys of the type that the settings name. */
+  /** Adds the matching keys of the other queue type, which the listing does not see. */
   @Override
   public void explain(SourceConfig parsed, List<String> patterns, QueueSurvey survey) {
     RedisSourceConfig config = (RedisSourceConfig) parsed;
@@ -113,7 +113,7 @@ final class RedisQueueListing implements QueueListing {
     }
   }
 
-  /** The lists that a template names, with the queue as the first group. */
+  /** Returns a pattern for a template's list names, with the queue as the first group. */
   private static Pattern lists(String template, String connector) {
     String quoted = Pattern.quote(template);
     return Pattern.compile(
@@ -124,7 +124,7 @@ final class RedisQueueListing implements QueueListing {
         Pattern.DOTALL);
   }
 
-  /** Only a star has a meaning in our patterns. */
+  /** Converts a wildcard to a SCAN pattern, in which only the star stays special. */
   private static String glob(String pattern) {
     return pattern.replaceAll("[\\\\?\\[\\]]", "\\\\$0");
   }

@@ -23,27 +23,33 @@ import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * What lists and streams have in common: a few connections receive, another settles, and what was
- * received stays the task's whatever happens to a connection, so there is one epoch for ever.
+ * The base of the list and stream receivers. A few connections receive, and another settles.
+ * Received messages stay the task's across reconnects, so there is only one epoch.
  */
 abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   private static final EscapingLogger LOG = EscapingLogger.of(RedisReceiver.class);
 
   static final long ONLY_EPOCH = 0;
 
-  /** So many queues have a thread each that waits for messages; more take turns. */
+  /** The most pull threads. Up to this many queues have one each; more take turns. */
   static final int PULL_THREADS = 16;
 
-  /** One look at idle queues in so many asks for what is rare, and dear to ask for. */
+  /**
+   * One in this many polls of idle queues checks for due messages, which are rare and costly to
+   * query.
+   */
   private static final int LOOKS_FOR_DUE = 10;
 
-  /** One round trip each: at 20 ms so many allow 50,000 messages a second. */
+  /** The most settlements in one round trip; at 20 ms that allows 50,000 messages a second. */
   private static final int SETTLEMENT_BATCH = 1_000;
 
-  /** While one part of what is in flight is pulled, one is with Kafka and one is settled. */
+  /**
+   * The divisor for one pull's share of the in-flight limit: one part is pulled, one is with Kafka,
+   * one is being settled.
+   */
   private static final int PARTS = 3;
 
-  /** A response is awaited for at most so many socket timeouts. */
+  /** The largest factor by which the socket timeout is extended. */
   private static final int MOST_TIMEOUTS = 8;
 
   final RedisConnections connections;
@@ -52,25 +58,28 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   private final Clock clock;
   private final Instant started;
 
-  /** By queue. */
+  /** The fence of each queue. */
   private final Map<String, Fence> fences = new ConcurrentHashMap<>();
 
-  /** Owned by the engine's thread. */
+  /** Whether the missing fence was logged; owned by the engine's thread. */
   private boolean warnedOfNoFence;
 
-  /** Null while closed. Written by the engine's thread before there are pull threads. */
+  /**
+   * The open connections; null while closed. Written by the engine's thread before there are pull
+   * threads.
+   */
   volatile @Nullable OpenConnections open;
 
-  /** What {@link #timeout} was for the present connections; written by the engine's thread. */
+  /** The factor of {@link #timeout} for the current connections; written by the engine's thread. */
   private volatile int timeoutFactor = 1;
 
-  /** Null before the first; owned by the engine's thread. */
+  /** The latest connections; null before the first. Owned by the engine's thread. */
   private @Nullable OpenConnections last;
 
-  /** Whether there was a session; owned by the engine's thread. */
+  /** Whether a connect has ever succeeded; owned by the engine's thread. */
   private boolean begun;
 
-  /** Owned by the thread that looks at idle queues. */
+  /** The number of polls of idle queues; owned by the thread that makes them. */
   private int looks;
 
   RedisReceiver(RedisSourceConfig config, Clock clock) {
@@ -80,18 +89,19 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
     this.started = clock.instant();
   }
 
-  /** Of a queue that is, or was, read. */
+  /** Returns the fence of a queue that is, or was, read. */
   final Fence fence(String queue) {
     return Objects.requireNonNull(fences.get(queue));
   }
 
-  /** Brings the queues into line with what the task has in hand, before anything is received. */
+  /** Reconciles the queues with the task's unsettled messages, before anything is received. */
   abstract void begin(OpenConnections opened) throws BrokerException;
 
   /**
-   * What is asked of an idle queue; the answer is 0 or an empty list where it holds nothing.
+   * Returns the command that probes an idle queue; its response is 0 or an empty list if there is
+   * nothing.
    *
-   * @param due whether to ask for messages that are there again, and not for new ones
+   * @param due whether to check for messages that have become due again, rather than new ones
    */
   abstract CommandArguments question(String queue, boolean due);
 
@@ -144,7 +154,10 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
     return failure;
   }
 
-  /** Comes first: a replaced task must not even close the connections of its successor. */
+  /**
+   * Claims all queues. This comes first: a replaced task must not even close its successor's
+   * connections.
+   */
   private void claim(OpenConnections opened) throws BrokerException {
     BrokerException failure = null;
     try {
@@ -153,7 +166,7 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
             .computeIfAbsent(lists.queue(), queue -> new Fence(config, lists, started, clock))
             .sendClaim(opened.settling(lists.queue()));
       }
-      // All are read, so that the silence of their owners is timed together.
+      // Read every response, so that the silence of all owners is timed together.
       for (String queue : config.queues()) {
         try {
           warnOfNoFence(fence(queue).awaitClaim(opened.settling(queue), connections.failures()));
@@ -203,7 +216,10 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
     return SETTLEMENT_BATCH;
   }
 
-  /** One connection settles; what comes while it waits for answers goes together afterwards. */
+  /**
+   * Uses one thread, since one connection settles. Settlements that arrive meanwhile form the next
+   * batch.
+   */
   @Override
   public final int settlementThreads() {
     return 1;

@@ -100,16 +100,22 @@ public final class RedisSourceConfig extends SourceConfig {
               "Laravel",
               "Whether the queues belong to Laravel's Redis driver. The key of Laravel's queue orders is queues:orders, after the application's prefix. The source reads a delayed job when it is due, and Laravel's workers may read the same queue.");
 
-  /** Each keeps its slot for two round trips and more, and one pull may have a third of them. */
+  /**
+   * The default of {@code max.in.flight.messages}. Each message counts for at least two round
+   * trips, and one pull may take a third.
+   */
   private static final int IN_FLIGHT = 10_000;
 
   /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
-  /** One pull is under way while the engine has the last ones in hand. */
+  /**
+   * The divisor for the pulls' share of {@code max.in.flight.bytes}: one pull runs while the engine
+   * holds earlier ones.
+   */
   private static final int PULLS_AT_ONCE = 4;
 
-  /** What {@link #CONSUMERS_PER_QUEUE} can be. */
+  /** The highest value of {@link #CONSUMERS_PER_QUEUE}. */
   private static final int MAX_READERS = 100;
 
   private final RedisSettings redis;
@@ -153,7 +159,7 @@ public final class RedisSourceConfig extends SourceConfig {
     return redis;
   }
 
-  /** What one pull may bring, so that all that are under way together stay within the bound. */
+  /** The byte limit of one pull, so that all concurrent pulls stay within the in-flight limit. */
   long maxPullBytes() {
     int busy = Math.min(RedisReceiver.PULL_THREADS, queues().size());
     return Math.max(1, MAX_IN_FLIGHT_BYTES.of(this) / PULLS_AT_ONCE / busy);
@@ -175,17 +181,20 @@ public final class RedisSourceConfig extends SourceConfig {
     return RedisQueueType.BODY_FIELD.of(this);
   }
 
-  /** Where a group begins that is made, as the server takes it. */
+  /** The id at which a new group starts, as the server takes it. */
   String streamStart() {
     return STREAM_OFFSET.of(this) == StreamOffset.FIRST ? "0" : "$";
   }
 
-  /** In ms. */
+  /** The idle time, in ms, after which a pending entry is claimed. */
   long claimIdle() {
     return STREAM_CLAIM_IDLE.of(this);
   }
 
-  /** What this task says to the server about a stream. Its name there is that of one reader. */
+  /**
+   * Returns this task's commands for a stream. Its consumer name is the connector's name and the
+   * reader's number.
+   */
   StreamCommands streamCommands(QueueLists keys) {
 
     return new StreamCommands(
@@ -202,20 +211,20 @@ public final class RedisSourceConfig extends SourceConfig {
   }
 
   /**
-   * The key that says which task owns a processing list or consumer name, in the queue's hash slot.
-   * The digest tells connectors of one name apart that share neither.
+   * Returns the key that says which task owns a processing list or consumer name, in the queue's
+   * hash slot. The digest distinguishes connectors of one name that share neither.
    */
   String ownerKey(QueueLists keys) {
     String owned = readsStreams() ? streamCommands(keys).group() : keys.processing();
     return ownerKey(keys.queue(), connectorName() + "-" + readerOf(keys.queue()).number(), owned);
   }
 
-  /** The same for any connector's reader, which is named as a stream's consumer. */
+  /** Returns the owner key of any connector's reader, given by its consumer name. */
   static String ownerKey(String queue, String reader, String owned) {
     return "%s:owner:%s:%x".formatted(HashSlots.tagged(queue), reader, owned.hashCode());
   }
 
-  /** What the server shows as the connections' name. */
+  /** The connections' name on the server. */
   String clientName() {
     return "babelqueue-" + connectorName() + "-" + taskId();
   }
@@ -226,8 +235,8 @@ public final class RedisSourceConfig extends SourceConfig {
   }
 
   /**
-   * The lists of readers that a queue may have had and has no more, for whoever has to look after
-   * them; none for its other readers.
+   * Returns the lists of readers that a queue may have had earlier. Only its first reader recovers
+   * them; the others get none.
    */
   List<QueueLists> formerLists(String queue) {
     QueueReader reader = readerOf(queue);
@@ -251,7 +260,7 @@ public final class RedisSourceConfig extends SourceConfig {
     return ListTemplate.fill(getString(setting), queue, connectorName(), reader);
   }
 
-  /** Where a group begins. */
+  /** Where a new group starts. */
   private enum StreamOffset {
     FIRST,
     NEXT

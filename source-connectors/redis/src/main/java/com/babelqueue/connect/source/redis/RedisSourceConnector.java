@@ -43,10 +43,12 @@ import redis.clients.jedis.resps.StreamGroupInfo;
  * <p>Called by the worker's herder threads, one call at a time.
  */
 public final class RedisSourceConnector extends BridgeSourceConnector {
-  /** A validation of a thousand queues then takes some fifty round trips. */
+  /**
+   * The queues to validate on one connection. A thousand queues then take about fifty round trips.
+   */
   private static final int QUEUES_OF_A_CONNECTION = 25;
 
-  /** Of a group's members whose owner key is looked up. */
+  /** The most members of a group whose owner key is looked up. */
   private static final int MOST_TASKS = 10;
 
   @Override
@@ -122,7 +124,10 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
         });
   }
 
-  /** Errors that are about the id or the missing stream say that the rest is right. */
+  /**
+   * Checks the permissions for a stream. An error about the id or a missing stream shows that the
+   * command is allowed.
+   */
   private static void requireRights(
       Connection connection, RedisFailures failures, RedisSourceConfig config, QueueLists keys)
       throws BrokerException {
@@ -214,8 +219,8 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
   }
 
   /**
-   * Tells the members that are tasks of a source, of any cluster, by their owner keys. These also
-   * show within seconds that a task has ended, and show a task that has not had an entry yet.
+   * Identifies the members that are source tasks, of any cluster, by their owner keys. These also
+   * show within seconds that a task has ended, and reveal a task that has had no entry yet.
    */
   private static void findTasks(Jedis redis, String stream, Subscription group) {
     Map<String, Member> members = new LinkedHashMap<>();

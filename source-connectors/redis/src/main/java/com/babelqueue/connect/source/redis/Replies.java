@@ -11,13 +11,13 @@ import redis.clients.jedis.exceptions.JedisDataException;
 final class Replies {
   private Replies() {}
 
-  /** Reads so many of one connection, like {@link #read(List)}. */
+  /** Reads this many responses of one connection, like {@link #read(List)}. */
   static List<@Nullable Object> read(int count, Supplier<@Nullable Object> next) {
     return read(Collections.nCopies(count, next));
   }
 
   /**
-   * Reads all, also behind an error, so that none is taken for the response to a later command.
+   * Reads all responses, even after an error, so that none is mistaken for that of a later command.
    *
    * @throws JedisDataException the first error
    */

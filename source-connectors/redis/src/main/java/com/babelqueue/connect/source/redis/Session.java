@@ -13,14 +13,16 @@ import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** The lists of all queues over the connections that are open. Does not change once made. */
+/**
+ * The list operations of all queues on one set of open connections. Does not change once created.
+ */
 final class Session {
   private final OpenConnections open;
   private final Map<String, OpenQueue> queues = new HashMap<>();
 
   /**
-   * @param fences by queue
-   * @param unmoved by queue
+   * @param fences gives each queue's fence
+   * @param unmoved gives each queue's unmoved elements
    */
   Session(
       OpenConnections open,
@@ -55,7 +57,7 @@ final class Session {
     open(queue).pull().giveOutFirst(elements);
   }
 
-  /** See {@link ListPull#hasLeft}. While nobody pulls from the queue. */
+  /** See {@link ListPull#hasLeft}. Call it only while nobody pulls from the queue. */
   boolean hasLeft(String queue) {
     return open(queue).pull().hasLeft();
   }
@@ -79,7 +81,7 @@ final class Session {
     return queues.values().stream().mapToLong(queue -> queue.pull().waiting()).sum();
   }
 
-  /** What settles messages of a queue. Used by one thread at a time, like {@link #remove}. */
+  /** Returns a queue's processing list. Used by one thread at a time, like {@link #remove}. */
   ProcessingList processing(String queue) {
     return open(queue).processing();
   }
@@ -101,7 +103,7 @@ final class Session {
             Supplier<List<Boolean>> reader = open(queue).processing().remove(share);
             readers.add(() -> found.addAll(reader.get()));
           });
-      // Flushes, so that all nodes work at once.
+      // Flush, so that all nodes work in parallel.
       removals.keySet().forEach(queue -> open(queue).settling().getMany(0));
       Replies.read(readers);
     } catch (JedisException e) {
@@ -112,10 +114,10 @@ final class Session {
   }
 
   /**
-   * What serves one queue.
+   * The objects that serve one queue.
    *
-   * @param settling in a cluster the queue's own, else that of all
-   * @param processing the processing list over it
+   * @param settling the settling connection of the queue's node
+   * @param processing the processing list on that connection
    */
   private record OpenQueue(Connection settling, ProcessingList processing, ListPull pull) {}
 }

@@ -10,17 +10,17 @@ import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Protocol.Command;
 
 /**
- * What one consumer of a stream's group says to the server. Immutable; for any thread.
+ * Builds the commands of one consumer in a stream's group. Immutable; for any thread.
  *
- * @param keys of which the processing list is not used
+ * @param keys the stream and its dead-letter stream; the processing list is not used
  * @param consumer its name in the group
  */
 record StreamCommands(QueueLists keys, String group, String consumer) {
   /**
-   * Says how many entries were deleted before the group got them, and has the group take them for
-   * read, so that they are counted once. Redis knows since version 7. Says also which entry the
-   * group got last. XINFO STREAM copies the first and the last entry, however large, so validation
-   * names no group and does without.
+   * The script that counts the entries deleted before the group got them (from Redis 7), and marks
+   * them as read so that they count once. It also returns the group's last delivered id. XINFO
+   * STREAM copies the first and last entry, however large, so validation avoids it by naming no
+   * group.
    */
   private static final byte[] COUNT_DELETED =
       """
@@ -50,8 +50,8 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
           .getBytes(UTF_8);
 
   /**
-   * Collects entries until they have so many bytes. Of one above the largest size only the size is
-   * returned. The arguments are group, consumer and these two numbers.
+   * A script fragment that collects entries up to a byte limit, returning only the size of an
+   * oversized one. The arguments are group, consumer, byte limit and largest size.
    */
   private static final String COLLECT =
       """
@@ -78,7 +78,10 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
               return entries
               """);
 
-  /** Says how many of the ids it has tried. Redis 6.2 has null for an entry that was deleted. */
+  /**
+   * The script that claims entries, and also returns how many ids it tried. Redis 6.2 returns null
+   * for a deleted entry.
+   */
   private static final byte[] CLAIM =
       Fence.guarded(
           COLLECT
@@ -101,9 +104,10 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
           """);
 
   /**
-   * Acknowledges entries and deletes what no group needs any more. Where the stream has other
-   * groups, the third key holds the first entry that was acknowledged here and waits for them; from
-   * there on, entries go in their order. Older ones, which Kafka may not have, are never touched.
+   * The script that acknowledges entries and deletes those that no group needs any more. If the
+   * stream has other groups, the third key holds the first entry that was acknowledged here and
+   * waits for them; from there on, entries are deleted in order. Older ones, which Kafka may not
+   * have, are never touched.
    */
   private static final byte[] ACKNOWLEDGE_AND_DELETE =
       Fence.guarded(
@@ -148,10 +152,13 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
           return 0
           """);
 
-  /** No entry can have it, so a command with it only says whether it is allowed. */
+  /** An invalid entry id, with which a command only tests its permission. */
   private static final String NO_ID = "none";
 
-  /** All that is sent here, in a form that changes nothing and is refused as an error at most. */
+  /**
+   * Returns the commands that the task needs, in forms that change nothing, to test the
+   * permissions.
+   */
   List<CommandArguments> harmless(boolean rejects, boolean deletes) {
     List<String> none = List.of(NO_ID);
     Stream<CommandArguments> reading =
@@ -178,17 +185,20 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
         .toList();
   }
 
-  /** Makes the group, and the stream too where there is none. */
+  /** Creates the group, and the stream if it is missing. */
   CommandArguments create(String start) {
     return of(Command.XGROUP, "CREATE", key(), group, start, "MKSTREAM");
   }
 
-  /** Makes the group of a stream that exists. */
+  /** Creates the group of an existing stream. */
   CommandArguments createGroup(String start) {
     return of(Command.XGROUP, "CREATE", key(), group, start);
   }
 
-  /** Is refused unless the key holds a stream, also by a server without memory. */
+  /**
+   * Returns a command that fails unless the key holds a stream. It works even on a server that is
+   * out of memory.
+   */
   CommandArguments requireStream() {
     return countDeleted("");
   }
@@ -198,29 +208,28 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
   }
 
   /**
-   * Reads nothing, and unlike CREATECONSUMER needs no further permission. Only with NOACK does the
-   * server pass the new consumer on to its replicas and its log.
+   * Adds a consumer with an empty read, which unlike CREATECONSUMER needs no further permission.
+   * Only with NOACK does the server replicate and log the new consumer.
    */
   CommandArguments addConsumer(String name) {
     return of(Command.XREADGROUP, "GROUP", group, name, "NOACK", "STREAMS", key(), "0");
   }
 
-  /** Asks for what was delivered and not acknowledged. */
+  /** Lists entries that were delivered and not acknowledged. */
   CommandArguments pending(Object... range) {
     return of(Command.XPENDING, key(), group).addObjects(range);
   }
 
-  /** Reads entries. */
   CommandArguments read(int count, Object... from) {
     return of(Command.XREADGROUP, "GROUP", group, consumer, "COUNT", count).addObjects(from);
   }
 
-  /** Reads new entries, at most so many and until they have so many bytes. */
+  /** Reads new entries, up to a count and a byte limit. */
   CommandArguments readNew(Fence fence, int count, long bytes, long largest) {
     return fence.script(READ, List.of(key())).addObjects(group, consumer, bytes, largest, count);
   }
 
-  /** Takes over entries that nobody has worked on for so many ms, until they have so many bytes. */
+  /** Claims entries that have been idle for this many ms, up to a byte limit. */
   CommandArguments takeOver(Fence fence, long idle, List<String> ids, long bytes, long largest) {
     return fence
         .script(CLAIM, List.of(key()))
@@ -228,7 +237,7 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
         .addObjects(ids);
   }
 
-  /** Asks for the entry behind another, outside of the group. */
+  /** Reads the entry after an id, without affecting the group. */
   CommandArguments peek(String id, Object... options) {
     return of(Command.XREAD, "COUNT", 1).addObjects(options).addObjects("STREAMS", key(), id);
   }
@@ -237,17 +246,16 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
     return of(Command.XCLAIM, key(), group, consumer, idle).addObjects(ids);
   }
 
-  /** Says that they are still worked on, which is no delivery. */
+  /** Resets the entries' idle time, without counting a delivery. */
   CommandArguments renew(List<String> ids) {
     return claim(0, ids).add("JUSTID");
   }
 
-  /** Lets any consumer take them over at once, whatever idle time it waits for. */
+  /** Releases entries, so that any consumer can claim them at once, whatever its idle threshold. */
   CommandArguments handBack(List<String> ids) {
     return claim(0, ids).addObjects("TIME", 0, "JUSTID");
   }
 
-  /** Says that they are done. */
   CommandArguments acknowledge(List<String> ids) {
     return of(Command.XACK, key(), group).addObjects(ids);
   }
@@ -261,7 +269,8 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
   }
 
   /**
-   * Says that they are done and deletes them; without ids, deletes what other groups are done with.
+   * Acknowledges and deletes entries; without ids, deletes those that other groups have since
+   * finished.
    */
   CommandArguments acknowledgeAndDelete(Fence fence, List<String> ids) {
     return fence
@@ -274,17 +283,16 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
     return (HashSlots.tagged(keys.queue()) + ":undeleted:" + group).getBytes(UTF_8);
   }
 
-  /** Asks for one entry. */
   CommandArguments entry(String id) {
     return of(Command.XRANGE, key(), id, id);
   }
 
-  /** Asks for the first entry behind another. */
+  /** Reads the first entry after an id. */
   CommandArguments next(String id) {
     return of(Command.XRANGE, key(), "(" + id, "+", "COUNT", 1);
   }
 
-  /** Asks how many entries are gone that no consumer got, and for the last that one got. */
+  /** Queries how many entries were deleted undelivered, and the last delivered id. */
   CommandArguments countDeleted() {
     return countDeleted(group);
   }

@@ -14,14 +14,17 @@ import redis.clients.jedis.Connection;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * Tells a stream that a wildcard found from a later one under the same key, whose entries may have
- * the same ids. Redis gives a stream no id of its own. Used by one thread at a time.
+ * Distinguishes a stream that a wildcard found from a later one under the same key, whose entries
+ * may have the same ids. Redis gives streams no identity. Used by one thread at a time.
  */
 final class StreamOrigin {
-  /** Stands between a name and a stream's tag. */
+  /** Separates a consumer name from a stream's tag. */
   static final String TAG = "@";
 
-  /** Lower ids are a producer's own numbers, which may begin again in each stream. */
+  /**
+   * The lowest id that is a timestamp. Lower ones are a producer's numbers, which may repeat in
+   * each stream.
+   */
   private static final long FIRST_TIME = 1_000_000_000_000L;
 
   private final StreamCommands commands;
@@ -29,7 +32,7 @@ final class StreamOrigin {
   /** An entry that no other stream has; null while none is known. */
   private @Nullable Sample sample;
 
-  /** Empty for a stream that was first read without a tag. */
+  /** The stream's tag; empty if it was first read without one. */
   private String tag = "";
 
   StreamOrigin(StreamCommands commands) {
@@ -59,7 +62,7 @@ final class StreamOrigin {
     }
   }
 
-  /** Whether the key still holds the same stream; in doubt it does not, which loses no entry. */
+  /** Whether the key still holds the same stream. In doubt it is false, which loses no entry. */
   boolean isSame(Connection connection) {
     Sample known = sample;
     return known != null
@@ -71,15 +74,15 @@ final class StreamOrigin {
     return ((List<?>) connection.executeCommand(range)).stream().map(StreamEntry::of).toList();
   }
 
-  /** Whatever the key holds from now on is another stream. */
+  /** Forgets the stream, so that the key's next content counts as a new one. */
   void end() {
     sample = null;
     tag = "";
   }
 
   /**
-   * Learns the stream's tag, or gives it one. The tag is kept for later tasks in the name of an
-   * idle consumer, which the server deletes with the stream.
+   * Reads the stream's tag, or assigns one. It is stored for later tasks in the name of an idle
+   * consumer, which the server deletes with the stream.
    */
   void findTag(Connection connection) {
     String own = commands.consumer();
@@ -98,7 +101,9 @@ final class StreamOrigin {
     }
   }
 
-  /** Null if the user may not ask, or the server lacks the command. */
+  /**
+   * Lists the group's consumers; null if the user lacks the permission, or the server the command.
+   */
   private @Nullable List<String> consumers(Connection connection) {
     try {
       return ((List<?>) connection.executeCommand(commands.consumers()))
@@ -112,7 +117,7 @@ final class StreamOrigin {
     }
   }
 
-  /** What follows an entry's id in the identity by which exactly-once knows it. */
+  /** The suffix of an entry's id in its exactly-once identity. */
   String tag() {
     return tag;
   }

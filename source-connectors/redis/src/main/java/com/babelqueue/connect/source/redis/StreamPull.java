@@ -29,21 +29,21 @@ import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * Receives from a stream as one consumer of its group: first what was delivered before and has no
- * active consumer, then what is new, so that the stream keeps its order.
+ * Receives from a stream as one consumer of its group: first idle pending entries, then new ones,
+ * which keeps the stream's order.
  *
- * <p>A named stream is created where it is missing. One that a wildcard found is not: while it is
- * gone, pulls bring nothing, and a new stream under its key is read from its first entry.
+ * <p>A named stream is created if missing. One that a wildcard found is not: while it is missing,
+ * pulls return nothing, and a new stream under its key is read from its first entry.
  *
  * <p>Used by one thread at a time.
  */
 final class StreamPull {
   private static final EscapingLogger LOG = EscapingLogger.of(StreamPull.class);
 
-  /** How many of those that were delivered before are looked at in one go. */
+  /** The most pending entries to list, or ids to settle, in one command. */
   private static final int PAGE = 1_000;
 
-  /** A stream that never ends is looked through for what others left after so many pulls. */
+  /** The pulls after which a stream that is never empty is scanned for idle pending entries. */
   private static final int PULLS_BETWEEN_LOOKS = 100;
 
   private static final String FIRST = "0";
@@ -56,22 +56,28 @@ final class StreamPull {
   private final boolean matched;
   private final StreamOrigin origin;
 
-  /** Of the stream that the key holds now. Replaced under {@link #settling}; any thread reads. */
+  /**
+   * The received entries of the key's current stream. Replaced under {@link #settling}; any thread
+   * reads.
+   */
   private volatile ReceivedEntries received = new ReceivedEntries();
 
-  /** Where a new group begins if nothing was received. */
+  /** The id at which a new group starts if nothing was received. */
   private String start;
 
-  /** Whether the group was there when last asked; always so for a named stream. */
+  /** Whether the group existed at the last check; always true for a named stream. */
   private volatile boolean joined;
 
-  /** Whether the group was recreated behind entries in flight, which it then delivers again. */
+  /**
+   * Whether the group was recreated at a position before entries in flight, which it then
+   * redelivers.
+   */
   private boolean rewound;
 
   /** Whether the task has joined this key's group before. */
   private boolean known;
 
-  /** Where the look at what was delivered before goes on; null while there is none. */
+  /** The cursor into the group's pending entries; null while no scan is running. */
   private @Nullable String position;
 
   private int pulls;
@@ -79,7 +85,7 @@ final class StreamPull {
   /** Whether the user may wait with XREAD, which unlike XREADGROUP changes nothing. */
   private boolean peeks;
 
-  /** The last entry that the group had got by the latest pull. */
+  /** The group's last delivered id, as of the latest pull. */
   private volatile String delivered = "0-0";
 
   /**
@@ -104,7 +110,7 @@ final class StreamPull {
     this.start = returned && matched ? FIRST : config.streamStart();
   }
 
-  /** The commands that acknowledge entries. Any thread, like the three that follow. */
+  /** Returns the commands that acknowledge entries. Any thread, like the next three methods. */
   List<CommandArguments> acknowledge(List<String> ids) {
     return inPages(
         ids,
@@ -144,16 +150,16 @@ final class StreamPull {
     return received;
   }
 
-  /** Whether a refusal only says that a stream which a wildcard found has ended. Any thread. */
+  /** Whether an error only means that a stream found by a wildcard is gone. Any thread. */
   boolean isEnd(JedisDataException refusal) {
     return matched && StreamOrigin.isGone(refusal);
   }
 
   /**
-   * Begins on new connections. Makes the group where it is missing; one that was deleted begins
-   * where the task was.
+   * Joins the group on new connections, creating it if missing. A deleted group restarts at the
+   * task's position.
    *
-   * @throws redis.clients.jedis.exceptions.JedisException when the server refuses or is gone
+   * @throws redis.clients.jedis.exceptions.JedisException if the server refuses or is unavailable
    */
   void join(BoundedConnection connection) {
     join(connection, true);
@@ -187,7 +193,7 @@ final class StreamPull {
   private void findGroup(BoundedConnection connection) {
     if (!hasGroup(connection)) {
       connection.executeCommand(commands.requireStream());
-      // Before there is a new group, which after a lost connection would pass for the old one.
+      // Check before creating the group, which after a lost connection would pass for the old one.
       if (known && !origin.isSame(connection)) {
         end();
       }
@@ -226,7 +232,7 @@ final class StreamPull {
             "The group of stream {} was deleted; the new one begins after {}", stream, reached);
       }
     } catch (JedisDataException e) {
-      // A full server refuses that without a look at whether a named stream's group is there.
+      // A full server refuses the command without checking whether a named stream's group exists.
       if (!String.valueOf(e.getMessage()).startsWith("BUSYGROUP")
           && (matched || !RedisFailures.cannotMove(e))) {
         throw e;
@@ -234,7 +240,7 @@ final class StreamPull {
     }
   }
 
-  /** Forgets the stream, so that nothing of it is taken for an entry of the next one. */
+  /** Forgets the stream, so that its entries are not mistaken for those of the next one. */
   private void end() {
     synchronized (settling) {
       deleted.add(received.count(Stage.RETURNED));
@@ -259,7 +265,10 @@ final class StreamPull {
     }
   }
 
-  /** What this consumer has and the task has not is taken over like what others left. */
+  /**
+   * Releases this consumer's pending entries that the task does not have, so that they are claimed
+   * again.
+   */
   private void handBackStrays(BoundedConnection connection) {
     Set<String> strays = new LinkedHashSet<>();
     List<?> page;
@@ -288,11 +297,11 @@ final class StreamPull {
   }
 
   /**
-   * Receives what is there.
+   * Receives the available entries.
    *
    * @param max the most entries, at least 1
-   * @param waits whether to wait for the first one, for {@link OpenConnections#BLOCK} at the most
-   * @throws redis.clients.jedis.exceptions.JedisException when the server refuses or is gone
+   * @param waits whether to wait up to {@link OpenConnections#BLOCK} for the first one
+   * @throws redis.clients.jedis.exceptions.JedisException if the server refuses or is unavailable
    */
   List<Delivery> pull(BoundedConnection connection, int max, boolean waits)
       throws InterruptedException {
@@ -307,7 +316,7 @@ final class StreamPull {
           origin.note(receipt(pulled.get(pulled.size() - 1)).entry());
         }
       } else if (waits) {
-        // No command waits on a key of another type.
+        // Sleep, since no command can block on a key of another type.
         Thread.sleep(OpenConnections.BLOCK.toMillis());
       }
     } catch (JedisDataException e) {
@@ -334,7 +343,7 @@ final class StreamPull {
     }
   }
 
-  /** Asks whether there is something to take over, or something new. Any thread. */
+  /** Returns the command that probes for idle pending entries, or for new ones. Any thread. */
   CommandArguments question(boolean due) {
     return due && joined
         ? commands.pending("IDLE", config.claimIdle(), "-", "+", 1)
@@ -392,7 +401,7 @@ final class StreamPull {
   }
 
   /**
-   * Lets go of pending entries that are not in the stream any more.
+   * Counts and acknowledges pending entries that were deleted from the stream.
    *
    * @param missing those that could not be claimed; another consumer may have been faster
    */
@@ -448,7 +457,7 @@ final class StreamPull {
       StreamEntry entry = StreamEntry.of(reply);
       long size = entry.storedSize();
       delivered = entry.id();
-      // Somebody else may have made the group of a new stream, which reuses an id that is in
+      // Another client may have created the group of a new stream, which reuses an id that is in
       // flight.
       if (received.add(entry.id()) || (matched && !rewound)) {
         pulled.add(
@@ -498,7 +507,7 @@ final class StreamPull {
   /**
    * A delivery's handle.
    *
-   * @param stream stands for the stream that had the entry, since a later one may reuse its id
+   * @param stream identifies the stream that had the entry, since a later one may reuse its id
    */
   record Receipt(StreamEntry entry, ReceivedEntries stream) {}
 }

@@ -29,28 +29,29 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Receives from streams as a consumer of their groups, and acknowledges there what Kafka has.
+ * Receives from streams as a consumer of their groups, and acknowledges the entries that Kafka has.
  *
- * <p><b>Handles.</b> An entry is known by its id, which stays good whatever happens to a
- * connection. What the server delivered without our hearing of it is found among what it says this
- * consumer has.
+ * <p><b>Handles.</b> An entry's id stays valid across reconnects. Deliveries whose response was
+ * lost are found among this consumer's pending entries.
  *
- * <p><b>Locks.</b> Others take over what nobody has worked on for a while. So the idle time of all
- * that is in hand is set back in time.
+ * <p><b>Locks.</b> Other consumers claim entries that have been idle for a while, so the idle time
+ * of entries in flight is reset regularly.
  */
 final class StreamReceiver extends RedisReceiver {
-  /** How many keys are remembered that the task no longer reads. */
+  /** The size of {@link #former}. */
   private static final int MOST_FORMER = 50_000;
 
-  /** By queue. */
   private final Map<String, StreamPull> streams = new ConcurrentHashMap<>();
 
   private final LongAdder deleted = new LongAdder();
 
-  /** Those keys. Written by the engine's thread, while none of the threads that join reads. */
+  /**
+   * The keys that the task no longer reads. Written by the engine's thread, while no joining thread
+   * reads it.
+   */
   private final Set<String> former = Collections.newSetFromMap(BoundedMap.byInsertion(MOST_FORMER));
 
-  /** One thread at a time settles, and the engine's renews. */
+  /** The lock shared by the thread that settles and the engine's thread, which renews. */
   private final Object settling = new Object();
 
   StreamReceiver(RedisSourceConfig config, Clock clock) {
@@ -78,7 +79,7 @@ final class StreamReceiver extends RedisReceiver {
             throw opened.failed("joining the group of stream " + lists.queue(), e);
           }
         });
-    // The engine now gives up what it has of other queues; should one come back, these are strays.
+    // The engine drops its messages of removed queues; if such a queue returns, they are strays.
     Set<String> read = Set.copyOf(config.queues());
     streams.keySet().stream().filter(queue -> !read.contains(queue)).forEach(former::add);
     streams.keySet().retainAll(read);
@@ -119,7 +120,8 @@ final class StreamReceiver extends RedisReceiver {
   }
 
   /**
-   * Whether the entry's stream has not ended. Stays so while the caller holds {@link #settling}.
+   * Whether the entry's stream has not ended. The result holds while the caller holds {@link
+   * #settling}.
    */
   private boolean isThere(Delivery delivery) {
     return StreamPull.receipt(delivery).stream() == stream(delivery.queue()).received();
@@ -141,8 +143,8 @@ final class StreamReceiver extends RedisReceiver {
   }
 
   /**
-   * Copies them as they are, and only then acknowledges them. A server without room for a copy is
-   * no outage, since reading on may be what makes room.
+   * Copies entries unchanged to the dead-letter stream, and then acknowledges them. Lack of memory
+   * for a copy is no outage, since reading on may free some.
    */
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) throws BrokerException {
@@ -180,7 +182,9 @@ final class StreamReceiver extends RedisReceiver {
     }
   }
 
-  /** An entry that was not copied stays pending, and no pull finds it until it is released. */
+  /**
+   * Keeps an entry whose copy failed: it stays pending, and no pull finds it until it is released.
+   */
   @Override
   public boolean keepsUnrejected() {
     return true;
@@ -201,14 +205,20 @@ final class StreamReceiver extends RedisReceiver {
     return Duration.ofMillis(config.claimIdle());
   }
 
-  /** What is not pending any more is settled or deleted, so nobody else will get it either. */
+  /**
+   * Resets the entries' idle time. One that is no longer pending is settled or deleted, so that is
+   * no failure.
+   */
   @Override
   public List<Unsettled> renew(List<Delivery> deliveries) throws BrokerException {
     tell(deliveries, StreamPull::renew);
     return List.of();
   }
 
-  /** Leaves out the entries of streams that have ended, whose ids may now be those of others. */
+  /**
+   * Sends commands for these entries, except those of ended streams, whose ids may have been
+   * reused.
+   */
   private void tell(
       List<Delivery> deliveries,
       BiFunction<StreamPull, List<String>, List<CommandArguments>> telling)

@@ -15,40 +15,42 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Knows which elements of a processing list the task has received and not settled, so that after a
- * lost connection those can be told apart from what the server moved or removed without our hearing
- * of it, and so that each is looked for from the end of the list that it is nearer to.
+ * Tracks the elements of a processing list that the task has received and not settled. After a lost
+ * connection, that distinguishes them from moves and removals whose response was lost. It also
+ * shows which end of the list each is nearer to.
  *
  * <p>Thread-safe: the engine's thread takes, another one settles.
  */
 final class UnacknowledgedElements {
   /**
-   * What is not settled, each with its number, in the order of the list. Identity semantics: {@link
-   * Delivery} does not override equality. Guarded by this, like all that follows.
+   * The unsettled deliveries with their numbers, in list order. Compared by identity: {@link
+   * Delivery} does not override equality. Guarded by this, like all other fields.
    */
   private final Map<Delivery, Long> held = new LinkedHashMap<>();
 
-  /** Done, and told so to a server that has not answered. */
+  /** The finished deliveries whose removal the server has not confirmed. */
   private final Map<Delivery, Removal> doubtful = new LinkedHashMap<>();
 
   /** The number of the delivery that is taken next. */
   private long next;
 
-  /** Whether the last comparison missed an element that had been moved. */
+  /** Whether the last comparison found a moved element missing from the list. */
   private boolean rolledBack;
 
-  /** The engine has them and will settle them one way or the other. */
+  /** Records deliveries that the engine has taken and will settle. */
   synchronized void take(List<Delivery> deliveries) {
     deliveries.forEach(delivery -> held.put(delivery, next++));
   }
 
-  /** The engine has decided on them; wherever they are found now is where they belong. */
+  /**
+   * Forgets deliveries that are being rejected or released; if that fails, they count as strays.
+   */
   synchronized void letGo(Collection<Delivery> deliveries) {
     deliveries.forEach(held::remove);
   }
 
   /**
-   * They are done, and the server is about to be told.
+   * Marks deliveries as finished, before their removal is sent.
    *
    * @return what to remove from the list, in this order
    */
@@ -64,9 +66,9 @@ final class UnacknowledgedElements {
   }
 
   /**
-   * Messages that Kafka keeps waiting gather at the head, so that those behind them would be passed
-   * by again and again from there. Both distances are the most that there can be, since what is
-   * settled has left gaps.
+   * Whether to search from the tail. Messages that wait for Kafka gather at the head, and every
+   * search from there would pass them. Both distances are upper bounds, since settled elements have
+   * left gaps.
    */
   private boolean isNearerToTail(Delivery delivery) {
     Long number = held.get(delivery);
@@ -77,17 +79,17 @@ final class UnacknowledgedElements {
     return next - 1 - number < Math.min(number - oldest, held.size() - 1L);
   }
 
-  /** The server has answered. */
+  /** Forgets deliveries whose removal the server has confirmed. */
   synchronized void settled(Collection<Delivery> deliveries) {
     deliveries.forEach(doubtful::remove);
   }
 
-  /** What a comparison found to be done has been removed. */
+  /** Forgets all unconfirmed removals, after recovery has completed them. */
   synchronized void nothingInDoubt() {
     doubtful.clear();
   }
 
-  /** What is not settled; told apart by identity. */
+  /** Returns the unsettled elements, compared by identity. */
   synchronized Set<byte[]> elements() {
     Set<byte[]> elements = Collections.newSetFromMap(new IdentityHashMap<>());
     held.keySet().forEach(delivery -> elements.add(element(delivery)));
@@ -99,11 +101,11 @@ final class UnacknowledgedElements {
   }
 
   /**
-   * Says what to do with a processing list after a lost connection.
+   * Compares a processing list with the task's state after a lost connection.
    *
    * @param contents what the list holds, from its head
-   * @param lastSettled the last settlement that the server may have carried out; an element that
-   *     equals one of those may be a new message, and is a stray
+   * @param lastSettled the last settlement that the server may have executed; an element that
+   *     equals one settled up to there may be a new message, and is a stray
    */
   synchronized Findings compare(List<byte[]> contents, long lastSettled) {
     Map<ByteBuffer, Integer> ours = count(held.keySet());
@@ -163,12 +165,18 @@ final class UnacknowledgedElements {
     return (byte[]) delivery.handle();
   }
 
-  /** An element that is done, and where to look for it. No record, since it holds an array. */
+  /**
+   * A finished element, and the end from which to search for it. Not a record, since it holds an
+   * array.
+   */
   static final class Removal {
     private final byte[] element;
     private final boolean fromTail;
 
-    /** Written by the thread that sends it, and read by the one that recovers. */
+    /**
+     * The number of its settlement. Written by the thread that sends it, and read by the one that
+     * recovers.
+     */
     private volatile long settlement = Long.MAX_VALUE;
 
     private Removal(byte[] element, boolean fromTail) {
@@ -193,11 +201,11 @@ final class UnacknowledgedElements {
   }
 
   /**
-   * What a processing list holds beside what is not settled.
+   * The differences between a processing list and the task's unsettled elements.
    *
-   * @param settled elements that are done and only have to be removed
-   * @param strays elements that nobody here knows of, in the order of their receipt
-   * @param missing elements that are not settled and not in the list
+   * @param settled finished elements that only have to be removed
+   * @param strays elements that the task does not know, in the order of their receipt
+   * @param missing unsettled elements that are not in the list
    */
   record Findings(List<Removal> settled, List<byte[]> strays, List<byte[]> missing) {}
 }

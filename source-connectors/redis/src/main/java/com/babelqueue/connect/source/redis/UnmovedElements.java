@@ -7,18 +7,19 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Elements of one queue that were received while the server could not move them, and so are in the
- * queue until they are settled. Nothing else is received meanwhile, or it would be the same ones
- * again.
+ * Elements of one queue that were received while the server could not move them, and so stay in the
+ * queue until settled. Nothing else is received meanwhile, since a pull would read the same ones.
  *
- * <p>Elements are told apart by identity, since several may be equal. Thread-safe: the pull thread
+ * <p>Elements are compared by identity, since several may be equal. Thread-safe: the pull thread
  * adds them, the engine's takes them out.
  */
 final class UnmovedElements {
   /** Guarded by this. */
   private final Set<byte[]> elements = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  /** Whether some were taken out that the server may still have in the queue. Guarded by this. */
+  /**
+   * Whether elements were taken out that the server may still have in the queue. Guarded by this.
+   */
   private boolean leaving;
 
   synchronized void add(List<byte[]> read) {
@@ -30,9 +31,9 @@ final class UnmovedElements {
   }
 
   /**
-   * Takes one out that is about to be settled; {@link #settled} must follow.
+   * Removes an element that is about to be settled; {@link #settled} must follow.
    *
-   * @return false when it was moved like any other
+   * @return false if it was moved normally
    */
   synchronized boolean take(byte[] element) {
     boolean taken = elements.remove(element);
@@ -40,19 +41,21 @@ final class UnmovedElements {
     return taken;
   }
 
-  /** The server has responded to the settlement, so a pull no longer finds what that removed. */
+  /** Lets pulls continue, after the server has responded to the settlement. */
   synchronized void settled() {
     leaving = false;
     notifyAll();
   }
 
-  /** Forgets all others, which a lost connection has kept from whoever settles them. */
+  /**
+   * Keeps only these elements; the others never reached the engine before the connection was lost.
+   */
   synchronized void keep(Set<byte[]> received) {
     elements.retainAll(received);
     settled();
   }
 
-  /** Waits until there is none; false when the time is up. */
+  /** Waits until no unmoved element is left; false on a timeout. */
   synchronized boolean awaitNone(Duration limit) throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
     long left = limit.toMillis();

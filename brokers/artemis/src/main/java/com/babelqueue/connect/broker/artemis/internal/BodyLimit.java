@@ -1,16 +1,16 @@
 package com.babelqueue.connect.broker.artemis.internal;
 
 /**
- * Says which bodies the client keeps of the messages that it is pushed. A connection has one when
- * its prefetch policy is one, which is all of a source's own that reaches the client's decoder.
+ * Decides which bodies of received messages the client keeps. A source's prefetch policy implements
+ * it, since that policy is the only object of the source that reaches the client's decoder.
  */
 @FunctionalInterface
 public interface BodyLimit {
   /**
-   * Whether to keep a body; the message has none otherwise. Called on the client's thread, before
-   * anybody can take the message.
+   * Whether to keep a body; otherwise the message arrives without one. Called on the client's
+   * thread, before the message can be received.
    *
-   * @param bytes of the body, about; above zero
+   * @param bytes the body's approximate size; above zero
    */
   boolean keeps(int bytes);
 

@@ -12,12 +12,12 @@ import org.apache.qpid.proton.codec.EncodingCodes;
 import org.apache.qpid.proton.codec.FastPathDescribedTypeConstructor;
 
 /**
- * Reads a message's body whole, where the client keeps the last of several sections only.
+ * Reads all sections of a message's body; the client would keep only the last.
  *
- * <p>A body becomes one binary value for {@link InboundMessage}: a tag, then the UTF-8 of text,
- * data sections one after the other, or any other value in AMQP's own encoding. A data section
- * would not do, since the client decodes that as text under many content types, and fails where it
- * is none. Nothing is looked into, so that no nesting is too deep.
+ * <p>The body becomes one binary value for {@link InboundMessage}: a tag, then UTF-8 text, the
+ * concatenated data sections, or any other value in AMQP's encoding. It is not passed as a data
+ * section, which the client decodes as text under many content types, and fails if it is not text.
+ * Values are not decoded, so no nesting is too deep.
  *
  * <p>For the thread of its decoder.
  */
@@ -26,19 +26,19 @@ public final class BodyReader implements FastPathDescribedTypeConstructor<Sectio
   static final int SEQUENCE = 0x76;
   static final int VALUE = 0x77;
 
-  /** The tag of bytes that are the body. */
+  /** The tag of a body of plain bytes. */
   public static final byte BYTES = 0;
 
   /** The tag of sections in AMQP's encoding. */
   public static final byte ENCODED = 1;
 
-  /** The tag of bytes that are the body, and came as a value and not as data. */
+  /** The tag of bytes that arrived as an AMQP value instead of a data section. */
   public static final byte BINARY_VALUE = 2;
 
   /** The tag of a string's valid UTF-8. */
   public static final byte TEXT = 3;
 
-  /** That of the connection whose bytes this thread decodes; connections may share a thread. */
+  /** The limit of the connection that this thread is decoding; connections may share a thread. */
   static final ThreadLocal<BodyLimit> LIMIT = ThreadLocal.withInitial(() -> bytes -> true);
 
   private final DecoderImpl decoder;
@@ -58,7 +58,7 @@ public final class BodyReader implements FastPathDescribedTypeConstructor<Sectio
     if (kind == VALUE && code(value) == EncodingCodes.NULL) {
       return new AmqpValue(null);
     }
-    // Text that is no UTF-8 stays the bytes that it is.
+    // A string that is not valid UTF-8 is kept as bytes.
     if (kind == VALUE && isText(value)) {
       return kept(tagged(value, prefix(value), TEXT));
     }
@@ -80,7 +80,7 @@ public final class BodyReader implements FastPathDescribedTypeConstructor<Sectio
     return new AmqpValue(bytes <= 0 || LIMIT.get().keeps(bytes) ? tagged : null);
   }
 
-  /** Whether it is a string with all its bytes, and those are UTF-8. */
+  /** Whether the value is a complete string of valid UTF-8. */
   private static boolean isText(Binary value) {
     byte code = code(value);
     if ((code != EncodingCodes.STR8 && code != EncodingCodes.STR32)
@@ -98,7 +98,9 @@ public final class BodyReader implements FastPathDescribedTypeConstructor<Sectio
     return value.asByteBuffer().get();
   }
 
-  /** How many bytes come before the content; zero for a value that has none as bytes. */
+  /**
+   * Returns the length of a value's type and size prefix; zero unless it is binary, string or null.
+   */
   private static int prefix(Binary value) {
     return switch (code(value)) {
       case EncodingCodes.NULL -> 1;
@@ -112,7 +114,7 @@ public final class BodyReader implements FastPathDescribedTypeConstructor<Sectio
     return decoder.getBuffer().hasRemaining() && decoder.peekConstructor() == this;
   }
 
-  /** A section's content behind its tag. */
+  /** Returns a section's content with its tag in front. */
   private Binary tagged(Binary value) {
     if (prefix(value) == 0) {
       byte[] descriptor = {ENCODED, 0, EncodingCodes.SMALLULONG, (byte) kind};
@@ -122,7 +124,9 @@ public final class BodyReader implements FastPathDescribedTypeConstructor<Sectio
     return tagged(value, prefix(value), kind == VALUE && binary ? BINARY_VALUE : BYTES);
   }
 
-  /** The tag overwrites the end of the prefix, which saves a copy. Nobody reads that again. */
+  /**
+   * Writes the tag over the last byte of the prefix, which is not read again. That saves a copy.
+   */
   private static Binary tagged(Binary value, int prefix, byte tag) {
     // A value that ends within its prefix is cut off by the end of the array, and fails here.
     value.getArray()[value.getArrayOffset() + prefix - 1] = tag;

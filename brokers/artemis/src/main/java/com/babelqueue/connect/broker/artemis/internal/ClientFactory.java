@@ -8,19 +8,21 @@ import org.apache.qpid.jms.provider.ProviderWrapper;
 import org.apache.qpid.jms.util.IdGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the connectors' connections. */
+/** The connection factory, which passes received messages through {@link InboundMessage}. */
 @SuppressWarnings("serial") // The client's factory can be stored in JNDI; this one never is.
 public final class ClientFactory extends JmsConnectionFactory {
   private final IdGenerator ids;
 
   /**
-   * @param ids what the broker knows connections by
+   * @param ids generates the connections' ids
    */
   public ClientFactory(IdGenerator ids) {
     this.ids = ids;
   }
 
-  /** Not set as a client's own id, which would be a part of the names of subscriptions. */
+  /**
+   * Supplies the connections' ids. An explicit client id would become part of subscription names.
+   */
   @Override
   protected IdGenerator getClientIdGenerator() {
     return ids;
@@ -34,8 +36,8 @@ public final class ClientFactory extends JmsConnectionFactory {
   }
 
   /**
-   * Makes an {@link InboundMessage} of each message. For a source it also buffers it in its
-   * consumer and reports it, on the client's thread. The client's own listeners would wake two more
+   * Wraps each message in an {@link InboundMessage}. For a source it also buffers the message in
+   * its consumer and reports it, on the client's thread. The client's listeners would wake two more
    * threads for each message.
    */
   private static final class Dispatch extends ProviderWrapper<Provider> {

@@ -14,13 +14,16 @@ import org.apache.qpid.jms.policy.JmsPrefetchPolicy;
  */
 public abstract class ConsumerWindows implements JmsPrefetchPolicy {
 
-  /** By address; a consumer without one asks for each message. */
+  /** The prefetch by address. A consumer without an entry pulls each message. */
   private final Map<String, Integer> windows = new ConcurrentHashMap<>();
 
-  /** By address, from their first message on. */
+  /** The consumers by address, registered at their first message. */
   private final Map<String, JmsConsumerInfo> consumers = new ConcurrentHashMap<>();
 
-  /** Sets the window, above zero, of the next consumer or of a running one that has one. */
+  /**
+   * Sets the prefetch, above zero, of an address's next consumer, or of a running one that
+   * prefetches.
+   */
   public final void set(String address, int window) {
     windows.put(address, window);
     JmsConsumerInfo consumer = consumers.get(address);
@@ -30,13 +33,13 @@ public abstract class ConsumerWindows implements JmsPrefetchPolicy {
   }
 
   /**
-   * A message is in a consumer's buffer. Called on the client's thread.
+   * Called on the client's thread when a message has entered a consumer's buffer.
    *
-   * @param prefetched false when the consumer has asked for it, and is waiting
+   * @param prefetched false if the consumer pulled the message and is waiting for it
    */
   protected abstract void buffered(MessageConsumer consumer, boolean prefetched);
 
-  /** The client has buffered all that one read from the socket held. Called on its thread. */
+  /** Called on the client's thread when all messages of one socket read are buffered. */
   protected abstract void readEnded();
 
   final void arrived(JmsConsumerInfo consumer) {
@@ -54,9 +57,9 @@ public abstract class ConsumerWindows implements JmsPrefetchPolicy {
   }
 
   /**
-   * Ends the credit of a consumer that is about to be closed. The client keeps its link open until
-   * everything taken from it is settled, and would ask for more with each acknowledgement; what
-   * came then would lie there while others get what is behind it (SOURCE-6).
+   * Stops granting credit to a consumer that is about to close. The client keeps the link open
+   * until its messages are settled, and would grant credit with each acknowledgement. Messages sent
+   * then would be stuck there while other consumers get later ones (SOURCE-6).
    */
   public final void withdraw(String address) {
     windows.remove(address);
@@ -66,7 +69,7 @@ public abstract class ConsumerWindows implements JmsPrefetchPolicy {
     }
   }
 
-  /** The same object, so that a change reaches connections that are open already. */
+  /** Returns this object, so that changes reach connections that are already open. */
   @Override
   public final JmsPrefetchPolicy copy() {
     return this;

@@ -9,16 +9,16 @@ import org.apache.qpid.jms.message.facade.JmsBytesMessageFacade;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A received message with the only copy of its body. The client holds on to a message until it is
- * settled, and its own classes would give out a second copy. Made on the client's thread, and then
- * for the thread that receives it.
+ * A received message that holds the only copy of its body. The client retains a message until it is
+ * settled, and its classes would return a second copy. Created on the client's thread, then owned
+ * by the receiving thread.
  */
 public final class InboundMessage extends JmsMessage {
   private byte tag;
   private byte @Nullable [] content;
 
   /**
-   * @param decoded by a {@link BodyReader}; loses its body
+   * @param decoded a message read by a {@link BodyReader}; its body is moved here
    */
   InboundMessage(JmsMessage decoded) {
     super(decoded.getFacade());
@@ -47,14 +47,12 @@ public final class InboundMessage extends JmsMessage {
     return tag;
   }
 
-  /**
-   * The body, not copied; null for none, for AMQP's null, and where a {@link BodyLimit} said so.
-   */
+  /** The body, not copied; null if absent, AMQP's null, or dropped by a {@link BodyLimit}. */
   public byte @Nullable [] content() {
     return content;
   }
 
-  /** JMS' own way to the body serves only text, which the management address answers with. */
+  /** Allows {@code getBody} only for text, which management responses use. */
   @Override
   public boolean isBodyAssignableTo(@SuppressWarnings("rawtypes") Class type) {
     return content == null || (tag == BodyReader.TEXT && String.class.equals(type));
@@ -65,7 +63,9 @@ public final class InboundMessage extends JmsMessage {
     return content == null ? null : type.cast(new String(content, StandardCharsets.UTF_8));
   }
 
-  /** The client gives out copies so that it can deliver again by itself, which we never ask for. */
+  /**
+   * Returns this message. The client copies only for local redelivery, which is never used here.
+   */
   @Override
   public JmsMessage copy() {
     return this;

@@ -18,20 +18,21 @@ import org.apache.qpid.proton.framing.TransportFrame;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Discards the frames of a message that is too large as they arrive, since the client would collect
- * all of them on the heap. It gets the sections before the body, and a body that says the size.
+ * Discards the frames of an oversized message as they arrive, since the client would collect them
+ * all on the heap. The client gets the sections before the body, and a placeholder body with the
+ * size.
  *
  * <p>Owned by the client's thread.
  */
 public final class LargeMessageFilter implements FrameHandler {
 
-  /** Begins the symbol that stands for a body; its size in bytes follows. */
+  /** The prefix of the placeholder body, a symbol; the size in bytes follows. */
   public static final String OMITTED = "babelqueue:omitted-bytes:";
 
-  /** For the sections around a body. */
+  /** The bytes allowed for the sections other than the body. */
   private static final int ALLOWANCE = 1 << 20;
 
-  /** A section's descriptor, and the most bytes that say the type and length of its value. */
+  /** The most bytes that a section's descriptor and its value's type and length take. */
   private static final int SECTION_PREFIX = 8;
 
   private final FrameHandler client;
@@ -56,7 +57,10 @@ public final class LargeMessageFilter implements FrameHandler {
     return client.handleFrame(frame);
   }
 
-  /** The client counts frames, so it gets each one; the last carries the payload of all. */
+  /**
+   * Defers a multi-frame message's payload to its last frame. The client counts frames, so it still
+   * gets each one.
+   */
   private TransportFrame filtered(TransportFrame frame, Transfer transfer) {
     Link link = new Link(frame.getChannel(), transfer.getHandle());
     if (transfer.getAborted() || (!transfer.getMore() && !partial.containsKey(link))) {
@@ -115,7 +119,7 @@ public final class LargeMessageFilter implements FrameHandler {
 
   private record Link(int channel, UnsignedInteger handle) {}
 
-  /** The frames of a message so far; only the first once they are too many. */
+  /** The frames of a message received so far; only the first once the message is too large. */
   private final class PartialMessage {
     private final List<Binary> frames = new ArrayList<>();
     private long bytes;

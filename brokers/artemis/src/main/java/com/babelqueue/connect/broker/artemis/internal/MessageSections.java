@@ -16,8 +16,8 @@ import org.apache.qpid.proton.amqp.messaging.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The AMQP sections behind a JMS message. JMS has no content encoding, and does not tell a default
- * from a value that was set. A view, for the thread that has the message.
+ * A view of the AMQP sections behind a JMS message. JMS has no content encoding, and cannot
+ * distinguish a default from an explicit value. For the thread that owns the message.
  */
 public final class MessageSections {
   private static final Method HEADER = getter(AmqpJmsMessageFacade.class, "getHeader");
@@ -30,7 +30,6 @@ public final class MessageSections {
     this.facade = facade;
   }
 
-  /** What the client holds of a message behind the JMS interface. */
   public static MessageSections of(Message message) {
     return new MessageSections((AmqpJmsMessageFacade) ((JmsMessage) message).getFacade());
   }
@@ -45,12 +44,12 @@ public final class MessageSections {
     return call(PROPERTIES) instanceof Properties properties ? properties : new Properties();
   }
 
-  /** As JMS writes it. */
+  /** The message id in its JMS form. */
   public @Nullable String messageId() {
     return facade.getMessageId();
   }
 
-  /** As JMS writes it. */
+  /** The correlation id in its JMS form. */
   public @Nullable String correlationId() {
     return facade.getCorrelationId();
   }
@@ -64,12 +63,12 @@ public final class MessageSections {
     return facade.getContentType();
   }
 
-  /** In ms since the epoch; zero for none. */
+  /** The creation time in ms since the epoch; zero for none. */
   public long timestamp() {
     return facade.getTimestamp();
   }
 
-  /** In ms since the epoch; zero for none. */
+  /** The expiry time in ms since the epoch; zero for none. */
   public long expiration() {
     return facade.getExpiration();
   }
@@ -86,7 +85,7 @@ public final class MessageSections {
     return facade.isRedelivered();
   }
 
-  /** From 1. */
+  /** The delivery count, starting at 1. */
   public int deliveryCount() {
     return facade.getDeliveryCount();
   }
@@ -95,7 +94,7 @@ public final class MessageSections {
     return facade.getGroupId();
   }
 
-  /** Zero for none. */
+  /** The sequence number within the group; zero for none. */
   public int groupSequence() {
     return facade.getGroupSequence();
   }
@@ -112,7 +111,10 @@ public final class MessageSections {
     facade.setReplyTo(destination);
   }
 
-  /** By the annotation alone; without it the client guesses by the kind of its own destination. */
+  /**
+   * Whether the annotation marks the reply address as a topic. Without one, the client would guess
+   * from the consumer's destination.
+   */
   public boolean repliesToTopic() {
     return annotation(AmqpDestinationHelper.JMS_REPLY_TO_TYPE_MSG_ANNOTATION_SYMBOL.toString())
             instanceof Byte kind
@@ -127,7 +129,7 @@ public final class MessageSections {
     facade.setTracingAnnotation(name, value);
   }
 
-  /** Of the application properties, sorted. */
+  /** The names of the application properties, sorted. */
   public Set<String> propertyNames() {
     return facade.getApplicationPropertyNames(new TreeSet<>());
   }

@@ -17,9 +17,8 @@ import org.apache.qpid.proton.codec.WritableBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message with any AMQP body and properties. JMS has the client set the id and the timestamp when
- * it sends, so the properties section is completed only while the message is encoded. For one
- * thread.
+ * An outgoing message with arbitrary AMQP body and properties. The client sets id and timestamp
+ * when it sends, so the properties section is completed during encoding. For one thread.
  */
 public final class OutboundFacade extends AmqpJmsMessageFacade {
   private final byte jmsType;

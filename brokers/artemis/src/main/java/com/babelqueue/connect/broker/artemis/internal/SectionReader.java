@@ -25,19 +25,18 @@ import org.apache.qpid.proton.codec.messaging.FastPathMessageAnnotationsType;
 import org.apache.qpid.proton.codec.messaging.FastPathPropertiesType;
 
 /**
- * Reads a section around a message's body as the client does, and gives another where that fails:
- * the client itself hands a message that it cannot decode back as undeliverable, so that nobody
- * hears of it, or ends the connection.
+ * Reads a non-body section with the client's decoder, and substitutes one if that fails. The client
+ * would silently return an undecodable message as undeliverable, or close the connection.
  *
  * <p>For the thread of its decoder.
  *
  * @param <V> the section's type
  */
 public final class SectionReader<V> implements FastPathDescribedTypeConstructor<V> {
-  /** Names the property that holds application properties which are no valid AMQP, encoded. */
+  /** The property that holds the encoded application properties if they are not valid AMQP. */
   static final String UNREADABLE = "amqp_application_properties";
 
-  /** Names the annotation that keeps the JMS type which the sender gave. */
+  /** The annotation that keeps the JMS type that the sender claimed. */
   public static final String CLAIMED_TYPE = "x-opt-bq-claimed-type";
 
   private final DecoderImpl decoder;
@@ -57,9 +56,9 @@ public final class SectionReader<V> implements FastPathDescribedTypeConstructor<
   }
 
   /**
-   * Makes a decoder read every message, whatever is in it.
+   * Sets up a decoder to tolerate malformed messages.
    *
-   * @param encoder the one that belongs to the decoder
+   * @param encoder the decoder's encoder
    */
   static void install(DecoderImpl decoder, EncoderImpl encoder) {
     WholeCharacters.install(decoder);
@@ -120,7 +119,10 @@ public final class SectionReader<V> implements FastPathDescribedTypeConstructor<
     decoder.register(Symbol.valueOf("amqp:" + name), reader);
   }
 
-  /** The client believes the sender's word for the type, and fails where the body does not fit. */
+  /**
+   * Moves the JMS type to {@link #CLAIMED_TYPE}, since the client fails if the body does not match
+   * it.
+   */
   private static void forgetMessageType(MessageAnnotations section) {
     if (section.getValue() != null) {
       section
@@ -145,10 +147,10 @@ public final class SectionReader<V> implements FastPathDescribedTypeConstructor<
   }
 
   /**
-   * Takes the next value off the buffer without looking into it.
+   * Consumes the next value without decoding it.
    *
-   * @return as it is encoded, perhaps within the array of the whole message; all that is left where
-   *     not even its size can be read
+   * @return the encoded value, possibly a view of the message's array; the rest of the buffer if
+   *     its size cannot be read
    */
   static Binary encoded(DecoderImpl decoder) {
     ReadableBuffer buffer = decoder.getBuffer();

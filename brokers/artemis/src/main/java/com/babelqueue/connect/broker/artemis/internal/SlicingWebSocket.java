@@ -6,14 +6,14 @@ import org.apache.qpid.jms.transports.Transport;
 import org.apache.qpid.jms.transports.netty.NettyWsTransport;
 
 /**
- * Writes in WebSocket frames that a broker takes by default. The client puts all that it has to
- * write into one, and Artemis ends the connection at a frame above 64 KiB. A lower {@code
- * amqp.maxFrameSize} would also limit the frames that the client takes from the broker.
+ * A WebSocket transport that splits writes into small frames. The client would write one frame, and
+ * by default Artemis closes the connection at a frame above 64 KiB. A lower {@code
+ * amqp.maxFrameSize} would also limit incoming frames.
  */
 final class SlicingWebSocket extends NettyWsTransport {
   private static final int LARGEST_FRAME = 60_000;
 
-  /** Takes the place of a transport that has not connected yet. */
+  /** Replaces a transport that has not connected yet. */
   SlicingWebSocket(Transport original) {
     super(original.getRemoteLocation(), original.getTransportOptions(), original.isSecure());
   }

@@ -28,9 +28,9 @@ import org.apache.qpid.proton.engine.impl.TransportImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's side of a connection, which gives out every message whatever is in it (see {@link
- * SectionReader}). The client decodes on the one thread on which it hears the broker, with a
- * decoder of that thread's own. It also writes what a {@link WriteBatch} has collected.
+ * An AMQP provider that delivers even malformed messages (see {@link SectionReader}), and writes
+ * what a {@link WriteBatch} has collected. The client decodes on the connection's single I/O
+ * thread, with a thread-local decoder.
  */
 final class TolerantProvider extends AmqpProvider {
   private static final Method SCHEDULER =
@@ -41,13 +41,16 @@ final class TolerantProvider extends AmqpProvider {
   /** Whether frames are held back until a batch is complete; owned by the client's thread. */
   private boolean batching;
 
-  /** Null for a sink; written before it connects, read by the client's thread. */
+  /**
+   * The source's prefetch windows; null for a sink. Written before connecting, read by the client's
+   * thread.
+   */
   private volatile @Nullable ConsumerWindows windows;
 
   /** Whether the thread's decoder is set up; owned by that thread. */
   private boolean prepared;
 
-  /** Null for none; written before it connects, read by the client's thread. */
+  /** The body limit; null for none. Written before connecting, read by the client's thread. */
   private volatile @Nullable BodyLimit limit;
 
   TolerantProvider(URI address, Transport transport, ProviderFutureFactory futures) {
@@ -89,9 +92,9 @@ final class TolerantProvider extends AmqpProvider {
   }
 
   /**
-   * Does not wait for the client's thread, as the client would twice for each message: when it is
-   * taken and when it is settled. The broker answers neither, and that thread does everything in
-   * the order in which it was asked, a close too.
+   * Acknowledges without waiting for the client's thread. The client would wait twice per message:
+   * at receipt and at settlement. The broker responds to neither, and that thread runs all requests
+   * in order, including a close.
    */
   @Override
   public void acknowledge(JmsInboundMessageDispatch message, ACK_TYPE type, AsyncResult request)
@@ -107,9 +110,9 @@ final class TolerantProvider extends AmqpProvider {
   }
 
   /**
-   * A send waits for the client's thread, and there for the broker's credit, unless the batch knows
-   * that credit is left. So a full address still holds up the caller, with the first message that
-   * it does not take.
+   * Adds a send to the open batch if credit is known to be left. Otherwise it waits for the
+   * client's thread and the broker's credit, so a full address still blocks the caller at the first
+   * message that it does not accept.
    */
   @Override
   public void send(JmsOutboundMessageDispatch message, AsyncResult request)
@@ -121,7 +124,7 @@ final class TolerantProvider extends AmqpProvider {
         || !(id.getProviderHint() instanceof AmqpFixedProducer producer)) {
       super.send(message, request);
     } else if (batch.takeCredit(id)) {
-      // First, since this is when the session begins to expect a confirmation.
+      // Complete the request first: only then does the session expect a confirmation.
       request.onSuccess();
       batch.add(this, () -> transfer(producer, message));
     } else {
@@ -146,12 +149,12 @@ final class TolerantProvider extends AmqpProvider {
     }
   }
 
-  /** Has the client's thread make these writes in their order, and then send them together. */
+  /** Runs these writes in order on the client's thread, and flushes them together. */
   void write(List<Runnable> writes) {
     try {
       ((Executor) SCHEDULER.invoke(this)).execute(() -> writeTogether(writes));
     } catch (RejectedExecutionException ignored) {
-      // The connection is over, which its listener has heard; the client fails what was sent.
+      // The connection has ended. Its listener was told, and the client fails the pending sends.
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("Qpid JMS failed in " + SCHEDULER.getName(), e);
     }
@@ -188,11 +191,11 @@ final class TolerantProvider extends AmqpProvider {
   }
 
   /**
-   * Ends the connection when a write fails that nobody waits for. The broker then delivers again
-   * what was not acknowledged, and a sink sends again what was not confirmed.
+   * Ends the connection when an asynchronous write fails. The broker then redelivers unacknowledged
+   * messages, and a sink resends unconfirmed ones.
    */
   private final class UnheardWrites extends NoOpAsyncResult {
-    /** Owned by the client's thread. */
+    /** Whether a failure was already seen; owned by the client's thread. */
     private boolean failed;
 
     @Override

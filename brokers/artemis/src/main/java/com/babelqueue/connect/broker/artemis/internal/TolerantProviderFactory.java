@@ -19,10 +19,10 @@ import org.apache.qpid.jms.util.PropertyUtil;
  * {@code META-INF/services} that also say which transport to use.
  */
 public final class TolerantProviderFactory extends AmqpProviderFactory {
-  /** Each broker's address, alone or in a list of several. */
+  /** Matches the start of each broker address, alone or in a failover list. */
   private static final Pattern ADDRESS = Pattern.compile("(?<=^|[(,])(?=amqp[a-z]*://)");
 
-  /** Writes an address so that the client comes here. */
+  /** Rewrites a URI's schemes so that the client uses this factory. */
   public static String address(String uri) {
     return ADDRESS.matcher(uri).replaceAll("tolerant-");
   }
@@ -30,7 +30,7 @@ public final class TolerantProviderFactory extends AmqpProviderFactory {
   /**
    * {@inheritDoc}
    *
-   * @throws IllegalArgumentException for an option that there is not
+   * @throws IllegalArgumentException for an unknown option
    */
   @Override
   public AmqpProvider createProvider(URI address, ProviderFutureFactory futures) throws Exception {
@@ -58,9 +58,9 @@ public final class TolerantProviderFactory extends AmqpProviderFactory {
   }
 
   /**
-   * The client fixes both socket buffers at 64 KiB, and TCP carries about one buffer in each round
-   * trip. Its transport leaves a buffer of size -1 to the operating system, but its setters refuse
-   * that value. A large fixed size would not help, since Linux caps it.
+   * Lets the operating system size a socket buffer. The client fixes it at 64 KiB, and TCP carries
+   * about one buffer per round trip. The transport leaves a size of -1 alone, but the setters
+   * refuse that value. A large fixed size would not help, since Linux caps it.
    */
   private static void letGrow(TransportOptions options, String buffer)
       throws ReflectiveOperationException {

@@ -8,12 +8,12 @@ import org.apache.qpid.jms.meta.JmsProducerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the sends and acknowledgements of a block, so that the client's thread is woken and the
- * socket is written once for many. JMS has no argument for that, so a batch belongs to the thread
- * that opened it. Any other request to the client that is made inside the block overtakes them.
+ * Collects sends and acknowledgements, so that many share one wake-up of the client's thread and
+ * one socket write. JMS has no argument for that, so a batch belongs to the thread that opened it.
+ * Any other request made while it is open overtakes them.
  */
 public final class WriteBatch {
-  /** The broker can work on these while the next are being prepared. */
+  /** The writes after which a batch is flushed, so the broker can work while more are prepared. */
   private static final int MAX_WRITES = 100;
 
   private static final ThreadLocal<WriteBatch> OPEN = new ThreadLocal<>();
@@ -59,7 +59,10 @@ public final class WriteBatch {
     return left > 0;
   }
 
-  /** Called by the client's thread, while the batch's own waits for a send. */
+  /**
+   * Records a producer's credit. Called on the client's thread while the batch's owner waits for a
+   * send.
+   */
   void setCredit(JmsProducerId producer, int left) {
     credit.put(producer, left);
   }

@@ -20,15 +20,18 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the bytes of short strings that are not UTF-8, such as a binary message id. The client
- * replaces them when it decodes, so that different ids become equal, and cannot write them. The
- * same holds for what needs {@link ExactTables}. Between the wire and the connector they travel in
- * a header that neither the broker nor Kafka sees.
+ * Preserves short strings that are not UTF-8, such as a binary message id, and values that need
+ * {@link ExactTables}. The client replaces invalid bytes when it decodes, so different ids become
+ * equal, and it cannot write them. Between the wire and the connector they travel in a header that
+ * neither the broker nor Kafka sees.
  *
- * <p>One for each connection, owned by the client's reading thread. The static methods are for any.
+ * <p>One for each connection, owned by the client's reading thread. The static methods are for any
+ * thread.
  */
 public final class BinaryStrings {
-  /** Random and never sent anywhere, so that no publisher's header is taken for it. */
+  /**
+   * The internal header's name. It is random and never sent, so no publisher's header can match it.
+   */
   public static final String HEADER = "binary-" + UUID.randomUUID();
 
   public static final String MESSAGE_ID = "message.id";
@@ -44,13 +47,13 @@ public final class BinaryStrings {
   /** The timestamp property, as a number, where the client's date cannot hold it. */
   public static final String TIMESTAMP = "timestamp";
 
-  /** The same among a message's headers, since the neutral timestamp cannot hold it either. */
+  /** The header for a timestamp property that is too large for the broker-neutral timestamp. */
   public static final String TIMESTAMP_HEADER = "mq_raw_timestamp";
 
-  /** The whole header table as it is on the wire, where there are {@link #NAMED_HEADERS}. */
+  /** The field for the whole encoded header table, present along with {@link #NAMED_HEADERS}. */
   private static final String TABLE = "table";
 
-  /** The headers that need {@link ExactTables}, as they are on the wire. */
+  /** The field for the encoded headers that need {@link ExactTables}. */
   public static final String NAMED_HEADERS = "binary.headers";
 
   /** The properties in the order of the wire and of their flags. */
@@ -70,7 +73,7 @@ public final class BinaryStrings {
           "user.id",
           APP_ID);
 
-  /** In a content header, behind its class, its weight and the body's size. */
+  /** The offset of the flags in a content header, after class, weight and body size. */
   private static final int FLAGS_AT = 12;
 
   private static final int FIRST_FLAG = 1 << 15;
@@ -79,7 +82,10 @@ public final class BinaryStrings {
   /** The class and method of basic.deliver. */
   private static final int DELIVER = (60 << 16) | 60;
 
-  /** By channel, from a delivery's method to its content header. */
+  /**
+   * Non-UTF-8 routing keys by channel, kept from a delivery's method frame until its content
+   * header.
+   */
   private final Map<Integer, byte[]> routingKeys = new HashMap<>();
 
   BinaryStrings() {}
@@ -96,7 +102,7 @@ public final class BinaryStrings {
     return exact == null ? decoded : exact;
   }
 
-  /** A property that has to be text, as {@link HexText}; null for none. */
+  /** Returns a property as text, using {@link HexText} if it is not UTF-8; null if absent. */
   public static @Nullable String text(
       BasicProperties properties, String field, @Nullable String decoded) {
     byte[] bytes = of(properties, field);
@@ -129,7 +135,7 @@ public final class BinaryStrings {
     return headers != null && headers.get(HEADER) instanceof Map<?, ?> fields ? fields : Map.of();
   }
 
-  /** The same properties with up to 255 bytes as their message id or correlation id. */
+  /** Returns the properties with a binary message id or correlation id of up to 255 bytes. */
   public static BasicProperties with(BasicProperties properties, String field, byte[] bytes) {
     Map<Object, Object> fields = new HashMap<>(all(properties));
     fields.put(field, bytes);
@@ -141,7 +147,7 @@ public final class BinaryStrings {
     return properties.builder().headers(headers).build();
   }
 
-  /** What the client has to publish, so that the bytes are in their fields. */
+  /** Returns properties that the client publishes with their exact bytes. */
   public static BasicProperties toPublish(BasicProperties properties) {
     boolean exact =
         !all(properties).isEmpty()
@@ -158,7 +164,7 @@ public final class BinaryStrings {
   void method(int channel, byte[] method) {
     ByteBuffer in = ByteBuffer.wrap(method);
     if (in.getInt() == DELIVER) {
-      // The consumer's tag; the delivery's tag and flag; the exchange.
+      // Skip the consumer tag, the delivery tag and flag, and the exchange.
       shortString(in);
       in.position(in.position() + Long.BYTES + 1);
       shortString(in);
@@ -170,7 +176,7 @@ public final class BinaryStrings {
   }
 
   /**
-   * Adds the header to a content header that needs it.
+   * Adds {@link #HEADER} to a content header that needs it.
    *
    * @param namedHeaders see {@link #NAMED_HEADERS}
    */
@@ -191,12 +197,14 @@ public final class BinaryStrings {
       }
       return found.isEmpty() ? contentHeader : withHeader(contentHeader, tableAt, found);
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      // The client reports it.
+      // The client reports the malformed frame.
       return contentHeader;
     }
   }
 
-  /** Returns where the header table begins, or would. */
+  /**
+   * Collects the properties that the client would change, and returns the header table's offset.
+   */
   private static int scan(ByteBuffer in, Map<String, Object> found) {
     int flags = in.position(FLAGS_AT).getShort();
     int tableAt = 0;
@@ -242,7 +250,7 @@ public final class BinaryStrings {
         .array();
   }
 
-  /** Passes over a short string; returns its bytes if they are not UTF-8, otherwise null. */
+  /** Consumes a short string; returns its bytes if they are not UTF-8, otherwise null. */
   static byte @Nullable [] shortString(ByteBuffer in) {
     int length = Byte.toUnsignedInt(in.get());
     int from = in.position();
@@ -257,9 +265,7 @@ public final class BinaryStrings {
     return null;
   }
 
-  /**
-   * Has the client write the properties, but with exact values in place of what it would change.
-   */
+  /** Properties that write their exact values where the client would change them. */
   private static final class Published extends BasicProperties {
     private final BasicProperties original;
 

@@ -47,7 +47,7 @@ public final class ExactTables {
         : null;
   }
 
-  /** Whether the client cannot write a value. */
+  /** Whether a value contains a name or timestamp that the client cannot write. */
   static boolean isNeededFor(@Nullable Object value) {
     if (value instanceof Map<?, ?> table) {
       for (Map.Entry<?, ?> field : table.entrySet()) {
@@ -111,7 +111,7 @@ public final class ExactTables {
     }
   }
 
-  /** A table as it is on the wire, with its length. */
+  /** Encodes a table, including its length. */
   static byte[] write(Map<?, ?> table) throws IOException {
     ByteArrayOutputStream fields = new ByteArrayOutputStream();
     for (Map.Entry<?, ?> field : table.entrySet()) {

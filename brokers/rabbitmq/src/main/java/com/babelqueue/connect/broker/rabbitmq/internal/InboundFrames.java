@@ -13,17 +13,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands between a connection's socket and the client, so that no single message ends the
- * connection or exhausts the heap. The broker would deliver that message again on the next
- * connection, and count a delivery for everything else that was in flight.
+ * Filters the frames between a connection's socket and the client, so that no single message ends
+ * the connection or exhausts the heap. The broker would redeliver that message on the next
+ * connection, and count a delivery for everything else in flight.
  *
- * <p>One for each connection; frames are read by the client's reading thread only.
+ * <p>One for each connection; only the client's reading thread reads frames.
  */
 public final class InboundFrames {
   /**
-   * RabbitMQ sends a message's properties in one frame even when they exceed the negotiated frame
-   * size, which happens when it adds {@code x-death} or converts from AMQP 1.0. This is twice what
-   * RabbitMQ 4 accepts for a whole message by default.
+   * The largest frame to accept: twice RabbitMQ 4's default limit for a whole message. RabbitMQ
+   * sends properties in one frame even above the negotiated size, as when it adds {@code x-death}
+   * or converts from AMQP 1.0.
    */
   private static final int LARGEST_FRAME_BYTES = 32 * 1024 * 1024;
 
@@ -37,7 +37,7 @@ public final class InboundFrames {
   }
 
   /**
-   * A factory whose connections read every message.
+   * Returns a factory whose connections filter their frames.
    *
    * @param largestBody in bytes; see {@link OversizeBodies} for larger ones
    */
@@ -66,7 +66,10 @@ public final class InboundFrames {
             }));
   }
 
-  /** Null when the socket timed out, which the client counts as a missed heartbeat. */
+  /**
+   * Reads the next frame; null if the socket timed out, which the client counts as a missed
+   * heartbeat.
+   */
   private @Nullable Frame read() throws IOException {
     for (Frame frame = socket.readFrame(); frame != null; frame = socket.readFrame()) {
       if (frame.getType() == AMQP.FRAME_HEADER) {

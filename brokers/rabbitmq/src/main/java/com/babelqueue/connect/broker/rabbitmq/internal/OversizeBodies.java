@@ -17,10 +17,12 @@ import org.jspecify.annotations.Nullable;
  * <p>One for each connection, owned by the client's reading thread.
  */
 public final class OversizeBodies {
-  /** In a content header, behind its class and weight. */
+  /** The offset of the body size in a content header, after class and weight. */
   private static final int SIZE_AT = 4;
 
-  /** Random and never sent anywhere, so that no publisher's body is taken for a placeholder. */
+  /**
+   * The start of a placeholder. It is random and never sent, so no publisher's body can match it.
+   */
   private static final byte[] MARK = new byte[16];
 
   private static final int PLACEHOLDER_BYTES = MARK.length + Long.BYTES;
@@ -31,7 +33,7 @@ public final class OversizeBodies {
 
   private final long largest;
 
-  /** By channel: the frames of several channels may alternate. */
+  /** The bodies being skipped, by channel, since the frames of channels may interleave. */
   private final Map<Integer, Skipped> skipping = new HashMap<>();
 
   OversizeBodies(long largest) {
@@ -58,7 +60,7 @@ public final class OversizeBodies {
     }
   }
 
-  /** What the client gets for a body frame; null for nothing. */
+  /** Returns the frame to pass to the client for a body frame; null to pass none. */
   @Nullable Frame body(Frame frame) {
     Skipped skipped = skipping.remove(frame.getChannel());
     if (skipped == null) {

@@ -8,26 +8,25 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
 /**
- * Makes the headers of a message readable for the client before it decodes them.
+ * Repairs a message's headers before the client decodes them.
  *
- * <p>The client ends the connection over tables that are nested too deeply and over a type of
- * numbers that RabbitMQ takes and other clients write. The broker would then deliver the same
- * message on the next connection, and with it all that is in flight, for ever. Such a number gets
- * the type that the client knows for the same eight bytes, and a table or list that lies too deep
- * arrives as the bytes that it is on the wire. Lengths stay as they are. Stateless.
+ * <p>The client closes the connection on deeply nested tables, and on an integer type that RabbitMQ
+ * accepts and other clients write. The broker would then redeliver that message, and all others in
+ * flight, forever. Such an integer gets the client's type for the same eight bytes, and a table or
+ * list that is too deep arrives as its encoded bytes. Lengths do not change. Stateless.
  */
 public final class ReadableHeaders {
-  /** How many tables and lists in each other the client reads. */
+  /** The deepest nesting of tables and lists that the client reads. */
   public static final int MAX_DEPTH = 32;
 
-  /** The class and weight of a content header, and the body's size. */
+  /** The bytes for a content header's class, weight and body size. */
   private static final int FIXED_BYTES = 12;
 
   private static final int CONTENT_TYPE = 1 << 15;
   private static final int CONTENT_ENCODING = 1 << 14;
   private static final int HEADERS = 1 << 13;
 
-  /** Set where further flags follow. */
+  /** The flag that says that more flags follow. */
   private static final int MORE_FLAGS = 1;
 
   private ReadableHeaders() {}
@@ -64,16 +63,16 @@ public final class ReadableHeaders {
         }
       }
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      // The client reports it.
+      // The client reports the malformed frame.
     }
     return binary.toByteArray();
   }
 
   /**
-   * Goes through a table or a list.
+   * Consumes a table or a list.
    *
    * @param named whether each value has a name before it, as in a table
-   * @param depth of how many others it is part
+   * @param depth the number of enclosing tables and lists
    * @return whether it needs {@link ExactTables}
    */
   private static boolean fields(ByteBuffer in, boolean named, int depth) {
@@ -91,7 +90,7 @@ public final class ReadableHeaders {
     return value(in, depth + 1) || binary;
   }
 
-  /** Passes over a name. */
+  /** Consumes a name; returns whether it needs {@link HexText}. */
   private static boolean isEncodedName(ByteBuffer in) {
     int from = in.position() + 1;
     if (BinaryStrings.shortString(in) != null) {
@@ -106,7 +105,7 @@ public final class ReadableHeaders {
     return HexText.isEncoded(new String(name, UTF_8));
   }
 
-  /** Passes over a value; returns whether it needs {@link ExactTables}. */
+  /** Consumes and repairs a value; returns whether it needs {@link ExactTables}. */
   static boolean value(ByteBuffer in, int depth) {
     int at = in.position();
     char type = (char) in.get();

@@ -19,41 +19,45 @@ import redis.clients.jedis.util.RedisInputStream;
 import redis.clients.jedis.util.RedisOutputStream;
 
 /**
- * A connection that can read past large values without holding them: Redis cannot be asked for the
- * size of a list element before it sends it. A {@link SkippedValue} stands in their place.
+ * A connection that skips large values instead of loading them, since Redis cannot report a list
+ * element's size in advance. A {@link SkippedValue} replaces each.
  *
- * <p>It also waits longer for the responses to large requests. A write returns once buffers on the
- * way have the bytes, and giving up what the server then still receives would duplicate it. Such
- * requests go through a larger buffer than the client's, which exists only until they are flushed.
- * Used by one thread at a time.
+ * <p>It also waits longer for responses to large requests: a write returns once the bytes are
+ * buffered, and abandoning a request that the server still receives would duplicate it. Such
+ * requests use a larger buffer than the client's, until they are flushed. Used by one thread at a
+ * time.
  */
 public class BoundedConnection extends Connection {
-  /** Ids and the like are read whatever the limit. */
+  /** The size in bytes up to which values, such as ids, are read whatever the limit. */
   private static final int ALWAYS_READ = 128;
 
   private static final int SKIP_BUFFER = 64 * 1024;
 
-  /** A network that carries so many bytes a second causes no timeout. */
+  /** The slowest network rate, in bytes per second, that causes no timeout. */
   private static final int SLOWEST_RATE = 250_000;
 
   private static final int MOST_TRANSIT_SECONDS = 60;
 
-  /** The most that the JDK passes to the operating system in one call. */
+  /** The large buffer's size: the most that the JDK passes to the operating system in one call. */
   private static final int WRITE_BUFFER = 128 * 1024;
 
-  /** Null while the superclass's constructor logs in. */
+  /** The source of the socket; null while the superclass's constructor authenticates. */
   private final @Nullable LatestSocket sockets;
 
-  /** Takes all requests from when they exceed its size until the next flush; otherwise null. */
+  /**
+   * The large buffer, used from when requests exceed its size until the next flush; otherwise null.
+   */
   private @Nullable RedisOutputStream large;
 
   /** Bytes of the requests since the last read. */
   private long written;
 
-  /** What the socket timeout now has added for the latest requests. */
+  /** The time currently added to the socket timeout for the latest requests. */
   private int transitMillis;
 
-  /** Null for no limit, as while the superclass's constructor logs in. */
+  /**
+   * The largest value to read, in bytes; null for no limit, as during the superclass's constructor.
+   */
   private @Nullable Long largest;
 
   public BoundedConnection(JedisSocketFactory sockets, JedisClientConfig login) {
@@ -65,7 +69,7 @@ public class BoundedConnection extends Connection {
     this.sockets = sockets;
   }
 
-  /** Skips values of more bytes from now on. */
+  /** Skips values larger than this from now on. */
   public final void limit(long bytes) {
     largest = Math.max(ALWAYS_READ, bytes);
   }
@@ -171,13 +175,13 @@ public class BoundedConnection extends Connection {
     for (long done = 0; done < size; ) {
       done += in.read(bytes, skips ? 0 : (int) done, (int) Math.min(bytes.length, size - done));
     }
-    // The line's end.
+    // Skip the CRLF.
     in.readByte();
     in.readByte();
     return skips ? SkippedValue.of(size) : bytes;
   }
 
-  /** Remembers the socket, which the client keeps to itself. */
+  /** Remembers the socket, which the client does not expose. */
   private static final class LatestSocket implements JedisSocketFactory {
     private final JedisSocketFactory sockets;
     private @Nullable Socket socket;

@@ -5,8 +5,8 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 
 /**
- * Stands for a value that was too large to be read: its size behind a random prefix that never
- * leaves this process, so that no real value is taken for one. Those of one size are equal.
+ * The placeholder for a value too large to read: its size after a random prefix. The prefix never
+ * leaves this process, so no real value can match it. Placeholders of one size are equal.
  * Stateless.
  */
 public final class SkippedValue {
@@ -18,18 +18,18 @@ public final class SkippedValue {
 
   private SkippedValue() {}
 
-  /** Stands for a value of so many bytes. */
+  /** Returns the placeholder for a value of this many bytes. */
   public static byte[] of(long size) {
     return ByteBuffer.allocate(PREFIX.length + Long.BYTES).put(PREFIX).putLong(size).array();
   }
 
-  /** Whether it stands for another value. */
+  /** Whether a value is a placeholder. */
   public static boolean is(byte[] value) {
     return value.length == PREFIX.length + Long.BYTES
         && Arrays.equals(value, 0, PREFIX.length, PREFIX, 0, PREFIX.length);
   }
 
-  /** The size that any value has on the server. */
+  /** Returns a value's size on the server, whether it is a placeholder or not. */
   public static long size(byte[] value) {
     return is(value) ? ByteBuffer.wrap(value).getLong(PREFIX.length) : value.length;
   }

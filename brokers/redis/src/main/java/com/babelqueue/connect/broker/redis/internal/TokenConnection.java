@@ -9,12 +9,12 @@ import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.util.RedisInputStream;
 
 /**
- * A connection that logs in again with each new token, since managed services end one whose token
- * has expired. It does so between two exchanges, when no reply is outstanding; transactions are
- * written in one piece. Used by one thread at a time.
+ * A connection that re-authenticates with each new token, since managed services close one whose
+ * token has expired. It does so only when no reply is outstanding; transactions are written in one
+ * piece. Used by one thread at a time.
  */
 public final class TokenConnection extends BoundedConnection {
-  /** Null while the superclass's constructor logs in. */
+  /** Supplies the latest token; null while the superclass's constructor authenticates. */
   private final @Nullable Supplier<String> tokens;
 
   private final @Nullable String user;
