@@ -61,8 +61,7 @@ public final class ArtemisFailures {
       // The cause is omitted because it quotes the options.
       return BrokerException.misconfigured(
           ArtemisSettings.URI.key(),
-          "the client does not take an option given there or under "
-              + ArtemisSettings.CLIENT_PREFIX,
+          "the client refuses an option in this URI or under " + ArtemisSettings.CLIENT_PREFIX,
           null);
     }
     if (find(failure, JMSSecurityException.class).isPresent() && !isPassing(failure)) {

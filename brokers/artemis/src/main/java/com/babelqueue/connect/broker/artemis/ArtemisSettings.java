@@ -40,7 +40,7 @@ public final class ArtemisSettings {
   public static final Setting<String> CLIENT_SETTINGS =
       Setting.text(CLIENT_PREFIX + "*")
           .low(
-              "Options of the Qpid JMS client under their URI names, such as artemis.client.amqp.idleTimeout. The URI's own"
+              "Qpid JMS options under their URI names, such as artemis.client.amqp.idleTimeout. The URI's own"
                   + " options override them. Credentials, stores, prefetch and redelivery options are refused.");
 
   public static final Setting<Password> URI =
@@ -48,8 +48,7 @@ public final class ArtemisSettings {
           .high(
               "Broker URI",
               "The broker's AMQP URI, or several as failover:(amqp://a:5672,amqp://b:5672), tried "
-                  + "in turn. It may have user:password@ and options of the Qpid JMS client; hidden in "
-                  + "logs.");
+                  + "in turn. It may include user:password@ and Qpid JMS options. Hidden in logs.");
 
   static final Setting<String> USERNAME =
       Setting.optionalText("artemis.username")
@@ -111,7 +110,11 @@ public final class ArtemisSettings {
     if (uri.mixesTls() && !TLS.enabled.of(config)) {
       problems.accept(
           TLS.enabled.key(),
-          "only some addresses in " + URI + " ask for TLS; " + TLS.enabled + "=true is for all");
+          "only some addresses in "
+              + URI
+              + " ask for TLS; set "
+              + TLS.enabled
+              + "=true to use it for all");
     }
   }
 

@@ -46,7 +46,7 @@ public final class OutboundHeaders implements OutboundHeadersMXBean {
         continue;
       }
       if (PropertyNames.isOfBroker(header.name())) {
-        drop(header, "the broker or the client acts on that name");
+        drop(header, "the name is reserved by the broker or the client");
       } else {
         set(message, ArtemisHeaders.propertyName(header.name()), header, used);
       }
@@ -82,7 +82,7 @@ public final class OutboundHeaders implements OutboundHeadersMXBean {
     for (NativeHeader header : headers) {
       String name = PropertyNames.of(header.name());
       if (name == null) {
-        drop(header, "JMS allows no such name, or acts on it");
+        drop(header, "the name is invalid or reserved in JMS");
       } else if (!name.equals(header.name())) {
         set(message, name, header, used);
       }

@@ -223,7 +223,7 @@ public final class RabbitMqFailures {
       case AMQP.NOT_FOUND, AMQP.PRECONDITION_FAILED, AMQP.COMMAND_INVALID, AMQP.NOT_ALLOWED ->
           BrokerException.unusable(exchangeSetting, what, failure);
       case AMQP.ACCESS_REFUSED -> BrokerException.unusable(settings.usernameKey(), what, failure);
-      default -> outage("cannot look for exchange " + exchange, failure);
+      default -> outage("cannot check exchange " + exchange, failure);
     };
   }
 

@@ -59,7 +59,7 @@ public final class RabbitMqSettings {
       Setting.list("rabbitmq.addresses", List.of(), new BrokerAddresses())
           .high(
               "Broker addresses",
-              "The broker's nodes as host:port, tried in turn. Without a port 5672, with TLS 5671.");
+              "The broker's nodes as host:port, tried in turn. The default port is 5672, with TLS 5671.");
 
   public static final Setting<String> USERNAME =
       Setting.optionalText("rabbitmq.username")

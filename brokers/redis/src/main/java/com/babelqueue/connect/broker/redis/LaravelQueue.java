@@ -112,8 +112,7 @@ public final class LaravelQueue {
     return HashSlots.same(keys(name))
         ? Optional.empty()
         : Optional.of(
-            "A cluster keeps the keys of a Laravel queue together only with a hash tag in its name,"
-                + " as in queues:{orders}");
+            "On a cluster, a Laravel queue needs a hash tag in its name, as in queues:{orders}");
   }
 
   /**

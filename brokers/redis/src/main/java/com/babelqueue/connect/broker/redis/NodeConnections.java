@@ -112,7 +112,7 @@ public final class NodeConnections implements AutoCloseable {
       }
       return slots.nodeOf(key);
     } catch (JedisException e) {
-      throw connections.failures().inUse("looking for the node of key " + key, keySetting, e);
+      throw connections.failures().inUse("looking up the node of key " + key, keySetting, e);
     }
   }
 
@@ -137,7 +137,7 @@ public final class NodeConnections implements AutoCloseable {
     try {
       connection.close();
     } catch (JedisException e) {
-      LOG.debug("A connection to Redis did not close in good order", e);
+      LOG.debug("A connection to Redis did not close cleanly", e);
     }
   }
 }

@@ -206,7 +206,7 @@ public final class RedisConnections {
       }
       return queues;
     } catch (JedisException e) {
-      throw failures.inUse("looking for queues", settings.addressKey(), e);
+      throw failures.inUse("listing queues", settings.addressKey(), e);
     }
   }
 

@@ -15,14 +15,14 @@ public enum RedisQueueType {
 
   static final Setting<RedisQueueType> SETTING =
       Setting.oneOf("redis.queue.type", LIST)
-          .high("Queue type", "What the queues are: list or stream.");
+          .high("Queue type", "The Redis data type of the queues.");
 
   public static final Setting<String> BODY_FIELD =
       Setting.text("redis.stream.body.field", "body", new ConfigDef.NonEmptyString())
           .medium(
               "Body field",
               "The field of a stream entry that holds the body; all other fields are headers. With"
-                  + " message.format raw or auto, an entry without it becomes a JSON object of its fields.");
+                  + " message.format raw or auto, an entry without it corresponds to a JSON object of its fields.");
 
   /** The condition for {@link ConfigSection#addWith} of keys that apply only to lists. */
   public static final Map<String, String> LISTS = Map.of(SETTING.key(), "list");

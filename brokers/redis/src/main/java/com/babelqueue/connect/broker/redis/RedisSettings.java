@@ -113,7 +113,7 @@ public final class RedisSettings {
     }
     tokens.check(problems);
     if (tokens.areInUse() && password() != null) {
-      problems.accept(keys.login.key(), "must be password where a password is set");
+      problems.accept(keys.login.key(), "must be password if a password is set");
     }
     if (user() != null && password() == null && !tokens.areInUse()) {
       problems.accept(
@@ -139,7 +139,7 @@ public final class RedisSettings {
     if (mode() == RedisMode.SENTINEL && uri != null) {
       problems.accept(
           keys.uri.key(),
-          "With " + keys.mode + "=sentinel the sentinels go into " + keys.hostAndPorts);
+          "With " + keys.mode + "=sentinel, list the sentinels in " + keys.hostAndPorts);
     }
   }
 
@@ -325,17 +325,16 @@ public final class RedisSettings {
           Setting.secret(prefix + "redis.uri", null, RedisUri.VALIDATOR)
               .high(
                   "Server URI",
-                  "The server as redis[s]://user:password@host:port/database. Hidden in logs, since it may "
-                      + "hold a password. Either this or "
+                  "The server's URI; hidden in logs. Set this or "
                       + prefix
-                      + "redis.host.and.ports; the settings for user, password and database win over what it says.");
+                      + "redis.host.and.ports; the user, password and database settings override it.");
       hostAndPorts =
           Setting.list(prefix + "redis.host.and.ports", List.of(), new RedisAddresses())
               .high(
                   "Addresses",
-                  "Servers as host:port, tried in turn: the server itself, with "
+                  "Addresses as host:port, tried in turn: the server, the sentinels or some cluster nodes, depending on "
                       + prefix
-                      + "redis.mode=sentinel the sentinels, with cluster some of the cluster's nodes.");
+                      + "redis.mode.");
       mode =
           Setting.oneOf(prefix + "redis.mode", RedisMode.STANDALONE)
               .medium(
@@ -360,18 +359,18 @@ public final class RedisSettings {
           Setting.text(prefix + "redis.token.file", "")
               .medium(
                   "Token file",
-                  "A file on each worker that holds the token and nothing else. It is read again every second.");
+                  "A file on each worker that holds only the token. It is reread every second.");
       oauth2 = new OAuth2Settings(prefix + "redis.");
       database =
           Setting.integer(prefix + "redis.database", URI_DECIDES, Range.atLeast(URI_DECIDES))
               .medium(
                   "Database",
-                  "The number of the database; -1 takes the URI's, else 0. A cluster has database 0 only.");
+                  "The database number; -1 uses the URI's, or 0. A cluster has database 0 only.");
       sentinelMaster =
           Setting.text(prefix + "redis.sentinel.master")
               .medium(
                   "Sentinel master",
-                  "What the sentinels call the master. Needed with "
+                  "The master's name in Sentinel. Required with "
                       + prefix
                       + "redis.mode=sentinel.");
       sentinelUsername =

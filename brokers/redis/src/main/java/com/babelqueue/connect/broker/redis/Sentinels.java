@@ -125,7 +125,7 @@ final class Sentinels {
         state.put(text(fields.get(i)), text(fields.get(i + 1)));
       }
     } catch (JedisDataException e) {
-      LOG.debug("A sentinel does not allow SENTINEL MASTER; its address for the master must do", e);
+      LOG.debug("A sentinel does not allow SENTINEL MASTER; using only the master's address", e);
     }
     if (!(address instanceof List<?> found) || found.size() != 2) {
       return null;
@@ -184,7 +184,7 @@ final class Sentinels {
     private static final long serialVersionUID = 1L;
 
     AllPaused() {
-      super("no sentinel has answered lately");
+      super("no sentinel has responded recently");
     }
   }
 }

@@ -22,7 +22,7 @@ public final class ArtemisSourceConfig extends SourceConfig {
               "Queues",
               "The anycast queues to read, or fully qualified ones as address::queue, assigned to "
                   + "at most tasks.max tasks. A wildcard such as orders-* also matches queues created "
-                  + "later, but by default not those that the broker has configured as dead-letter or expiry queues. With auto-create-queues, the broker's "
+                  + "later, but by default not the broker's dead-letter or expiry queues. With auto-create-queues, the broker's "
                   + "default, a mistyped name creates a queue. A redelivery-delay on the address also "
                   + "delays what a paused or stopped connector releases, so later messages overtake it.");
 
@@ -31,8 +31,8 @@ public final class ArtemisSourceConfig extends SourceConfig {
           .medium(
               "Subscription",
               "Reads topics (multicast addresses), named in artemis.queues, through this shared "
-                  + "durable subscription; its queue is named like to-kafka.prices. Other consumers of "
-                  + "that name share its messages. It is created at the first start and outlives the "
+                  + "durable subscription; its queue is named like to-kafka.prices:global. Other consumers of "
+                  + "the subscription share its messages. It is created at the first start and outlives the "
                   + "connector: delete its queue with the connector, or it keeps growing.");
 
   static final Setting<String> SELECTOR =

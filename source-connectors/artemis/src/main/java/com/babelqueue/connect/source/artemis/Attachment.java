@@ -57,7 +57,7 @@ record Attachment(
 
   private static BrokerException invalidSelector(InvalidSelectorException cause) {
     return BrokerException.misconfigured(
-        ArtemisSourceConfig.SELECTOR.key(), "the broker does not understand it", cause);
+        ArtemisSourceConfig.SELECTOR.key(), "the selector is not valid; correct its syntax", cause);
   }
 
   /** Creates a consumer, on any thread, though JMS does not promise that this works. */

@@ -44,8 +44,7 @@ final class DeadLetterAddresses {
               SourceConfig.POISON_POLICY.key(),
               "queue "
                   + queues.get(i)
-                  + " has no dead-letter address with a queue; Artemis would throw away what is"
-                  + " rejected",
+                  + " has no dead-letter address with a queue; Artemis would drop rejected messages",
               null);
         }
       }
@@ -56,8 +55,8 @@ final class DeadLetterAddresses {
               Keys.POISON_POLICY,
               "The dead-letter addresses of %s are unknown, since %s"
                   .formatted(queues, ManagementClient.explain(e)),
-              "where there is none, Artemis throws away what is rejected"));
-      LOG.debug("This is what the broker says", e);
+              "without one, Artemis drops rejected messages"));
+      LOG.debug("The lookup of the dead-letter addresses failed", e);
     }
   }
 }

@@ -63,7 +63,7 @@ final class Prefixes {
       for (Map.Entry<String, String> one : names.entrySet()) {
         if (!one.getKey().equals(one.getValue()) && config.queues().contains(one.getValue())) {
           throw BrokerException.unusable(
-              SETTING, one.getKey() + " is " + one.getValue() + " once more; remove one", null);
+              SETTING, one.getKey() + " and " + one.getValue() + " are the same; remove one", null);
         }
       }
       return attachment.withNames(names);
@@ -76,7 +76,7 @@ final class Prefixes {
           config,
           Finding.warning(
               SETTING,
-              "The prefixes of %s stay, since %s. Unless its acceptor has them, the broker takes them for a part of the name"
+              "The prefixes of %s are sent unchanged, since %s. Unless its acceptor defines them, the broker treats them as part of the name"
                   .formatted(prefixed, ManagementClient.explain(e)),
               "In that case leave them out, and set "
                   + ArtemisSourceConfig.SUBSCRIPTION

@@ -176,7 +176,7 @@ final class Acknowledger {
     } catch (ExecutionException e) {
       return Objects.requireNonNullElse(e.getCause(), e).getClass().getSimpleName();
     } catch (CancellationException | TimeoutException e) {
-      return "no answer within " + LIMIT.toSeconds() + " s";
+      return "no response within " + LIMIT.toSeconds() + " s";
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return "interrupted";

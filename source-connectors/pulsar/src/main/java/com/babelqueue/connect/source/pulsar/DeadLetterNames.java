@@ -21,15 +21,14 @@ final class DeadLetterNames {
               "pulsar.dead.letter.topic", "${queue}.dlq", new NameTemplate.Validator(VARIABLES))
           .low(
               "Topic of rejected messages",
-              "Where rejected messages are copied to, in the namespace of their own topic. Pulsar's clients name theirs "
+              "The topic that rejected messages are copied to, in their original namespace. Pulsar's clients name theirs "
                   + "${queue}-${subscription}-DLQ.");
 
   static final Setting<String> SUBSCRIPTION =
       Setting.text("pulsar.dead.letter.subscription", null, new ConfigDef.NonEmptyString())
           .low(
               "Subscription of rejected messages",
-              "The subscription that this topic gets, so that the cluster keeps the copies; by default one named as "
-                  + "pulsar.subscription.name.");
+              "The subscription created on the dead-letter topic, so that Pulsar retains the copies. By default pulsar.subscription.name.");
 
   private final NameTemplate topic;
   private final String reader;

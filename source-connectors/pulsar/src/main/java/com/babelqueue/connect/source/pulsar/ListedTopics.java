@@ -32,8 +32,7 @@ final class ListedTopics {
           .medium(
               "Missing topics",
               "What happens when a topic of pulsar.topics does not exist: fail (validation refuses it), await (the others "
-                  + "are read, and this one once somebody has created it) or create (where the cluster creates topics by "
-                  + "itself).");
+                  + "are read, and this one once it exists) or create (if the cluster auto-creates topics).");
 
   static final Duration LOOK_AGAIN = Duration.ofSeconds(5);
 
@@ -88,7 +87,7 @@ final class ListedTopics {
           found.put(
               topic.getKey(),
               partitions(
-                  clients.await(topic.getValue(), limit, "looking for topic " + topic.getKey())));
+                  clients.await(topic.getValue(), limit, "looking up topic " + topic.getKey())));
         }
       } catch (BrokerException e) {
         if (mustExist || !config.queuesSetting().equals(e.setting())) {

@@ -62,9 +62,9 @@ public final class PulsarSourceConfig extends SourceConfig {
           .medium(
               "Topic pattern",
               "A regular expression for the topics of one namespace, such as orders-.* or tenant/namespace/orders-.*; "
-                  + "topics that are made later are found too. One task reads all of them, unless "
+                  + "topics created later are found too. One task reads them all, unless "
                   + CONSUMERS_PER_QUEUE
-                  + " says otherwise. Each topic that matches, and each of its partitions, may hold three messages beyond "
+                  + " says otherwise. Each matching topic and each partition may hold three messages beyond "
                   + MAX_IN_FLIGHT_MESSAGES
                   + ".");
 
@@ -78,10 +78,9 @@ public final class PulsarSourceConfig extends SourceConfig {
       Setting.text("pulsar.subscription.type", SubscriptionType.Shared.name(), TYPES)
           .medium(
               "Subscription type",
-              "How the subscription is shared with other consumers: Shared (messages go to all of them in turn), "
-                  + "Key_Shared (those of one key to one of them), Failover (all to one, others stand by) or Exclusive "
-                  + "(no others). Several tasks on one topic need Shared or Key_Shared to share its work. When messages "
-                  + "come again, Shared and Key_Shared do not keep the topic's order. With exactly.once.support=required it "
+              "How consumers share the subscription: Shared (round-robin), Key_Shared (one consumer per key), "
+                  + "Failover (one active, others stand by) or Exclusive (only one). Only Shared and Key_Shared let several tasks share a topic, "
+                  + "but their redeliveries are out of order. With exactly.once.support=required it "
                   + "is Exclusive unless set to Failover.");
 
   private static final Setting<String> INITIAL_POSITION =
@@ -189,7 +188,7 @@ public final class PulsarSourceConfig extends SourceConfig {
     if (!keys.isEmpty() && rejects()) {
       problems.accept(
           EncryptionKeys.PRIVATE.key(),
-          "cannot be used where messages are rejected: their copies in Pulsar would not be encrypted");
+          "cannot be used if messages are rejected: their copies in Pulsar would not be encrypted");
     }
     deadLetters().check(queueNames(), problems);
     TopicPattern.check(this, problems);

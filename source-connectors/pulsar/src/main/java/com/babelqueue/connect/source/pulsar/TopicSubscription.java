@@ -148,7 +148,7 @@ final class TopicSubscription {
    */
   void warnIfEmpty() {
     if (ClientInternals.partsOf(consumer()).isEmpty()) {
-      LOG.warn("No topic fits {} so far", name);
+      LOG.warn("No topic matches {} yet", name);
     }
   }
 
@@ -309,7 +309,7 @@ final class TopicSubscription {
     try {
       clients.await(leaving, CLOSE_LIMIT, "leaving " + name);
     } catch (BrokerException e) {
-      LOG.debug("A consumer of {} was not closed in good order", name, e);
+      LOG.debug("A consumer of {} did not close cleanly", name, e);
     }
   }
 }

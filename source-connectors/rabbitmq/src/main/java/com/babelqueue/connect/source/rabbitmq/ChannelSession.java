@@ -357,7 +357,7 @@ final class ChannelSession implements PushReceiver.Session {
             .requeue(on.getKey(), channels.tagsOn(on.getKey()), on.getValue());
       }
     } catch (IOException | ShutdownSignalException e) {
-      throw failures.receiving("cannot give back", e);
+      throw failures.receiving("cannot requeue", e);
     }
   }
 

@@ -27,7 +27,7 @@ public final class RabbitMqSourceConfig extends SourceConfig {
               "Queues",
               "The queues to read, assigned to at most tasks.max tasks. A wildcard such as "
                   + "orders-* matches the queues of the virtual host, including those created later, "
-                  + "but by default not those that the broker has configured as dead-letter queues; it needs rabbitmq.management.url.");
+                  + "but by default not the broker's dead-letter queues; it needs rabbitmq.management.url.");
 
   static final Setting<String> MANAGEMENT_URL =
       Setting.text("rabbitmq.management.url", null, new HttpAddress())
@@ -48,31 +48,28 @@ public final class RabbitMqSourceConfig extends SourceConfig {
       Setting.flag("rabbitmq.dead.letters.by.policy", false)
           .low(
               "Dead letters by policy",
-              "RabbitMQ drops what is rejected on a queue without a dead-letter exchange. So where "
+              "Whether a policy, which clients cannot see, gives the queues a dead-letter exchange. Without one, RabbitMQ drops rejected messages. If false and "
                   + POISON_POLICY
                   + ", "
                   + OVERSIZE_POLICY
                   + " or "
                   + DROPPED_RECORDS
-                  + " says reject, each queue must have the argument x-dead-letter-exchange. Set this to true "
-                  + "where a policy gives it one instead, which no client can see. That also ends "
-                  + "the warning about quorum queues that drop messages at their delivery limit.");
+                  + " is reject, each queue needs the argument x-dead-letter-exchange. True also silences the warning that quorum queues drop messages at their delivery limit.");
 
   static final Setting<String> DELIVERY_LIMIT_BY_POLICY =
       Setting.text("rabbitmq.delivery.limit.by.policy", "", DeliveryLimit.VALIDATOR)
           .low(
               "Delivery limit by policy",
               "The delivery-limit that a policy gives the quorum queues, which no client can see; -1 for unlimited. "
-                  + "Empty where no policy sets one: then the queue's x-delivery-limit applies, or RabbitMQ 4's default of 20. "
+                  + "If empty, the queue's x-delivery-limit applies, or RabbitMQ 4's default of 20. "
                   + "A message close to the limit is written to Kafka instead of being requeued.");
 
   static final Setting<String> STREAM_OFFSET =
       Setting.text("rabbitmq.stream.offset", "", StreamStart.VALIDATOR)
           .medium(
               "Stream start",
-              "Set it if all queues are streams; leave it empty if none is. Where to start in a "
-                  + "stream that has no stored offset: first (the oldest message), last (the last "
-                  + "chunk), next (new messages), an offset, or a time such as 2026-01-31T00:00:00Z.");
+              "Where to start in a stream without a stored offset: first (the oldest message), last (the last chunk), "
+                  + "next (new messages), an offset, or a time such as 2026-01-31T00:00:00Z. Required for streams; must be empty for other queues.");
 
   /** All settings, for validation and for the generated reference. */
   public static final ConfigDef CONFIG_DEF = define();

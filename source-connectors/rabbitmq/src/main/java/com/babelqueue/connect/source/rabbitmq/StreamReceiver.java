@@ -245,7 +245,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
         on.getKey().basicAck(QueueConsumer.tagOf(last), true);
       }
     } catch (IOException | ShutdownSignalException e) {
-      throw connections.failures().receiving("cannot ask for more", e);
+      throw connections.failures().receiving("cannot acknowledge", e);
     }
   }
 

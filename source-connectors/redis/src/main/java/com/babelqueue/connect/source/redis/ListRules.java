@@ -47,7 +47,7 @@ final class ListRules {
     if (config.hasSeveralReaders() && !template.contains(ListTemplate.READER)) {
       problems.accept(
           RedisSourceConfig.PROCESSING_LIST.key(),
-          "Where several tasks read a queue the name must contain " + ListTemplate.READER);
+          "If several tasks read a queue, the name must contain " + ListTemplate.READER);
     }
     for (QueueLists lists : all) {
       if (queues.contains(lists.deadLetter()) || processing.contains(lists.deadLetter())) {
@@ -153,7 +153,7 @@ final class ListRules {
         + lists.queue()
         + " and list "
         + other
-        + " lie in two. Put a hash tag around the queue's name: {"
+        + " are in different slots. Put a hash tag around the queue's name: {"
         + ListTemplate.QUEUE
         + "}"
         + rest;

@@ -172,7 +172,7 @@ final class OpenConnections {
           }
         }
       } catch (JedisException e) {
-        throw failed("looking at queues", e);
+        throw failed("polling idle queues", e);
       }
       giveBack(ofNode.get(0), lent);
     }

@@ -44,8 +44,7 @@ public final class RedisSourceConfig extends SourceConfig {
               ListTemplate.VALIDATOR)
           .low(
               "Processing list",
-              "The list that holds a queue's messages in flight: a name with ${queue}, "
-                  + "${connector} and ${reader} (the number of the queue's reader, from 0). Nobody else "
+              "The list that holds a queue's messages in flight; ${reader} numbers the queue's readers from 0. Nobody else "
                   + "may use it: a starting task requeues its content, and that of former readers. In a "
                   + "cluster it must be in the queue's hash slot, as "
                   + "{${queue}}:processing:${connector}-${reader} is.");
@@ -55,7 +54,7 @@ public final class RedisSourceConfig extends SourceConfig {
           .low(
               "Dead-letter list",
               "The list for messages that poison.policy, oversize.policy or dropped.records "
-                  + "rejects: a name with ${queue}, ${connector} and ${reader}. Elements are moved "
+                  + "rejects. Elements are moved "
                   + "unchanged. In a cluster it must be in the queue's hash slot, as {${queue}}.dlq is.");
 
   private static final Setting<String> STREAM_GROUP =
@@ -75,15 +74,13 @@ public final class RedisSourceConfig extends SourceConfig {
       Setting.number("redis.stream.claim.idle.ms", 60_000, ConfigDef.Range.atLeast(1_000))
           .low(
               "Take over after (ms)",
-              "After how many ms another consumer's idle pending entry is claimed. The connector "
-                  + "claims its own entries in flight again after half that time.");
+              "The idle time in ms after which another consumer's pending entry is claimed. The connector renews its entries in flight after half that time.");
 
   private static final Setting<Boolean> STREAM_DELETE =
       Setting.flag("redis.stream.delete.acknowledged", false)
           .medium(
               "Delete acknowledged entries",
-              "Whether an entry is deleted from its stream once it is acknowledged, so that a stream"
-                  + " used as a queue does not grow. It stays until every other consumer group has"
+              "Whether acknowledged entries are deleted, so that a stream used as a queue does not grow. An entry stays until every other consumer group has"
                   + " acknowledged it too; readers without a group, and groups created later, miss"
                   + " it.");
 
@@ -91,8 +88,7 @@ public final class RedisSourceConfig extends SourceConfig {
       Setting.flag("redis.frame.enabled", true)
           .low(
               "Unwrap frames",
-              "Whether an element that is a __bq_frame is unwrapped into body and headers. If not, it"
-                  + " is a body like any other.");
+              "Whether a __bq_frame element is unwrapped into body and headers, or read as an ordinary body.");
 
   private static final Setting<Boolean> LARAVEL =
       Setting.flag(LaravelQueue.SETTING, false)

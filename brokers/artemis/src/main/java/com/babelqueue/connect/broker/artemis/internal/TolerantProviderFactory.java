@@ -52,7 +52,7 @@ public final class TolerantProviderFactory extends AmqpProviderFactory {
     AmqpProvider provider = new TolerantProvider(address, transport, chosen);
     if (!PropertyUtil.setProperties(provider, ours).isEmpty()
         || (futures == null && !waiting.isEmpty())) {
-      throw new IllegalArgumentException("an option of the address is unknown to the client");
+      throw new IllegalArgumentException("the URI has an option that the client does not know");
     }
     return provider;
   }
