@@ -102,7 +102,7 @@ public final class MasterWatch implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    open.values().forEach(Sentinels::close);
+    open.values().forEach(RedisConnections::closeQuietly);
     open.clear();
   }
 }

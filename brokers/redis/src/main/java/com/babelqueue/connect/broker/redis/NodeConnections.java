@@ -1,7 +1,6 @@
 package com.babelqueue.connect.broker.redis;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.logging.EscapingLogger;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,7 +17,6 @@ import redis.clients.jedis.exceptions.JedisException;
  * by one thread.
  */
 public final class NodeConnections implements AutoCloseable {
-  private static final EscapingLogger LOG = EscapingLogger.of(NodeConnections.class);
 
   private final RedisConnections connections;
   private final String keySetting;
@@ -62,7 +60,7 @@ public final class NodeConnections implements AutoCloseable {
   /** Closes a connection of {@link #holding}, which opens another when it is next needed. */
   public void discard(Connection connection) {
     nodes.values().remove(connection);
-    close(connection);
+    RedisConnections.closeQuietly(connection);
   }
 
   /**
@@ -129,15 +127,7 @@ public final class NodeConnections implements AutoCloseable {
   }
 
   private static void close(Map<HostAndPort, Connection> open) {
-    open.values().forEach(NodeConnections::close);
+    open.values().forEach(RedisConnections::closeQuietly);
     open.clear();
-  }
-
-  private static void close(Connection connection) {
-    try {
-      connection.close();
-    } catch (JedisException e) {
-      LOG.debug("A connection to Redis did not close cleanly", e);
-    }
   }
 }

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.ProtocolCheck;
 import com.babelqueue.connect.broker.WireProtocol;
 import com.babelqueue.connect.broker.redis.internal.BoundedConnection;
 import com.babelqueue.connect.config.EnumSetting;
+import com.babelqueue.connect.logging.EscapingLogger;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Arrays;
@@ -36,6 +37,8 @@ import redis.clients.jedis.exceptions.JedisException;
  * connections.
  */
 public final class RedisConnections {
+  private static final EscapingLogger LOG = EscapingLogger.of(RedisConnections.class);
+
   /** The cursor that begins a scan, and that marks its end. */
   private static final byte[] SCAN_START = {'0'};
 
@@ -267,7 +270,7 @@ public final class RedisConnections {
     } catch (JedisException e) {
       throw explained(failures.sentinel(e, !proven));
     } finally {
-      open.values().forEach(Sentinels::close);
+      open.values().forEach(RedisConnections::closeQuietly);
     }
   }
 
@@ -291,7 +294,16 @@ public final class RedisConnections {
     }
   }
 
-  private static String text(Object reply) {
+  /** Closes a connection. Never throws. */
+  public static void closeQuietly(Connection connection) {
+    try {
+      connection.close();
+    } catch (JedisException e) {
+      LOG.debug("A connection to Redis did not close cleanly", e);
+    }
+  }
+
+  static String text(Object reply) {
     return new String((byte[]) reply, UTF_8);
   }
 

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.redis;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static com.babelqueue.connect.broker.redis.RedisConnections.text;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -149,22 +149,9 @@ final class Sentinels {
     pausedUntil.put(address, now + Math.max(SHORTEST_PAUSE, PAUSE_FACTOR * (now - begun)));
     Connection broken = open.remove(address);
     if (broken != null) {
-      close(broken);
+      RedisConnections.closeQuietly(broken);
     }
     return failure;
-  }
-
-  /** Closes a connection. Never throws. */
-  static void close(Connection sentinel) {
-    try {
-      sentinel.close();
-    } catch (JedisException e) {
-      LOG.debug("A connection to a sentinel did not close cleanly", e);
-    }
-  }
-
-  private static String text(Object reply) {
-    return new String((byte[]) reply, UTF_8);
   }
 
   /**

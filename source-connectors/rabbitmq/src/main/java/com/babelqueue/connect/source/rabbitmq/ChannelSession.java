@@ -222,7 +222,8 @@ final class ChannelSession implements PushReceiver.Session {
         && (consumers.lastArrival() <= buffer.arrivals()
             || consumers.gaveNoCreditFor(ChannelConsumers.CREDIT_SPENT)
             || hasSentAll())) {
-      cancel();
+      consumers.suspend();
+      buffer.signal().check();
     }
   }
 
@@ -245,11 +246,6 @@ final class ChannelSession implements PushReceiver.Session {
 
   private Optional<QueueCounts> counts(String queue) throws IOException {
     return QueueCounts.of(channels.of(queue), queue, System::nanoTime);
-  }
-
-  private void cancel() throws BrokerException, InterruptedException {
-    consumers.suspend();
-    buffer.signal().check();
   }
 
   /**

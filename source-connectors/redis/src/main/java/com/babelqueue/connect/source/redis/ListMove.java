@@ -136,7 +136,7 @@ final class ListMove {
     for (byte[] element : elements) {
       queued.add(pipeline.sendCommand(remove(source, searched, element)));
     }
-    queued.add(pipeline.sendCommand(pushed.push(), withKey(target, elements)));
+    queued.add(pipeline.sendCommand(push(target, pushed, elements)));
     Response<Object> executed = pipeline.sendCommand(new CommandArguments(Command.EXEC));
     pipeline.sync();
     // A command that was not queued reports why; EXEC would only report the abort.
@@ -178,15 +178,12 @@ final class ListMove {
     }
     if (!gone.isEmpty()) {
       Pipeline pipeline = new Pipeline(connection);
-      pipeline.sendCommand(sourceHead.opposite().push(), withKey(source, gone));
+      pipeline.sendCommand(push(source, sourceHead.opposite(), gone));
       pipeline.sync();
     }
   }
 
-  private static byte[][] withKey(byte[] key, List<byte[]> elements) {
-    List<byte[]> arguments = new ArrayList<>(elements.size() + 1);
-    arguments.add(key);
-    arguments.addAll(elements);
-    return arguments.toArray(new byte[0][]);
+  private static CommandArguments push(byte[] list, ListEnd end, List<byte[]> elements) {
+    return new CommandArguments(end.push()).add(list).addObjects(elements);
   }
 }

@@ -5,7 +5,6 @@ import com.babelqueue.connect.broker.SideBySide;
 import com.babelqueue.connect.broker.redis.MasterWatch;
 import com.babelqueue.connect.broker.redis.RedisConnections;
 import com.babelqueue.connect.broker.redis.internal.BoundedConnection;
-import com.babelqueue.connect.logging.EscapingLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,8 +40,6 @@ final class OpenConnections {
   private static final int KEPT = RedisReceiver.PULL_THREADS + 1;
 
   private static final Set<Object> NOTHING = Set.of(0L, List.of());
-
-  private static final EscapingLogger LOG = EscapingLogger.of(OpenConnections.class);
 
   private final RedisConnections connections;
   private final MasterWatch master;
@@ -282,13 +279,7 @@ final class OpenConnections {
       closed = true;
     }
     master.close();
-    for (Member member : members()) {
-      try {
-        member.connection().close();
-      } catch (JedisException e) {
-        LOG.debug("A connection for queue {} did not close in good order", member.queue(), e);
-      }
-    }
+    members().forEach(member -> RedisConnections.closeQuietly(member.connection()));
   }
 
   /**
