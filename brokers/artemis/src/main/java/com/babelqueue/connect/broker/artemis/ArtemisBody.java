@@ -44,7 +44,7 @@ public final class ArtemisBody {
   public static final String TYPE_HEADER = ArtemisBinding.BROKER + ".body.type";
 
   /** The largest value to decode, in bytes. Decoding may take many times as much memory. */
-  private static final int LARGEST_VALUE = 2 << 20;
+  private static final int MAX_DECODED_BYTES = 2 << 20;
 
   /** The property that a Core client sets on a message that it has compressed. */
   private static final String COMPRESSED = "_AMQ_LARGE_COMPRESSED";
@@ -95,7 +95,7 @@ public final class ArtemisBody {
       kind = BodyKind.TEXT;
     } else if (tag == BodyReader.ENCODED) {
       kind = BodyKind.AMQP;
-      if (content.length <= LARGEST_VALUE) {
+      if (content.length <= MAX_DECODED_BYTES) {
         convert(content);
       }
     } else if (tag == BodyReader.BINARY_VALUE) {

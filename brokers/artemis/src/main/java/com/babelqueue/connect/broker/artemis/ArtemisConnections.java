@@ -29,7 +29,7 @@ public final class ArtemisConnections {
   private boolean proven;
 
   /** Whether the address responded in another protocol; owned by the calling thread. */
-  private boolean mistaken;
+  private boolean wrongProtocol;
 
   /**
    * @param name the name that the broker shows, such as connector and task
@@ -66,10 +66,10 @@ public final class ArtemisConnections {
   public JmsConnection open(Consumer<JmsConnectionFactory> options, ConnectionLoss listener)
       throws BrokerException {
     PortCheck.check(ArtemisSettings.URI.key(), settings.addresses());
-    if (mistaken) {
+    if (wrongProtocol) {
       // Probe first, since the client logs each failed attempt as an error.
       protocolCheck().run();
-      mistaken = false;
+      wrongProtocol = false;
     }
     JmsConnection connection = null;
     boolean started = false;
@@ -85,7 +85,7 @@ public final class ArtemisConnections {
     } catch (JMSException | RuntimeException e) {
       BrokerException failure = failures.connecting(e, !proven);
       BrokerException explained = proven ? failure : protocolCheck().explain(failure);
-      mistaken = !explained.equals(failure);
+      wrongProtocol = !explained.equals(failure);
       throw explained;
     } finally {
       if (!started) {

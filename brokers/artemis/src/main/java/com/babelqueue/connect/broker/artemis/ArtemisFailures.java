@@ -37,10 +37,10 @@ public final class ArtemisFailures {
   private static final String TOO_LARGE = "AMQ149005";
 
   /** The error code for a consumer beyond a queue's {@code max-consumers}. */
-  private static final String ALL_CONSUMERS = "AMQ229200";
+  private static final String CONSUMER_LIMIT = "AMQ229200";
 
   /** The error texts for a topic's address used as a queue, or the reverse. */
-  private static final List<String> OTHER_KIND =
+  private static final List<String> WRONG_ROUTING_TYPE =
       List.of("amqp:illegal-state", "Incorrect Routing Type");
 
   private final ArtemisSettings settings;
@@ -64,7 +64,7 @@ public final class ArtemisFailures {
           "the client refuses an option in this URI or under " + ArtemisSettings.CLIENT_PREFIX,
           null);
     }
-    if (find(failure, JMSSecurityException.class).isPresent() && !isPassing(failure)) {
+    if (find(failure, JMSSecurityException.class).isPresent() && !isTemporary(failure)) {
       return BrokerException.misconfigured(
           settings.passwordKey(), "the broker refuses user or password", failure);
     }
@@ -95,21 +95,21 @@ public final class ArtemisFailures {
       return BrokerException.unusable(settings.usernameKey(), what, failure);
     }
     // The broker may have refused only this queue, for example at its consumer limit.
-    Undelivered answer = undelivered(failure);
-    return answer == Undelivered.REFUSED || answer == Undelivered.FULL
+    Undelivered outcome = undelivered(failure);
+    return outcome == Undelivered.REFUSED || outcome == Undelivered.FULL
         ? BrokerException.unavailable("cannot open " + what, failure)
         : outage("cannot open queue " + queue, failure);
   }
 
   /** Whether the broker refused an address because it has the wrong routing type, or no queue. */
   public static boolean isOtherKind(Throwable failure) {
-    String said = String.valueOf(failure.getMessage());
-    return OTHER_KIND.stream().anyMatch(said::contains);
+    String detail = String.valueOf(failure.getMessage());
+    return WRONG_ROUTING_TYPE.stream().anyMatch(detail::contains);
   }
 
   /** Whether the broker refused a consumer because the queue is at its consumer limit. */
-  public static boolean hasAllConsumers(Throwable failure) {
-    return String.valueOf(failure.getMessage()).contains(ALL_CONSUMERS);
+  public static boolean isAtConsumerLimit(Throwable failure) {
+    return String.valueOf(failure.getMessage()).contains(CONSUMER_LIMIT);
   }
 
   /**
@@ -165,15 +165,15 @@ public final class ArtemisFailures {
   }
 
   /** Whether SASL reports that the broker temporarily cannot check credentials. */
-  private static boolean isPassing(Throwable failure) {
+  private static boolean isTemporary(Throwable failure) {
     return find(failure, JMSSecuritySaslException.class)
         .filter(JMSSecuritySaslException::isSysTempFailure)
         .isPresent();
   }
 
   private static BrokerException outage(String doing, @Nullable Throwable failure) {
-    String said = failure == null ? "" : " (" + failure.getClass().getSimpleName() + ")";
-    return BrokerException.outage(doing + said, failure);
+    String detail = failure == null ? "" : " (" + failure.getClass().getSimpleName() + ")";
+    return BrokerException.outage(doing + detail, failure);
   }
 
   /** The reason why a send was not confirmed. */

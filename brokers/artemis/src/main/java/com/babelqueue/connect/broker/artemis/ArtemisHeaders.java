@@ -26,7 +26,7 @@ public final class ArtemisHeaders {
    */
   static final String GROUP_SEQUENCE = "JMSXGroupSeq";
 
-  private static final Map<String, String> OWN_NAMES =
+  private static final Map<String, String> ORIGINAL_NAMES =
       Map.of("bq_replay_bypass", "bq-replay-bypass");
 
   private ArtemisHeaders() {}
@@ -60,7 +60,8 @@ public final class ArtemisHeaders {
       Object value = property(sections, name);
       // The broker adds an empty count to each message that it converts from Core or STOMP.
       if (value != null || !name.equals(AttemptsRule.ARTEMIS_JMS.countHeader())) {
-        headers.add(new NativeHeader(OWN_NAMES.getOrDefault(name, name), convert.apply(value)));
+        headers.add(
+            new NativeHeader(ORIGINAL_NAMES.getOrDefault(name, name), convert.apply(value)));
       }
     }
     return headers;
@@ -69,7 +70,7 @@ public final class ArtemisHeaders {
   /** Returns the property name that {@link #read} maps to this header name. */
   static String propertyName(String header) {
     String name = header.replace('-', '_');
-    return header.equals(OWN_NAMES.get(name)) ? name : header;
+    return header.equals(ORIGINAL_NAMES.get(name)) ? name : header;
   }
 
   /** Returns a property's value; null if it has none or cannot be read. */

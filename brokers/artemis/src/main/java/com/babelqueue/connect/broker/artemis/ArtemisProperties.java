@@ -49,7 +49,7 @@ public final class ArtemisProperties {
   private static final int HIGHEST_PRIORITY = 9;
 
   /** The longest TTL. AMQP's field is an unsigned int, and the client omits its highest value. */
-  private static final long LONGEST_TTL_MS = 0xfffffffeL;
+  private static final long MAX_TTL_MS = 0xfffffffeL;
 
   /** The properties and header types that an Artemis message can carry. */
   public static final NativeFields FIELDS =
@@ -59,7 +59,7 @@ public final class ArtemisProperties {
           .build();
 
   private static final NativeFields CORE_FIELDS =
-      withFields().headers(ArtemisProperties::isOfCore).build();
+      withFields().headers(ArtemisProperties::isCoreType).build();
 
   private static final NativeFields JMS_FIELDS = withFields().headers(AmqpValues::isOfJms).build();
 
@@ -81,8 +81,7 @@ public final class ArtemisProperties {
         .fields(time -> instant(VALUES.date((Instant) time)), MessageProperty.TIMESTAMP)
         .fields(value -> priority((Integer) value), MessageProperty.PRIORITY)
         .fields(
-            ttl -> (Long) ttl > 0 && (Long) ttl <= LONGEST_TTL_MS ? ttl : null,
-            MessageProperty.TTL_MS)
+            ttl -> (Long) ttl > 0 && (Long) ttl <= MAX_TTL_MS ? ttl : null, MessageProperty.TTL_MS)
         .fields(MessageProperty.PERSISTENT, MessageProperty.BODY_KIND, MessageProperty.BODY_TYPES);
   }
 
@@ -110,7 +109,7 @@ public final class ArtemisProperties {
     return time == null || time.toInstant().equals(Instant.EPOCH) ? null : time.toInstant();
   }
 
-  private static boolean isOfCore(@Nullable Object value) {
+  private static boolean isCoreType(@Nullable Object value) {
     boolean changed =
         value instanceof LabeledValue labeled
             && (labeled.value() instanceof BigInteger || AmqpValues.isDecimal(labeled));
@@ -135,7 +134,7 @@ public final class ArtemisProperties {
    * @param fitted the message as written by {@link #FIELDS}
    */
   public static MessageHead forCore(MessageHead fitted) {
-    return narrowed(fitted, ArtemisProperties::isOfCore, CORE_FIELDS);
+    return narrowed(fitted, ArtemisProperties::isCoreType, CORE_FIELDS);
   }
 
   private static MessageHead narrowed(
@@ -204,7 +203,7 @@ public final class ArtemisProperties {
     }
     // For a Core or OpenWire message, the broker writes only the low 32 bits of the remaining TTL.
     Long left = expires == null ? null : millisBetween(clock.instant(), expires);
-    return left != null && left > LONGEST_TTL_MS ? left : header.getTtl().longValue();
+    return left != null && left > MAX_TTL_MS ? left : header.getTtl().longValue();
   }
 
   /**

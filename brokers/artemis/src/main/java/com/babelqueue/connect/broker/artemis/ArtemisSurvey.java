@@ -78,7 +78,7 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
       // For an unqualified name, the broker prefers a queue on the address of that name.
       queue =
           lookup.queuesOf(name.address()).stream()
-              .filter(one -> one.routingType() == RoutingType.ANYCAST)
+              .filter(candidate -> candidate.routingType() == RoutingType.ANYCAST)
               .findFirst()
               .orElse(queue);
     }

@@ -170,7 +170,7 @@ final class ArtemisUri {
     defaults.forEach(
         (name, value) -> {
           if (failover || !name.startsWith("failover.")) {
-            all.put(placed(name), value);
+            all.put(nested(name), value);
           }
         });
     all.putAll(options);
@@ -185,7 +185,7 @@ final class ArtemisUri {
   }
 
   /** Prefixes a per-connection option, so that it applies to every failover address. */
-  private String placed(String name) {
+  private String nested(String name) {
     return failover && (name.startsWith("amqp.") || name.startsWith("transport."))
         ? NESTED + name
         : name;

@@ -24,7 +24,7 @@ final class ClientOptions {
       List.of("jms.", "amqp.", "transport.", "failover.", "provider.");
 
   /** The options that the connector sets itself, since they control delivery and settlement. */
-  private static final List<String> OWN =
+  private static final List<String> RESERVED =
       List.of(
           "jms.clientid",
           "jms.prefetchpolicy.",
@@ -57,7 +57,7 @@ final class ClientOptions {
         || lower.contains("password")) {
       return Optional.of("is set by the settings under " + ArtemisSettings.PREFIX + "ssl.");
     }
-    if (OWN.stream().anyMatch(lower::startsWith)) {
+    if (RESERVED.stream().anyMatch(lower::startsWith)) {
       return Optional.of("is set by the connector");
     }
     return Optional.empty();

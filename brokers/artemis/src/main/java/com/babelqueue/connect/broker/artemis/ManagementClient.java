@@ -37,27 +37,27 @@ public final class ManagementClient implements AutoCloseable {
   /** The filter that matches everything. Before 2.38, Artemis cannot parse an empty one. */
   private static final String ALL = "{\"field\":\"\",\"operation\":\"\",\"value\":\"\"}";
 
-  private static final long ANSWER_MILLIS = 5_000;
+  private static final long RESPONSE_MILLIS = 5_000;
 
   /** The wait for a confirmed request's response, which Artemis queues before it confirms. */
-  private static final long CONFIRMED_ANSWER_MILLIS = 1_000;
+  private static final long CONFIRMED_RESPONSE_MILLIS = 1_000;
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Session session;
-  private final MessageProducer asking;
-  private final TemporaryQueue answers;
-  private final MessageConsumer listening;
+  private final MessageProducer producer;
+  private final TemporaryQueue responses;
+  private final MessageConsumer consumer;
 
   private ManagementClient(Session session) throws JMSException {
     this.session = session;
-    this.asking = session.createProducer(session.createQueue(ADDRESS));
-    this.asking.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
-    this.answers = session.createTemporaryQueue();
+    this.producer = session.createProducer(session.createQueue(ADDRESS));
+    this.producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+    this.responses = session.createTemporaryQueue();
     try {
-      this.listening = session.createConsumer(answers);
+      this.consumer = session.createConsumer(responses);
     } catch (JMSException e) {
-      answers.delete();
+      responses.delete();
       throw e;
     }
   }
@@ -72,7 +72,7 @@ public final class ManagementClient implements AutoCloseable {
     ManagementClient client = null;
     try {
       client = new ManagementClient(session);
-      client.greet(connection);
+      client.checkAccess(connection);
       return client;
     } catch (JMSException e) {
       if (client == null) {
@@ -104,9 +104,9 @@ public final class ManagementClient implements AutoCloseable {
   /**
    * Sends a first request synchronously, since only then is a missing permission reported at once.
    */
-  private void greet(JmsConnection connection) throws JMSException {
+  private void checkAccess(JmsConnection connection) throws JMSException {
     if (connection.getSendTimeout() <= 0) {
-      connection.setSendTimeout(ANSWER_MILLIS);
+      connection.setSendTimeout(RESPONSE_MILLIS);
     }
     boolean synchronous = connection.isForceSyncSend();
     connection.setForceSyncSend(true);
@@ -115,7 +115,7 @@ public final class ManagementClient implements AutoCloseable {
     } finally {
       connection.setForceSyncSend(synchronous);
     }
-    if (listening.receive(CONFIRMED_ANSWER_MILLIS) == null) {
+    if (consumer.receive(CONFIRMED_RESPONSE_MILLIS) == null) {
       throw new InvalidDestinationException(ADDRESS + " is not the broker's management address");
     }
   }
@@ -135,7 +135,7 @@ public final class ManagementClient implements AutoCloseable {
     for (String address : addresses) {
       request("listQueues", filter("address", address), FIRST_PAGE, PAGE);
     }
-    return answers(addresses.size()).stream().map(page -> page.path("data")).toList();
+    return responses(addresses.size()).stream().map(page -> page.path("data")).toList();
   }
 
   /** Looks up each queue, in order, with pipelined requests; an absent one gives a missing node. */
@@ -143,7 +143,7 @@ public final class ManagementClient implements AutoCloseable {
     for (String name : names) {
       request("listQueues", filter("name", name), FIRST_PAGE, 1);
     }
-    return answers(names.size()).stream().map(page -> page.path("data").path(0)).toList();
+    return responses(names.size()).stream().map(page -> page.path("data").path(0)).toList();
   }
 
   /** Looks up the settings of each address, in order, with pipelined requests. */
@@ -151,7 +151,7 @@ public final class ManagementClient implements AutoCloseable {
     for (String address : addresses) {
       request("getAddressSettingsAsJSON", address);
     }
-    return answers(addresses.size());
+    return responses(addresses.size());
   }
 
   /** Looks up an address; a missing node if it does not exist. */
@@ -168,7 +168,7 @@ public final class ManagementClient implements AutoCloseable {
   /** Lists the acceptors with their options, which include secrets. */
   JsonNode acceptors() throws JMSException {
     request("getAcceptorsAsJSON");
-    return answer();
+    return response();
   }
 
   private static String filter(String field, String value) {
@@ -178,13 +178,13 @@ public final class ManagementClient implements AutoCloseable {
 
   private JsonNode list(String operation, String filter) throws JMSException {
     request(operation, filter, FIRST_PAGE, PAGE);
-    return answer().path("data");
+    return response().path("data");
   }
 
-  private List<JsonNode> answers(int count) throws JMSException {
+  private List<JsonNode> responses(int count) throws JMSException {
     List<JsonNode> all = new ArrayList<>(count);
     while (all.size() < count) {
-      all.add(answer());
+      all.add(response());
     }
     return all;
   }
@@ -194,32 +194,32 @@ public final class ManagementClient implements AutoCloseable {
   }
 
   private void send(String resource, String operation, Object... arguments) throws JMSException {
-    Message question = session.createTextMessage(JSON.valueToTree(arguments).toString());
-    question.setStringProperty("_AMQ_ResourceName", resource);
-    question.setStringProperty("_AMQ_OperationName", operation);
-    question.setJMSReplyTo(answers);
-    asking.send(question);
+    Message request = session.createTextMessage(JSON.valueToTree(arguments).toString());
+    request.setStringProperty("_AMQ_ResourceName", resource);
+    request.setStringProperty("_AMQ_OperationName", operation);
+    request.setJMSReplyTo(responses);
+    producer.send(request);
   }
 
   /** Receives a result that is JSON nested in a string, and parses it. */
-  private JsonNode answer() throws JMSException {
+  private JsonNode response() throws JMSException {
     return parse(result().asText());
   }
 
   private JsonNode result() throws JMSException {
-    Message answer = listening.receive(ANSWER_MILLIS);
-    if (answer == null) {
+    Message response = consumer.receive(RESPONSE_MILLIS);
+    if (response == null) {
       throw new JMSException(ADDRESS + " does not answer");
     }
-    if (!answer.getBooleanProperty("_AMQ_OperationSucceeded")) {
-      String reason = "the broker responded " + answer.getBody(String.class);
+    if (!response.getBooleanProperty("_AMQ_OperationSucceeded")) {
+      String reason = "the broker responded " + response.getBody(String.class);
       // With management-message-rbac, each operation needs a permission of its own.
       throw reason.contains("does not have permission")
           ? new JMSSecurityException(reason)
           : new InvalidDestinationException(reason);
     }
     // The result is wrapped in a one-element array.
-    return parse(answer.getBody(String.class)).path(0);
+    return parse(response.getBody(String.class)).path(0);
   }
 
   private static JsonNode parse(String json) throws JMSException {
@@ -234,8 +234,8 @@ public final class ManagementClient implements AutoCloseable {
   @Override
   public void close() {
     try (session) {
-      listening.close();
-      answers.delete();
+      consumer.close();
+      responses.delete();
     } catch (JMSException e) {
       LOG.debug("A management session did not close cleanly", e);
     }

@@ -27,9 +27,9 @@ public final class OutboundHeaders implements OutboundHeadersMXBean {
   /**
    * The most header names to log. Names are untrusted input and must not flood memory or the log.
    */
-  private static final int MOST_NAMES = 100;
+  private static final int MAX_LOGGED_NAMES = 100;
 
-  private final Set<String> named = new HashSet<>();
+  private final Set<String> loggedNames = new HashSet<>();
 
   private final AtomicLong dropped = new AtomicLong();
 
@@ -112,7 +112,7 @@ public final class OutboundHeaders implements OutboundHeadersMXBean {
 
   private void drop(NativeHeader header, String why) {
     dropped.incrementAndGet();
-    if (named.size() < MOST_NAMES && named.add(header.name())) {
+    if (loggedNames.size() < MAX_LOGGED_NAMES && loggedNames.add(header.name())) {
       LOG.warn("Header {} is not sent to Artemis: {}", header.name(), why);
     }
   }

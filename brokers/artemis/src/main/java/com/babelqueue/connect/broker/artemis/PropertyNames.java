@@ -27,7 +27,7 @@ final class PropertyNames {
   static final String STOMP_CONTENT_TYPE = "_AMQ_CONTENT_TYPE";
 
   /** Properties that only producers set, although their names look like the broker's. */
-  private static final Set<String> OF_PRODUCER =
+  private static final Set<String> SET_BY_PRODUCER =
       Set.of("JMSXAppID", "_AMQ_LVQ_NAME", STOMP_CONTENT_TYPE);
 
   /**
@@ -53,7 +53,7 @@ final class PropertyNames {
   /** Whether the client or a broker would act on a property of this name. */
   static boolean isOfBroker(String name) {
     return BOOKKEEPING.contains(name)
-        || (ACTED_ON.matcher(name).lookingAt() && !OF_PRODUCER.contains(name));
+        || (ACTED_ON.matcher(name).lookingAt() && !SET_BY_PRODUCER.contains(name));
   }
 
   private static boolean isIdentifier(String name) {

@@ -5,19 +5,19 @@ import org.jspecify.annotations.Nullable;
 
 /** One queue as the broker's management API describes it. Immutable. */
 public final class QueueDescription {
-  private final JsonNode said;
+  private final JsonNode json;
 
-  public QueueDescription(JsonNode said) {
-    this.said = said;
+  public QueueDescription(JsonNode json) {
+    this.json = json;
   }
 
   /** The queue's name, which is unique across all addresses. */
   public String name() {
-    return said.path("name").asText();
+    return json.path("name").asText();
   }
 
   public String address() {
-    return said.path("address").asText();
+    return json.path("address").asText();
   }
 
   /** Returns {@code address::queue}. */
@@ -26,7 +26,7 @@ public final class QueueDescription {
   }
 
   public RoutingType routingType() {
-    return said.path("routingType").asText().equals("MULTICAST")
+    return json.path("routingType").asText().equals("MULTICAST")
         ? RoutingType.MULTICAST
         : RoutingType.ANYCAST;
   }
@@ -38,32 +38,32 @@ public final class QueueDescription {
 
   /** The queue's filter; empty for none. */
   String filter() {
-    return said.path("filter").asText();
+    return json.path("filter").asText();
   }
 
   /** The messages that a consumer could get now; null if the broker does not count them. */
   public @Nullable Long waiting() {
-    long all = said.path("messageCount").asLong(-1);
-    long notReady = said.path("deliveringCount").asLong() + said.path("scheduledCount").asLong();
+    long all = json.path("messageCount").asLong(-1);
+    long notReady = json.path("deliveringCount").asLong() + json.path("scheduledCount").asLong();
     return all < 0 ? null : Math.max(0, all - notReady);
   }
 
   int consumers() {
-    return said.path("consumerCount").asInt();
+    return json.path("consumerCount").asInt();
   }
 
   /** Whether messages are routed to it. */
   public boolean isEnabled() {
-    return said.path("enabled").asBoolean(true);
+    return json.path("enabled").asBoolean(true);
   }
 
   public boolean isAutoCreated() {
-    return said.path("autoCreated").asBoolean();
+    return json.path("autoCreated").asBoolean();
   }
 
   /** Whether it keeps no messages while it has no consumer. */
   public boolean purgesOnNoConsumers() {
-    return said.path("purgeOnNoConsumers").asBoolean();
+    return json.path("purgeOnNoConsumers").asBoolean();
   }
 
   /**
@@ -71,10 +71,10 @@ public final class QueueDescription {
    * broker purge or delete the queue.
    */
   public boolean isDisturbedByConsumer() {
-    boolean unused = consumers() == 0 && said.path("messageCount").asLong() == 0;
-    return said.path("maxConsumers").asInt(-1) >= 0
-        || said.path("groupRebalance").asBoolean()
+    boolean unused = consumers() == 0 && json.path("messageCount").asLong() == 0;
+    return json.path("maxConsumers").asInt(-1) >= 0
+        || json.path("groupRebalance").asBoolean()
         || purgesOnNoConsumers()
-        || (unused && said.path("autoDelete").asBoolean(isAutoCreated()));
+        || (unused && json.path("autoDelete").asBoolean(isAutoCreated()));
   }
 }

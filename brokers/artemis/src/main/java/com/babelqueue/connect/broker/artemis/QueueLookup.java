@@ -28,7 +28,7 @@ public final class QueueLookup implements AutoCloseable {
    * The most queues to look up by name. Each lookup scans all queues, so beyond this all are
    * listed.
    */
-  private static final int MOST_SINGLY = 100;
+  private static final int MAX_SINGLE_LOOKUPS = 100;
 
   private final ManagementClient management;
   private final int port;
@@ -55,7 +55,8 @@ public final class QueueLookup implements AutoCloseable {
   /** Looks up many queues without a round trip for each. */
   public void preload(List<String> names) throws JMSException {
     names.forEach(name -> byName.put(name, Optional.empty()));
-    remember(names.size() > MOST_SINGLY ? management.queues() : management.queuesNamed(names));
+    remember(
+        names.size() > MAX_SINGLE_LOOKUPS ? management.queues() : management.queuesNamed(names));
   }
 
   /** Preloads these queues and the other queues of their addresses. */
@@ -63,7 +64,7 @@ public final class QueueLookup implements AutoCloseable {
     List<String> queues = names.stream().map(DestinationName::queue).distinct().toList();
     List<String> wanted = names.stream().map(DestinationName::address).distinct().toList();
     preload(queues);
-    if (queues.size() > MOST_SINGLY) {
+    if (queues.size() > MAX_SINGLE_LOOKUPS) {
       Map<String, List<QueueDescription>> all =
           byName.values().stream()
               .flatMap(Optional::stream)
@@ -79,9 +80,9 @@ public final class QueueLookup implements AutoCloseable {
 
   private List<QueueDescription> remember(Iterable<JsonNode> listed) {
     List<QueueDescription> queues = new ArrayList<>();
-    for (JsonNode one : listed) {
-      if (!one.isMissingNode()) {
-        QueueDescription queue = new QueueDescription(one);
+    for (JsonNode json : listed) {
+      if (!json.isMissingNode()) {
+        QueueDescription queue = new QueueDescription(json);
         queues.add(queue);
         byName.put(queue.name(), Optional.of(queue));
       }
@@ -251,7 +252,9 @@ public final class QueueLookup implements AutoCloseable {
       management.acceptors().forEach(all::add);
       all.removeIf(acceptor -> !option(acceptor, "protocols", "AMQP").contains("AMQP"));
       List<JsonNode> own =
-          all.stream().filter(one -> option(one, "port", "").equals(String.valueOf(port))).toList();
+          all.stream()
+              .filter(acceptor -> option(acceptor, "port", "").equals(String.valueOf(port)))
+              .toList();
       Map<String, RoutingType> found = new HashMap<>();
       for (JsonNode acceptor : own.isEmpty() ? all : own) {
         for (RoutingType type : RoutingType.values()) {

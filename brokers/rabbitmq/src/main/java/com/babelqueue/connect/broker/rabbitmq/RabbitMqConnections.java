@@ -30,7 +30,7 @@ public final class RabbitMqConnections {
   private static final EscapingLogger LOG = EscapingLogger.of(RabbitMqConnections.class);
 
   /** The timeout for closing a probe's connection. */
-  private static final int LOOK_CLOSE_TIMEOUT_MS = 1_000;
+  private static final int PROBE_CLOSE_TIMEOUT_MS = 1_000;
 
   /**
    * The pool that runs consumer callbacks. The client would start a thread per core and connection.
@@ -47,7 +47,7 @@ public final class RabbitMqConnections {
   private boolean proven;
 
   /** How far the node list is rotated before connecting; owned by the calling thread. */
-  private int passedOver;
+  private int nodeOffset;
 
   /**
    * @param name the name that the broker shows, such as connector and task
@@ -69,7 +69,7 @@ public final class RabbitMqConnections {
 
   /** Makes later connections start with the next node in the list, wrapping around. */
   public void preferNextNode() {
-    passedOver = (passedOver + 1) % nodes();
+    nodeOffset = (nodeOffset + 1) % nodes();
   }
 
   /**
@@ -100,7 +100,7 @@ public final class RabbitMqConnections {
     factory.setExceptionHandler(new Quiet());
     List<Address> nodes = new ArrayList<>(settings.addresses(factory));
     try {
-      Collections.rotate(nodes, -passedOver);
+      Collections.rotate(nodes, -nodeOffset);
       Connection connection = factory.newConnection(CONSUMERS, nodes, name);
       proven = true;
       return connection;
@@ -130,19 +130,19 @@ public final class RabbitMqConnections {
    *     blamed on the setting with its address
    */
   public void look(Look look) throws BrokerException {
-    String asked = RabbitMqSettings.OAUTH2.endpoint.key();
+    String blamedKey = RabbitMqSettings.OAUTH2.endpoint.key();
     try {
       ConnectionFactory factory = settings.factory();
-      asked = settings.addressKey();
+      blamedKey = settings.addressKey();
       Connection connection = open(factory, socket -> {});
       try {
         look.at(connection, failures);
       } finally {
-        connection.abort(LOOK_CLOSE_TIMEOUT_MS);
+        connection.abort(PROBE_CLOSE_TIMEOUT_MS);
       }
     } catch (BrokerException e) {
       throw e.isRetriable() && !e.isOfPlace()
-          ? BrokerException.misconfigured(asked, e.getMessage(), e)
+          ? BrokerException.misconfigured(blamedKey, e.getMessage(), e)
           : e;
     }
   }

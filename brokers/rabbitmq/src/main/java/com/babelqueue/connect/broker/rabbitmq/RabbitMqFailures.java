@@ -236,8 +236,8 @@ public final class RabbitMqFailures {
   public static boolean differsElsewhere(Throwable failure, String argument) {
     return unmet(failure)
         // RabbitMQ 4 refuses an exchange type that it does not know with the same code.
-        .filter(said -> said.contains("inequivalent arg '"))
-        .filter(said -> !said.contains("inequivalent arg '" + argument + "'"))
+        .filter(detail -> detail.contains("inequivalent arg '"))
+        .filter(detail -> !detail.contains("inequivalent arg '" + argument + "'"))
         .isPresent();
   }
 
@@ -350,8 +350,8 @@ public final class RabbitMqFailures {
   }
 
   private static BrokerException outage(String doing, @Nullable Throwable failure) {
-    String said = Refusal.in(failure).map(r -> ": " + r.text()).orElseGet(() -> name(failure));
-    return BrokerException.outage(doing + said, failure);
+    String detail = Refusal.in(failure).map(r -> ": " + r.text()).orElseGet(() -> name(failure));
+    return BrokerException.outage(doing + detail, failure);
   }
 
   /**
@@ -385,7 +385,7 @@ public final class RabbitMqFailures {
     /**
      * The text by which the broker reports that its authorization backend, such as LDAP, failed.
      */
-    private static final String UNJUDGED = " returned an error: ";
+    private static final String BACKEND_ERROR = " returned an error: ";
 
     /** The most digits that always fit into a long. */
     private static final int MAX_DIGITS = 18;
@@ -411,7 +411,7 @@ public final class RabbitMqFailures {
      * missing permission.
      */
     private static Refusal of(int code, String text) {
-      return new Refusal(text.contains(UNJUDGED) ? AMQP.CONNECTION_FORCED : code, text);
+      return new Refusal(text.contains(BACKEND_ERROR) ? AMQP.CONNECTION_FORCED : code, text);
     }
 
     boolean says(String words) {

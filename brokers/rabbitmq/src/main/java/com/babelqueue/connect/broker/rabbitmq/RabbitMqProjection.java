@@ -44,7 +44,7 @@ public final class RabbitMqProjection {
    * to further queues, and as text they would make the broker close the channel. The others are the
    * broker's notes on the original message: its deliveries, dead-lettering, forwarding and delay.
    */
-  private static final Set<String> BROKERS_OWN =
+  private static final Set<String> RESERVED_HEADERS =
       Set.of(
           "CC",
           "BCC",
@@ -131,7 +131,7 @@ public final class RabbitMqProjection {
       throws UnfitMessageException {
     List<NativeHeader> carried = new ArrayList<>(headers.size() + CONTRACT.size());
     for (NativeHeader header : headers) {
-      if (taken.contains(header.name()) || BROKERS_OWN.contains(header.name())) {
+      if (taken.contains(header.name()) || RESERVED_HEADERS.contains(header.name())) {
         continue;
       }
       if (isTooLongAsBytes(header.name())) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class RabbitMqProperties {
 
   /** The longest expiration that RabbitMQ takes, ten years; a longer one closes the channel. */
-  private static final long LONGEST_TTL_MS = 315_360_000_000L;
+  private static final long MAX_TTL_MS = 315_360_000_000L;
 
   /**
    * The address for direct reply-to. The broker closes the channel of a publisher that uses it
@@ -42,7 +42,7 @@ public final class RabbitMqProperties {
               address -> address.equals(DIRECT_REPLY) ? null : text(address),
               MessageProperty.REPLY_TO)
           .fields(time -> RabbitMqHeaders.inSeconds((Instant) time), MessageProperty.TIMESTAMP)
-          .fields(ttl -> (Long) ttl <= LONGEST_TTL_MS ? ttl : null, MessageProperty.TTL_MS)
+          .fields(ttl -> (Long) ttl <= MAX_TTL_MS ? ttl : null, MessageProperty.TTL_MS)
           .fields(MessageProperty.PRIORITY, MessageProperty.PERSISTENT)
           .headers(RabbitMqHeaders::holds)
           .substitutes(RabbitMqHeaders::nearest)

@@ -43,11 +43,11 @@ public final class HashSlots {
    *     a cluster
    */
   static HashSlots of(Connection node) {
-    Object answer =
+    Object response =
         node.executeCommand(new CommandArguments(Command.CLUSTER).add(ClusterKeyword.SLOTS));
     List<Range> ranges = new ArrayList<>();
     Set<HostAndPort> members = new LinkedHashSet<>();
-    for (Object entry : (List<?>) answer) {
+    for (Object entry : (List<?>) response) {
       List<?> fields = (List<?>) entry;
       ranges.add(new Range((Long) fields.get(0), (Long) fields.get(1), address(fields.get(2))));
       fields.stream()

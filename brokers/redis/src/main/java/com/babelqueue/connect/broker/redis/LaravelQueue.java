@@ -25,7 +25,7 @@ public final class LaravelQueue {
   /**
    * The most jobs that one call moves from each set, which limits how long it blocks the server.
    */
-  private static final String MOST = "1000";
+  private static final String MAX_JOBS = "1000";
 
   private static final Clock FALLBACK_CLOCK = Clock.systemUTC();
 
@@ -88,7 +88,7 @@ public final class LaravelQueue {
    * response is the number of ready jobs.
    */
   public static CommandArguments bringDue(String queue) {
-    return script(BRING_DUE, queue).add(MOST);
+    return script(BRING_DUE, queue).add(MAX_JOBS);
   }
 
   /**

@@ -77,9 +77,9 @@ public final class MasterWatch implements AutoCloseable {
     if (now - checkedAt < VALID_NANOS) {
       return;
     }
-    Master named = watched;
+    Master reported = watched;
     try {
-      named = sentinels.poll(open);
+      reported = sentinels.poll(open);
     } catch (JedisException | BrokerException e) {
       LOG.debug("No sentinel names the master now", e);
     }
@@ -87,12 +87,13 @@ public final class MasterWatch implements AutoCloseable {
       close();
       throw BrokerException.outage("the connection is closed", null);
     }
-    requireSame(watched, named);
+    requireSame(watched, reported);
     checkedAt = now;
   }
 
-  private static void requireSame(Master watched, Master named) throws BrokerException {
-    if (named.epoch() >= watched.epoch() && (named.failingOver() || !named.equals(watched))) {
+  private static void requireSame(Master watched, Master reported) throws BrokerException {
+    if (reported.epoch() >= watched.epoch()
+        && (reported.failingOver() || !reported.equals(watched))) {
       throw BrokerException.outage(
           "the sentinels report a failover of master " + watched.address(), null);
     }

@@ -43,7 +43,7 @@ public final class RedisConnections {
   private static final byte[] SCAN_START = {'0'};
 
   /** The keys per SCAN call, which blocks the server while it runs. */
-  private static final int KEYS_OF_A_SCAN = 1_000;
+  private static final int SCAN_COUNT = 1_000;
 
   private final RedisSettings settings;
   private final String name;
@@ -61,7 +61,7 @@ public final class RedisConnections {
   private volatile boolean proven;
 
   /** The factor by which new connections multiply the configured socket timeout. */
-  private volatile int patience = 1;
+  private volatile int timeoutFactor = 1;
 
   /**
    * @param name the connections' name at the server unless the settings give one
@@ -96,8 +96,8 @@ public final class RedisConnections {
   }
 
   /** Multiplies the configured socket timeout of later connections by this factor. */
-  public void patience(int times) {
-    patience = times;
+  public void patience(int factor) {
+    timeoutFactor = factor;
   }
 
   public RedisFailures failures() {
@@ -106,7 +106,7 @@ public final class RedisConnections {
 
   /** Whether connections use the name given to the constructor, because the settings give none. */
   public boolean haveOwnName() {
-    return !settings.giveName();
+    return !settings.hasClientName();
   }
 
   /** Whether one connection reaches every key. */
@@ -124,8 +124,8 @@ public final class RedisConnections {
     if (reachesAllKeys()) {
       return List.of(keys);
     }
-    try (Connection any = open(keys.get(0), Duration.ZERO)) {
-      HashSlots slots = HashSlots.of(any);
+    try (Connection seed = open(keys.get(0), Duration.ZERO)) {
+      HashSlots slots = HashSlots.of(seed);
       return keys.stream()
           .collect(Collectors.groupingBy(key -> String.valueOf(slots.nodeOf(key))))
           .values();
@@ -143,7 +143,7 @@ public final class RedisConnections {
    */
   public BoundedConnection open(String key, Duration blocking) throws BrokerException {
     JedisClientConfig client =
-        settings.server(name, patience * settings.socketTimeout() + (int) blocking.toMillis());
+        settings.server(name, timeoutFactor * settings.socketTimeout() + (int) blocking.toMillis());
     try {
       BoundedConnection connection =
           switch (settings.mode()) {
@@ -178,7 +178,8 @@ public final class RedisConnections {
    */
   Connection openNode(HostAndPort node) throws BrokerException {
     try {
-      return settings.connect(node, settings.server(name, patience * settings.socketTimeout()));
+      return settings.connect(
+          node, settings.server(name, timeoutFactor * settings.socketTimeout()));
     } catch (RuntimeException e) {
       throw failures.connecting(e, !proven);
     }
@@ -194,17 +195,18 @@ public final class RedisConnections {
     return queues(glob, settings.queueType(), Long.MAX_VALUE);
   }
 
-  /** Lists the matching keys of a type, scanning about {@code among} keys on each node. */
-  public Set<String> queues(String glob, RedisQueueType type, long among) throws BrokerException {
+  /** Lists the matching keys of a type, scanning about {@code maxScanned} keys on each node. */
+  public Set<String> queues(String glob, RedisQueueType type, long maxScanned)
+      throws BrokerException {
     Set<String> queues = new HashSet<>();
-    try (Connection any = open("", Duration.ZERO)) {
+    try (Connection seed = open("", Duration.ZERO)) {
       if (reachesAllKeys()) {
-        scan(any, glob, type, among, queues);
+        scan(seed, glob, type, maxScanned, queues);
         return queues;
       }
-      for (HostAndPort node : HashSlots.of(any).nodes()) {
+      for (HostAndPort node : HashSlots.of(seed).nodes()) {
         try (Connection connection = node == null ? open("", Duration.ZERO) : openNode(node)) {
-          scan(connection, glob, type, among, queues);
+          scan(connection, glob, type, maxScanned, queues);
         }
       }
       return queues;
@@ -214,9 +216,9 @@ public final class RedisConnections {
   }
 
   private void scan(
-      Connection node, String glob, RedisQueueType type, long among, Set<String> queues) {
+      Connection node, String glob, RedisQueueType type, long maxScanned, Set<String> queues) {
     byte[] cursor = SCAN_START;
-    long left = among;
+    long left = maxScanned;
     do {
       List<?> page =
           (List<?>)
@@ -226,7 +228,7 @@ public final class RedisConnections {
                       .add(Keyword.MATCH)
                       .add(glob)
                       .add(Keyword.COUNT)
-                      .add(KEYS_OF_A_SCAN)
+                      .add(SCAN_COUNT)
                       .add(Keyword.TYPE)
                       .add(EnumSetting.text(type)));
       cursor = (byte[]) page.get(0);
@@ -236,7 +238,7 @@ public final class RedisConnections {
           queues.add(text(key));
         }
       }
-      left -= KEYS_OF_A_SCAN;
+      left -= SCAN_COUNT;
     } while (left > 0
         && !Arrays.equals(cursor, SCAN_START)
         && !Thread.currentThread().isInterrupted());

@@ -39,7 +39,7 @@ public final class RedisElement {
    */
   public static byte[] of(byte[] body, List<NativeHeader> headers) {
     Map<String, String> texts = texts(headers);
-    boolean bare = texts.isEmpty() && !passesForFrame(body);
+    boolean bare = texts.isEmpty() && !looksLikeFrame(body);
     String text = bare ? null : HeaderText.of(body);
     return text == null ? body : frame("body", text, texts);
   }
@@ -62,7 +62,7 @@ public final class RedisElement {
     return texts;
   }
 
-  private static boolean passesForFrame(byte[] body) {
+  private static boolean looksLikeFrame(byte[] body) {
     return RedisFrame.of(body).body() != body;
   }
 

@@ -42,7 +42,7 @@ public final class RedisExpiringKeys implements AutoCloseable {
   private final String keySetting;
 
   /** Whether the open connections have responded before. */
-  private boolean answered;
+  private boolean responded;
 
   /**
    * Does not connect.
@@ -132,7 +132,7 @@ public final class RedisExpiringKeys implements AutoCloseable {
   private List<Object> batch(
       String doing, List<String> keys, Function<String, CommandArguments> command)
       throws BrokerException {
-    boolean mayBeStale = answered;
+    boolean mayBeStale = responded;
     try {
       return roundTrip(doing, keys, command);
     } catch (BrokerException e) {
@@ -164,7 +164,7 @@ public final class RedisExpiringKeys implements AutoCloseable {
         replies.add(node.getOne());
       }
       complete = true;
-      answered = true;
+      responded = true;
       return replies;
     } catch (JedisException e) {
       throw connections.failures().inUse(doing + " keys such as " + keys.get(0), keySetting, e);
@@ -178,7 +178,7 @@ public final class RedisExpiringKeys implements AutoCloseable {
   /** Closes all connections; never throws. A later call opens new ones. */
   @Override
   public void close() {
-    answered = false;
+    responded = false;
     nodes.close();
   }
 }

@@ -223,7 +223,7 @@ public final class RedisSettings {
   }
 
   /** Whether the settings specify the connections' name, even an empty one. */
-  boolean giveName() {
+  boolean hasClientName() {
     return keys.clientName.of(config) != null;
   }
 

@@ -24,7 +24,7 @@ import redis.clients.jedis.resps.StreamGroupInfo;
  */
 public final class RedisSurvey {
   /** The most keys to scan on a node for a hint, since a server may have millions. */
-  public static final long MOST_SCANNED = 100_000;
+  public static final long MAX_SCANNED_KEYS = 100_000;
 
   /**
    * How recently a consumer must have been seen to count as running. Redis keeps those that have
@@ -32,7 +32,7 @@ public final class RedisSurvey {
    */
   private static final Duration ACTIVE = Duration.ofMinutes(1);
 
-  private static final int MOST_MEMBERS = 10;
+  private static final int MAX_MEMBERS = 10;
 
   /** Matches the name of the idle consumer in which a source stores a stream's tag. */
   private static final Pattern TAG = Pattern.compile(".+-\\d+@[0-9a-f]+", Pattern.DOTALL);
@@ -73,7 +73,7 @@ public final class RedisSurvey {
         }
       }
     }
-    survey.suggest("+scan", () -> connections.queues("*", type, MOST_SCANNED));
+    survey.suggest("+scan", () -> connections.queues("*", type, MAX_SCANNED_KEYS));
   }
 
   /** Describes a list. Redis deletes empty lists, so a missing one may only be drained. */
@@ -91,10 +91,13 @@ public final class RedisSurvey {
         group.waiting = info.getGroupInfo().get("lag") instanceof Long lag ? lag : null;
         group.members =
             redis.xinfoConsumers2(stream.name, group.name).stream()
-                .filter(one -> !TAG.matcher(one.getName()).matches())
+                .filter(consumer -> !TAG.matcher(consumer.getName()).matches())
                 .map(
-                    one ->
-                        new Member(one.getName(), one.getIdle(), one.getIdle() < ACTIVE.toMillis()))
+                    consumer ->
+                        new Member(
+                            consumer.getName(),
+                            consumer.getIdle(),
+                            consumer.getIdle() < ACTIVE.toMillis()))
                 .sorted(Comparator.comparing(Member::lastSeenMs))
                 .toList();
         groups.add(group);
@@ -116,7 +119,7 @@ public final class RedisSurvey {
       group.members =
           group.members.stream()
               .sorted(Comparator.comparing(Member::lastSeenMs))
-              .limit(MOST_MEMBERS)
+              .limit(MAX_MEMBERS)
               .toList();
     }
   }

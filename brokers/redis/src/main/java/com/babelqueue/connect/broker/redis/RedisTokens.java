@@ -26,10 +26,10 @@ final class RedisTokens {
   }
 
   private static final EscapingLogger LOG = EscapingLogger.of(RedisTokens.class);
-  private static final Duration READ_AGAIN = Duration.ofSeconds(1);
+  private static final Duration REREAD_INTERVAL = Duration.ofSeconds(1);
 
   /** The most bytes to read from the token file. Entra's tokens, the longest, have about 2 KiB. */
-  private static final int MOST_BYTES = 64 * 1024;
+  private static final int MAX_TOKEN_BYTES = 64 * 1024;
 
   private final RedisSettings.Keys keys;
   private final Login login;
@@ -40,7 +40,7 @@ final class RedisTokens {
   /** The latest token. Guarded by this, like the ticker value of the next refresh. */
   private String latest = "";
 
-  private long lookAt;
+  private long refreshAt;
 
   RedisTokens(RedisSettings.Keys keys, AbstractConfig config, TlsClient tls, LongSupplier ticker) {
     this.keys = keys;
@@ -78,7 +78,8 @@ final class RedisTokens {
       latest = login == Login.OAUTH2 ? oauth2.token() : read();
       return latest;
     } finally {
-      lookAt = ticker.getAsLong() + (login == Login.OAUTH2 ? oauth2.pause() : READ_AGAIN).toNanos();
+      refreshAt =
+          ticker.getAsLong() + (login == Login.OAUTH2 ? oauth2.pause() : REREAD_INTERVAL).toNanos();
     }
   }
 
@@ -88,7 +89,7 @@ final class RedisTokens {
    */
   synchronized String latest() {
     try {
-      return ticker.getAsLong() - lookAt < 0 ? latest : fresh();
+      return ticker.getAsLong() - refreshAt < 0 ? latest : fresh();
     } catch (BrokerException e) {
       LOG.debug("There is no new token: {}", e.getMessage());
       return latest;
@@ -101,7 +102,7 @@ final class RedisTokens {
    */
   private String read() throws BrokerException {
     try (InputStream in = new FileInputStream(file)) {
-      String token = TextEncoding.decodeAscii(in.readNBytes(MOST_BYTES)).strip();
+      String token = TextEncoding.decodeAscii(in.readNBytes(MAX_TOKEN_BYTES)).strip();
       if (token.isEmpty()) {
         throw BrokerException.outage("the file in " + keys.tokenFile + " is empty", null);
       }

@@ -78,13 +78,16 @@ final class Sentinels {
       }
     }
     Master newest = null;
-    boolean answered = false;
+    boolean responded = false;
     for (Map.Entry<HostAndPort, Connection> sentinel : asked.entrySet()) {
       long begun = ticker.getAsLong();
       try {
-        Master named = read(sentinel.getValue());
-        answered = true;
-        newest = named == null || (newest != null && !named.supersedes(newest)) ? newest : named;
+        Master reported = read(sentinel.getValue());
+        responded = true;
+        newest =
+            reported == null || (newest != null && !reported.supersedes(newest))
+                ? newest
+                : reported;
       } catch (JedisException e) {
         failure = pause(sentinel.getKey(), begun, open, e);
       }
@@ -92,7 +95,7 @@ final class Sentinels {
     if (newest != null) {
       return newest;
     }
-    if (answered) {
+    if (responded) {
       throw BrokerException.misconfigured(
           settings.keys().sentinelMaster.key(), "no sentinel knows a master of this name", null);
     }
@@ -106,10 +109,10 @@ final class Sentinels {
       sentinel = settings.connectSentinel(address);
       open.put(address, sentinel);
     }
-    for (SentinelKeyword question :
+    for (SentinelKeyword subcommand :
         List.of(SentinelKeyword.GET_MASTER_ADDR_BY_NAME, SentinelKeyword.MASTER)) {
       sentinel.sendCommand(
-          new CommandArguments(Command.SENTINEL).add(question).add(settings.sentinelMaster()));
+          new CommandArguments(Command.SENTINEL).add(subcommand).add(settings.sentinelMaster()));
     }
     // Flush, so that all sentinels respond in the same round trip.
     sentinel.getMany(0);

@@ -70,7 +70,7 @@ public record StreamEntry(String id, List<byte[]> fields) {
       if (own != null) {
         List<NativeHeader> others =
             headers.stream().filter(other -> !other.equals(header)).toList();
-        return withHeaders(own, besides(own, escaped(bodyField, others)));
+        return withHeaders(own, withoutClashes(own, escaped(bodyField, others)));
       }
     }
     return fields(bodyField, body, headers);
@@ -79,10 +79,10 @@ public record StreamEntry(String id, List<byte[]> fields) {
   private static List<NativeHeader> escaped(String bodyField, List<NativeHeader> headers) {
     List<NativeHeader> escaped = new ArrayList<>(headers);
     escaped.replaceAll(
-        one ->
-            isBodyName(one.name(), bodyField)
-                ? new NativeHeader(ESCAPE + one.name(), one.value())
-                : one);
+        header ->
+            isBodyName(header.name(), bodyField)
+                ? new NativeHeader(ESCAPE + header.name(), header.value())
+                : header);
     return escaped;
   }
 
@@ -94,7 +94,8 @@ public record StreamEntry(String id, List<byte[]> fields) {
   }
 
   /** Renames the headers that would hide one of the body's fields, to a name that is not in use. */
-  private static List<NativeHeader> besides(List<byte[]> fields, List<NativeHeader> headers) {
+  private static List<NativeHeader> withoutClashes(
+      List<byte[]> fields, List<NativeHeader> headers) {
     Set<String> ofBody = new HashSet<>();
     for (int i = 0; i < fields.size(); i += 2) {
       ofBody.add(HexText.of(fields.get(i)));
@@ -133,10 +134,10 @@ public record StreamEntry(String id, List<byte[]> fields) {
   public List<NativeHeader> headers(String bodyField) {
     List<NativeHeader> headers = otherFields(bodyField);
     headers.replaceAll(
-        one ->
-            !one.name().equals(bodyField) && isBodyName(one.name(), bodyField)
-                ? new NativeHeader(one.name().substring(ESCAPE.length()), one.value())
-                : one);
+        header ->
+            !header.name().equals(bodyField) && isBodyName(header.name(), bodyField)
+                ? new NativeHeader(header.name().substring(ESCAPE.length()), header.value())
+                : header);
     return headers;
   }
 

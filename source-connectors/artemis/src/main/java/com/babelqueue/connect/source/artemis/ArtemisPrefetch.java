@@ -17,7 +17,7 @@ final class ArtemisPrefetch extends ConsumerWindows implements BodyLimit {
    * The largest window, the client's default. The client refills half at a time, which allows about
    * 25,000 messages a second at a 20 ms round trip.
    */
-  static final int MOST = 1_000;
+  static final int MAX_WINDOW = 1_000;
 
   /**
    * One queue's window is at most the task's capacity divided by this. A quarter is plenty, since
@@ -25,7 +25,7 @@ final class ArtemisPrefetch extends ConsumerWindows implements BodyLimit {
    */
   static final int SET_ASIDE = 4;
 
-  static final CreditTerms TERMS = CreditTerms.refilledOnTake(MOST, SET_ASIDE);
+  static final CreditTerms TERMS = CreditTerms.refilledOnTake(MAX_WINDOW, SET_ASIDE);
 
   private final ByteBudget budget;
   private final long largest;

@@ -53,7 +53,7 @@ final class ArtemisQueueListing implements QueueListing {
             (ArtemisSourceConfig) config,
             management ->
                 queues(management, (queue, why) -> skipped.accept(spelled.apply(queue), why)));
-    if (pattern.startsWith(TOPIC) && queues.stream().noneMatch(one -> one.startsWith(TOPIC))) {
+    if (pattern.startsWith(TOPIC) && queues.stream().noneMatch(queue -> queue.startsWith(TOPIC))) {
       throw topicsHaveNoWildcard();
     }
     return queues.stream().map(spelled).toList();
@@ -98,14 +98,15 @@ final class ArtemisQueueListing implements QueueListing {
                   .map(ArtemisQueueListing::address)
                   .distinct()
                   .toList();
-          Set<String> letters = new HashSet<>();
+          Set<String> deadLetterAddresses = new HashSet<>();
           for (JsonNode settings : management.settings(addresses)) {
-            letters.add(BrokerManagement.deadLetterAddress(settings));
-            letters.add(settings.path("expiryAddress").asText());
+            deadLetterAddresses.add(BrokerManagement.deadLetterAddress(settings));
+            deadLetterAddresses.add(settings.path("expiryAddress").asText());
           }
           return found.stream()
-              .filter(queue -> !letters.contains(address(queue)))
-              .filter(queue -> !letters.contains(DestinationName.parse(queue).address()))
+              .filter(queue -> !deadLetterAddresses.contains(address(queue)))
+              .filter(
+                  queue -> !deadLetterAddresses.contains(DestinationName.parse(queue).address()))
               .toList();
         });
   }

@@ -93,8 +93,8 @@ final class ArtemisReceiver extends PushReceiver<ArtemisSourceConfig, String, Qu
 
   @Override
   public int settlementBatch() {
-    int slots = SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
-    return Math.min(SETTLEMENT_BATCH, Math.max(1, slots / 4));
+    int maxInFlight = SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
+    return Math.min(SETTLEMENT_BATCH, Math.max(1, maxInFlight / 4));
   }
 
   @Override

@@ -62,7 +62,7 @@ public final class ArtemisSourceConfig extends SourceConfig {
     ConfigDef def = new ConfigDef();
     new ConfigSection(def, "Artemis").add(QUEUES, SUBSCRIPTION, SELECTOR, QueueListing.REFRESH);
     ArtemisSettings.define(def);
-    return defineCommon(def, ArtemisPrefetch.SET_ASIDE * ArtemisPrefetch.MOST);
+    return defineCommon(def, ArtemisPrefetch.SET_ASIDE * ArtemisPrefetch.MAX_WINDOW);
   }
 
   @Override

@@ -26,7 +26,7 @@ final class BrokerManagement implements AutoCloseable {
   }
 
   /** Runs a query on a new connection. */
-  static <T> T ask(ArtemisSourceConfig config, Question<T> question) throws BrokerException {
+  static <T> T ask(ArtemisSourceConfig config, Query<T> query) throws BrokerException {
     ArtemisConnections connections =
         new ArtemisConnections(config.broker(), config.connectorName() + "-search");
     JmsConnection connection = connections.open(factory -> {}, ConnectionLoss.UNHEARD);
@@ -34,7 +34,7 @@ final class BrokerManagement implements AutoCloseable {
       ArtemisConnections.needArtemis(
           connection, ArtemisSourceConfig.QUEUES.key(), "lists no queues: name them one by one");
       try (BrokerManagement management = new BrokerManagement(connection)) {
-        return question.ask(management);
+        return query.ask(management);
       }
     } catch (JMSException e) {
       throw connections
@@ -88,7 +88,7 @@ final class BrokerManagement implements AutoCloseable {
 
   /** A query that runs on one management connection. */
   @FunctionalInterface
-  interface Question<T> {
+  interface Query<T> {
     T ask(BrokerManagement management) throws JMSException;
   }
 }

@@ -36,7 +36,9 @@ final class Prefixes {
           connection, ArtemisSourceConfig.SUBSCRIPTION.key(), "shares no subscriptions over AMQP");
     }
     List<String> prefixed =
-        config.queues().stream().filter(one -> DestinationName.parse(one).type() != null).toList();
+        config.queues().stream()
+            .filter(queue -> DestinationName.parse(queue).type() != null)
+            .toList();
     for (String name : prefixed) {
       if (DestinationName.parse(name).type() == RoutingType.MULTICAST) {
         ArtemisConnections.needArtemis(
@@ -52,7 +54,8 @@ final class Prefixes {
       for (String written : prefixed) {
         String plain = DestinationName.withoutParameters(written);
         DestinationName name = lookup.resolve(plain);
-        QueueLookup.keptPrefix(SETTING, name).ifPresent(one -> PluginFindings.report(config, one));
+        QueueLookup.keptPrefix(SETTING, name)
+            .ifPresent(finding -> PluginFindings.report(config, finding));
         checkKind(name, attachment);
         // Keep an acceptor's prefix on a topic, since existing subscriptions have it in their
         // names.
@@ -60,10 +63,13 @@ final class Prefixes {
           names.put(written, name.name() + written.substring(plain.length()));
         }
       }
-      for (Map.Entry<String, String> one : names.entrySet()) {
-        if (!one.getKey().equals(one.getValue()) && config.queues().contains(one.getValue())) {
+      for (Map.Entry<String, String> entry : names.entrySet()) {
+        if (!entry.getKey().equals(entry.getValue())
+            && config.queues().contains(entry.getValue())) {
           throw BrokerException.unusable(
-              SETTING, one.getKey() + " and " + one.getValue() + " are the same; remove one", null);
+              SETTING,
+              entry.getKey() + " and " + entry.getValue() + " are the same; remove one",
+              null);
         }
       }
       return attachment.withNames(names);

@@ -108,10 +108,10 @@ final class QueueCheck {
     QueueDescription named = lookup.queue(name.queue()).orElse(null);
     if (named != null && !named.address().equals(name.address())) {
       if (name.isQualified()) {
-        throw writeInFull(named);
+        throw needsQualifiedName(named);
       }
     } else if (named != null && (name.isQualified() || named.routingType() == ANYCAST)) {
-      return spared(name.name(), List.of(named));
+      return unlessDisturbed(name.name(), List.of(named));
     }
     if (name.isQualified()) {
       return missing(name, lookup);
@@ -127,16 +127,16 @@ final class QueueCheck {
       reportOtherQueues(named, ofAddress);
       return ofAddress.stream().allMatch(QueueCheck::needsFullName)
           ? Optional.of(name.name())
-          : spared(name.name(), ofAddress);
+          : unlessDisturbed(name.name(), ofAddress);
     }
     if (named == null) {
       return missing(name, lookup);
     }
     if (needsFullName(named) || (types.isEmpty() && !lookup.createsAddress(name.address()))) {
-      throw writeInFull(named);
+      throw needsQualifiedName(named);
     }
     // The unqualified name would create an address.
-    return spared(named.qualifiedName(), List.of(named));
+    return unlessDisturbed(named.qualifiedName(), List.of(named));
   }
 
   /**
@@ -146,7 +146,7 @@ final class QueueCheck {
   private void reportOtherQueues(
       @Nullable QueueDescription named, List<QueueDescription> ofAddress) {
     List<QueueDescription> readable =
-        ofAddress.stream().filter(one -> one.routingType() == ANYCAST).toList();
+        ofAddress.stream().filter(queue -> queue.routingType() == ANYCAST).toList();
     if (readable.isEmpty()) {
       return;
     }
@@ -169,7 +169,7 @@ final class QueueCheck {
     return queue.routingType() == MULTICAST && !queue.isAutoCreated();
   }
 
-  private static Optional<String> spared(String name, List<QueueDescription> queues) {
+  private static Optional<String> unlessDisturbed(String name, List<QueueDescription> queues) {
     return queues.stream().anyMatch(QueueDescription::isDisturbedByConsumer)
         ? Optional.empty()
         : Optional.of(name);
@@ -197,7 +197,7 @@ final class QueueCheck {
     return Optional.empty();
   }
 
-  private static BrokerException writeInFull(QueueDescription queue) {
+  private static BrokerException needsQualifiedName(QueueDescription queue) {
     return BrokerException.unusable(
         SETTING,
         "queue %s belongs to the address %s; write %s"
@@ -211,10 +211,10 @@ final class QueueCheck {
 
   private void tryConsumers(Attachment attachment, List<String> names)
       throws BrokerException, JMSException {
-    JmsPrefetchPolicy usual = connection.getPrefetchPolicy();
-    JmsDefaultPrefetchPolicy nothing = new JmsDefaultPrefetchPolicy();
-    nothing.setAll(0);
-    connection.setPrefetchPolicy(nothing);
+    JmsPrefetchPolicy original = connection.getPrefetchPolicy();
+    JmsDefaultPrefetchPolicy noPrefetch = new JmsDefaultPrefetchPolicy();
+    noPrefetch.setAll(0);
+    connection.setPrefetchPolicy(noPrefetch);
     try (Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE)) {
       if (names.isEmpty()) {
         attachment.checkSelector(session);
@@ -222,7 +222,7 @@ final class QueueCheck {
         SideBySide.ask(names, "artemis-consume", name -> tryConsumer(session, name));
       }
     } finally {
-      connection.setPrefetchPolicy(usual);
+      connection.setPrefetchPolicy(original);
     }
   }
 
@@ -233,7 +233,7 @@ final class QueueCheck {
       throw failures.inUse("cannot stop consuming", e);
     } catch (BrokerException e) {
       // Those consumers may be this connector's tasks. The broker checks the permission first.
-      if (!ArtemisFailures.hasAllConsumers(e)) {
+      if (!ArtemisFailures.isAtConsumerLimit(e)) {
         throw e;
       }
     }

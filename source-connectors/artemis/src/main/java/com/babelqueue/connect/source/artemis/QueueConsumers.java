@@ -44,16 +44,16 @@ final class QueueConsumers {
    * The time allowed for the broker to requeue a closed consumer's buffer. It does so after its
    * response, once the journal is written; an earlier new consumer would get later messages first.
    */
-  static final Duration PUTTING_BACK = Duration.ofMillis(200);
+  static final Duration REQUEUE_DELAY = Duration.ofMillis(200);
 
   /**
    * The longest wait for closed links to detach. A message may be held for minutes, and must not
    * stall the others.
    */
-  private static final Duration LONGEST_DETACH = Duration.ofSeconds(30);
+  private static final Duration DETACH_TIMEOUT = Duration.ofSeconds(30);
 
   /** The time limit of one poll of all queues. */
-  private static final long LONGEST_LOOK = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long MAX_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** The longest that pulling consumers block before checking for a wake-up. */
   private static final long PULL_MILLIS = 50;
@@ -87,7 +87,7 @@ final class QueueConsumers {
   private boolean open;
 
   /** Whether the consumers have no prefetch. */
-  private boolean asking;
+  private boolean pulling;
 
   /** The ticker value before which no new consumers are created. */
   private long openFrom;
@@ -129,9 +129,9 @@ final class QueueConsumers {
    * @param unsettled whether taken messages are still unsettled
    * @return false while the consumers must stay closed
    */
-  boolean fit(boolean unsettled) throws BrokerException {
-    boolean asks = mustAsk();
-    if (open && asks != asking) {
+  boolean ensureOpen(boolean unsettled) throws BrokerException {
+    boolean pulls = mustPull();
+    if (open && pulls != pulling) {
       close();
     }
     long now = ticker.getAsLong();
@@ -141,10 +141,10 @@ final class QueueConsumers {
       }
       credit.budget().consumersReplaced();
       credit.restart(queues);
-      asking = asks;
+      pulling = pulls;
       open = true;
     }
-    if (!asking) {
+    if (!pulling) {
       for (Grant<String> grant : credit.due(0, now)) {
         apply(grant, now);
       }
@@ -162,14 +162,14 @@ final class QueueConsumers {
    * Whether to pull each message instead of prefetching. With several queues, one message of each
    * is assumed to fit until an overflow.
    */
-  private boolean mustAsk() {
+  private boolean mustPull() {
     ByteBudget budget = credit.budget();
     if (credit.isIsolated()) {
       return true;
     }
     return queues.size() == 1
         ? credit.capacity() < ArtemisPrefetch.SET_ASIDE
-        : (asking || budget.isRecovering()) && !budget.canHold(queues.size());
+        : (pulling || budget.isRecovering()) && !budget.canHold(queues.size());
   }
 
   private void apply(Grant<String> grant, long now) throws BrokerException {
@@ -184,7 +184,7 @@ final class QueueConsumers {
         close(link.consumer);
         byConsumer.remove(link.consumer);
         link.consumer = null;
-        link.openFrom = now + PUTTING_BACK.toNanos();
+        link.openFrom = now + REQUEUE_DELAY.toNanos();
       }
       credit.ended(link.queue);
     }
@@ -220,7 +220,7 @@ final class QueueConsumers {
    * settled, and the broker would end a new link to the same subscription along with it.
    */
   private boolean awaitsDetach(long now) {
-    return attachment.toTopics() && now - openFrom < LONGEST_DETACH.toNanos();
+    return attachment.toTopics() && now - openFrom < DETACH_TIMEOUT.toNanos();
   }
 
   Attachment attachment() {
@@ -229,7 +229,7 @@ final class QueueConsumers {
 
   /** Whether each message must be pulled. */
   boolean areWithoutPrefetch() {
-    return asking;
+    return pulling;
   }
 
   /**
@@ -241,11 +241,11 @@ final class QueueConsumers {
     attachment = resolved;
     // Reset the count: it includes the lookup's responses, which are not requeued messages.
     prefetch.takeBuffered();
-    asking = true;
+    pulling = true;
     open = true;
     consume(List.copyOf(links.values()));
     close();
-    asking = false;
+    pulling = false;
   }
 
   private void consume(List<Link> some) throws BrokerException {
@@ -276,7 +276,7 @@ final class QueueConsumers {
           });
     }
     credit.budget().requeued(prefetch.takeBuffered());
-    boolean buffered = open && (!asking || attachment.toTopics());
+    boolean buffered = open && (!pulling || attachment.toTopics());
     open = false;
     links.values().forEach(link -> link.consumer = null);
     byConsumer.clear();
@@ -291,7 +291,7 @@ final class QueueConsumers {
    */
   void postpone() {
     if (!open) {
-      openFrom = ticker.getAsLong() + PUTTING_BACK.toNanos();
+      openFrom = ticker.getAsLong() + REQUEUE_DELAY.toNanos();
     }
   }
 
@@ -304,8 +304,8 @@ final class QueueConsumers {
   }
 
   /** Takes the buffered messages without waiting, a few from each queue in turn. */
-  List<Delivery> look(int max, long maxBytes) throws BrokerException {
-    long until = ticker.getAsLong() + LONGEST_LOOK;
+  List<Delivery> poll(int max, long maxBytes) throws BrokerException {
+    long until = ticker.getAsLong() + MAX_POLL_NANOS;
     List<Delivery> taken = new ArrayList<>();
     long bytes = 0;
     for (Link link : skipped) {

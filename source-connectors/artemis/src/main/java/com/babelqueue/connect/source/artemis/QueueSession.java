@@ -38,12 +38,12 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
    * The queues per session. The client visits all of a session's consumers for each message
    * received.
    */
-  private static final int QUEUES_OF_A_SESSION = 50;
+  private static final int QUEUES_PER_SESSION = 50;
 
-  private static final int MOST_SESSIONS = 16;
+  private static final int MAX_SESSIONS = 16;
 
   private final ArtemisSourceConfig config;
-  private final int slots;
+  private final int maxInFlight;
   private final boolean classic;
   private final long epoch;
   private final ArtemisFailures failures;
@@ -75,7 +75,7 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
       LongSupplier ticker)
       throws BrokerException {
     this.config = config;
-    this.slots = SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
+    this.maxInFlight = SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
     this.epoch = epoch;
     this.failures = connections.failures();
     this.signals = new SessionSignals(failures);
@@ -115,7 +115,7 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
       do {
         sessions.add(connection.createSession(false, INDIVIDUAL_ACKNOWLEDGE));
       } while (sessions.size()
-          < Math.min(MOST_SESSIONS, config.queues().size() / QUEUES_OF_A_SESSION));
+          < Math.min(MAX_SESSIONS, config.queues().size() / QUEUES_PER_SESSION));
     } catch (JMSException e) {
       throw failures.inUse("cannot open a session", e);
     }
@@ -149,15 +149,16 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
       consumers.postpone();
     }
     boolean overflowed = credit.budget().hasOverflowed();
-    if (overflowed || !consumers.fit(unsettled > 0)) {
-      signals.signal.await(QueueConsumers.PUTTING_BACK);
+    if (overflowed || !consumers.ensureOpen(unsettled > 0)) {
+      signals.signal.await(QueueConsumers.REQUEUE_DELAY);
       return List.of();
     }
     // Reserve at most half: one credit per queue may be more, and would leave no capacity to
     // receive.
-    int reserved = consumers.areWithoutPrefetch() ? 0 : Math.min(credit.reserved(), slots / 2);
+    int reserved =
+        consumers.areWithoutPrefetch() ? 0 : Math.min(credit.reserved(), maxInFlight / 2);
     // A paused queue may have used all capacity; the engine then raises the limit for the others.
-    int free = credit.hasPaused() ? maxMessages : slots - unsettled - reserved;
+    int free = credit.hasPaused() ? maxMessages : maxInFlight - unsettled - reserved;
     if (free <= 0) {
       signals.signal.await(wait);
       return List.of();
@@ -172,7 +173,8 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
    * rest.
    */
   private List<Delivery> withBodies(List<Delivery> taken) throws BrokerException {
-    List<Delivery> whole = taken.stream().takeWhile(one -> one.body().length > 0).toList();
+    List<Delivery> whole =
+        taken.stream().takeWhile(delivery -> delivery.body().length > 0).toList();
     settle(taken.subList(whole.size(), taken.size()), AmqpOutcome.RELEASED);
     credit.budget().requeued((long) taken.size() - whole.size());
     return whole;
@@ -180,7 +182,7 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
 
   private List<Delivery> take(int max, long maxBytes, Duration wait)
       throws BrokerException, InterruptedException {
-    List<Delivery> taken = consumers.look(max, maxBytes);
+    List<Delivery> taken = consumers.poll(max, maxBytes);
     if (!taken.isEmpty() || wait.isZero()) {
       return taken;
     }
@@ -188,7 +190,7 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
       return consumers.pull(wait);
     }
     signals.signal.await(signals::hasAvailable, wait);
-    return consumers.look(max, maxBytes);
+    return consumers.poll(max, maxBytes);
   }
 
   /** See {@link QueueConsumers#suspend}. */
@@ -209,7 +211,7 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
     try {
       acknowledge(deliveries, outcome);
       if (config.isExactlyOnce()) {
-        awaitAnswer();
+        awaitRoundTrip();
       }
     } catch (JMSException e) {
       throw failures.inUse("cannot settle", e);
@@ -238,7 +240,7 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
    * connection in order, so the response to a new session proves it. Closing one would not: the
    * client returns normally from that on a lost connection.
    */
-  private void awaitAnswer() throws JMSException {
+  private void awaitRoundTrip() throws JMSException {
     connection.createSession(false, Session.AUTO_ACKNOWLEDGE).close();
   }
 

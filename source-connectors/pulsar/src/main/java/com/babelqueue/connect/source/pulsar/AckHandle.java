@@ -38,9 +38,10 @@ record AckHandle(
   }
 
   /** Creates the handle of a chunked message, with the id that Pulsar's clients give it. */
-  static AckHandle ofChunks(Taken any, MessageId first, MessageId last, List<MessageId> all) {
+  static AckHandle ofChunks(Taken chunk, MessageId first, MessageId last, List<MessageId> all) {
     MessageId id = ClientInternals.chunkedId(first, last);
-    return new AckHandle(any.source(), id, Position.of(last), Origin.of(any.message()), all, true);
+    return new AckHandle(
+        chunk.source(), id, Position.of(last), Origin.of(chunk.message()), all, true);
   }
 
   AckHandle withChunks(List<MessageId> all) {
@@ -82,12 +83,12 @@ record AckHandle(
     }
 
     static Position of(MessageId id) {
-      MessageIdAdv place = (MessageIdAdv) id;
+      MessageIdAdv position = (MessageIdAdv) id;
       return new Position(
-          place.getLedgerId(),
-          place.getEntryId(),
-          place.getPartitionIndex(),
-          place.getBatchIndex());
+          position.getLedgerId(),
+          position.getEntryId(),
+          position.getPartitionIndex(),
+          position.getBatchIndex());
     }
   }
 

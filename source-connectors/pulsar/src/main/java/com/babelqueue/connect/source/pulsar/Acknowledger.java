@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Acknowledger {
   /** The time within which all responses to one call must arrive. */
-  private static final Duration LIMIT = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -50,7 +50,7 @@ final class Acknowledger {
    * @return what the caller has to {@link #release}
    */
   List<Unsettled> acknowledge(List<Delivery> deliveries) {
-    long deadline = System.nanoTime() + LIMIT.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     List<Unsettled> failed = attempt(deliveries, deadline);
     while (!failed.isEmpty() && pause(deadline)) {
       failed = attempt(failed.stream().map(Unsettled::delivery).toList(), deadline);
@@ -66,20 +66,20 @@ final class Acknowledger {
           .computeIfAbsent(AckHandle.of(delivery).origin().topic(), topic -> new ArrayList<>())
           .add(delivery);
     }
-    Map<List<Delivery>, CompletableFuture<Void>> answers = new LinkedHashMap<>();
+    Map<List<Delivery>, CompletableFuture<Void>> responses = new LinkedHashMap<>();
     synchronized (lock) {
-      byTopic.forEach((topic, list) -> answers.put(list, begin(topic, list)));
+      byTopic.forEach((topic, list) -> responses.put(list, begin(topic, list)));
     }
     List<Unsettled> failed = new ArrayList<>();
-    answers.forEach(
-        (list, answer) -> {
-          String reason = failure(answer, deadline);
+    responses.forEach(
+        (list, response) -> {
+          String reason = failure(response, deadline);
           if (reason == null) {
             synchronized (lock) {
               noteStored(list);
             }
           } else {
-            list.forEach(one -> failed.add(new Unsettled(one, reason)));
+            list.forEach(delivery -> failed.add(new Unsettled(delivery, reason)));
           }
         });
     return failed;
@@ -98,7 +98,9 @@ final class Acknowledger {
 
   private CompletableFuture<Void> begin(String topic, List<Delivery> deliveries) {
     List<MessageId> ids =
-        deliveries.stream().flatMap(one -> batches.settling(AckHandle.of(one)).stream()).toList();
+        deliveries.stream()
+            .flatMap(delivery -> batches.settling(AckHandle.of(delivery)).stream())
+            .toList();
     deliveries.forEach(delivery -> batches.bind(AckHandle.of(delivery), session));
     return subscription(deliveries.get(0))
         .map(subscription -> subscription.acknowledge(topic, ids))
@@ -124,10 +126,10 @@ final class Acknowledger {
    */
   List<Unsettled> copy(List<Delivery> deliveries, String reason, List<Delivery> copied) {
     List<CompletableFuture<MessageId>> copies =
-        deliveries.stream().map(one -> session.deadLetters().send(one, reason)).toList();
+        deliveries.stream().map(delivery -> session.deadLetters().send(delivery, reason)).toList();
     List<Unsettled> failed = new ArrayList<>();
 
-    long deadline = System.nanoTime() + LIMIT.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     for (int i = 0; i < deliveries.size(); i++) {
       String problem = failure(copies.get(i), deadline);
       if (problem == null) {
@@ -169,14 +171,14 @@ final class Acknowledger {
   }
 
   /** Waits for a response, and returns the reason for its failure; null on success. */
-  private static @Nullable String failure(CompletableFuture<?> answer, long deadline) {
+  private static @Nullable String failure(CompletableFuture<?> response, long deadline) {
     try {
-      answer.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+      response.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
       return null;
     } catch (ExecutionException e) {
       return Objects.requireNonNullElse(e.getCause(), e).getClass().getSimpleName();
     } catch (CancellationException | TimeoutException e) {
-      return "no response within " + LIMIT.toSeconds() + " s";
+      return "no response within " + TIMEOUT.toSeconds() + " s";
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return "interrupted";

@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchProgress {
   /** The size of each map. It is bounded, since another consumer may finish a batch. */
-  private static final int REMEMBERED = 10_000;
+  private static final int MAX_ENTRIES = 10_000;
 
-  private final Map<Position, Batch> batches = BoundedMap.byInsertion(REMEMBERED);
+  private final Map<Position, Batch> batches = BoundedMap.byInsertion(MAX_ENTRIES);
 
   /** For each topic, a message of the entry whose acknowledgement was stored last. */
-  private final Map<String, AckHandle> lastGone = BoundedMap.byInsertion(REMEMBERED);
+  private final Map<String, AckHandle> lastAcknowledged = BoundedMap.byInsertion(MAX_ENTRIES);
 
   /** Partly settled batches, by the acknowledged entry before them. */
-  private final Map<Position, Batch> following = BoundedMap.byInsertion(REMEMBERED);
+  private final Map<Position, Batch> following = BoundedMap.byInsertion(MAX_ENTRIES);
 
   /**
    * Notes that a message is being acknowledged.
@@ -60,15 +60,15 @@ final class BatchProgress {
   void settled(AckHandle handle) {
     Batch batch = batches.get(handle.position().batch());
     if (batch == null || batch.isSettled()) {
-      lastGone.put(handle.origin().topic(), handle);
+      lastAcknowledged.put(handle.origin().topic(), handle);
     } else {
-      AckHandle gone = lastGone.get(handle.origin().topic());
-      if (gone != null && gone.id().compareTo(handle.id()) < 0) {
-        following.put(gone.position().batch(), batch);
+      AckHandle previous = lastAcknowledged.get(handle.origin().topic());
+      if (previous != null && previous.id().compareTo(handle.id()) < 0) {
+        following.put(previous.position().batch(), batch);
       }
     }
     // After a release, redeliveries of the batch may still be in flight.
-    if (batch != null && batch.isSettled() && !batch.comesAgain) {
+    if (batch != null && batch.isSettled() && !batch.redelivering) {
       batches.remove(handle.position().batch());
     }
   }
@@ -89,7 +89,7 @@ final class BatchProgress {
     if (handle.isBatched()) {
       Batch batch = of(handle);
       batch.settled.clear(handle.position().batchIndex());
-      batch.comesAgain = true;
+      batch.redelivering = true;
     }
   }
 
@@ -124,7 +124,8 @@ final class BatchProgress {
 
   private Batch of(AckHandle handle) {
     return batches.computeIfAbsent(
-        handle.position().batch(), any -> new Batch(((MessageIdAdv) handle.id()).getBatchSize()));
+        handle.position().batch(),
+        ignored -> new Batch(((MessageIdAdv) handle.id()).getBatchSize()));
   }
 
   private static final class Batch {
@@ -139,7 +140,7 @@ final class BatchProgress {
     /** The only connection on which {@link #settled} holds; null for any. */
     private @Nullable Object connection;
 
-    private boolean comesAgain;
+    private boolean redelivering;
 
     Batch(int size) {
       this.size = size;

@@ -38,16 +38,16 @@ final class ChunkAssembler {
    * The time without a new chunk after which a message has stalled: twice a producer's default send
    * timeout.
    */
-  private static final Duration STALL = Duration.ofMinutes(1);
+  private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
   /** How long replacing the consumers waits for acknowledgements; a held message gets none. */
-  private static final Duration SETTLING = Duration.ofSeconds(2);
+  private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(2);
 
   /**
    * The most that a gap between polls adds to {@link #clock}, since nothing arrives while nobody
    * reads.
    */
-  private static final Duration LONGEST_STEP = Duration.ofSeconds(2);
+  private static final Duration MAX_CLOCK_STEP = Duration.ofSeconds(2);
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
@@ -55,7 +55,7 @@ final class ChunkAssembler {
    * The most incomplete messages to track. Older ones are forgotten, and stay unacknowledged on the
    * broker.
    */
-  private static final int MOST_INCOMPLETE = 10_000;
+  private static final int MAX_INCOMPLETE = 10_000;
 
   private final DeliveryReader reader;
   private final BiPredicate<String, List<MessageId>> redeliver;
@@ -101,7 +101,8 @@ final class ChunkAssembler {
     Key key =
         new Key(chunk.message().getTopicName(), note.uuid(), note.chunkCount(), note.joinedSize());
     ChunkedMessage message =
-        incomplete.computeIfAbsent(key, any -> new ChunkedMessage(chunk.source(), note, reader));
+        incomplete.computeIfAbsent(
+            key, ignored -> new ChunkedMessage(chunk.source(), note, reader));
     message.progressAt = clock;
     ready.addAll(message.add(note.chunkIndex(), chunk));
     if (!message.isComplete()) {
@@ -119,15 +120,16 @@ final class ChunkAssembler {
    * complete last.
    */
   private void evict() {
-    if (incomplete.size() > MOST_INCOMPLETE) {
+    if (incomplete.size() > MAX_INCOMPLETE) {
       incomplete.remove(incomplete.keySet().iterator().next());
     }
     List<Map.Entry<Key, ChunkedMessage>> inMemory = new ArrayList<>(incomplete.entrySet());
-    inMemory.removeIf(one -> !one.getValue().isInMemory());
+    inMemory.removeIf(entry -> !entry.getValue().isInMemory());
     inMemory.sort(
         Comparator.comparingInt(
-            one -> one.getKey().equals(awaited) ? 0 : stalled.containsKey(one.getKey()) ? 2 : 1));
-    long bytes = inMemory.stream().mapToLong(one -> one.getValue().bytesInMemory()).sum();
+            entry ->
+                entry.getKey().equals(awaited) ? 0 : stalled.containsKey(entry.getKey()) ? 2 : 1));
+    long bytes = inMemory.stream().mapToLong(entry -> entry.getValue().bytesInMemory()).sum();
     while (inMemory.size() > 1 && (bytes > maxBytes || inMemory.size() > maxInMemory)) {
       ChunkedMessage last = inMemory.remove(inMemory.size() - 1).getValue();
       bytes -= last.bytesInMemory();
@@ -156,21 +158,21 @@ final class ChunkAssembler {
    * @param now the ticker's value
    */
   void tick(long now) {
-    clock += polledAt == null ? 0 : Math.min(now - polledAt, LONGEST_STEP.toNanos());
+    clock += polledAt == null ? 0 : Math.min(now - polledAt, MAX_CLOCK_STEP.toNanos());
     polledAt = now;
     if (isBlocked() || clock - checkedAt < CHECK_INTERVAL.toNanos()) {
       return;
     }
     checkedAt = clock;
-    Duration stall = expiry.compareTo(STALL) < 0 ? expiry : STALL;
-    for (Map.Entry<Key, ChunkedMessage> one : new LinkedHashMap<>(incomplete).entrySet()) {
-      if (clock - one.getValue().progressAt >= stall.toNanos()) {
-        hasStalled(one.getKey(), one.getValue());
+    Duration stall = expiry.compareTo(STALL_TIMEOUT) < 0 ? expiry : STALL_TIMEOUT;
+    for (Map.Entry<Key, ChunkedMessage> entry : new LinkedHashMap<>(incomplete).entrySet()) {
+      if (clock - entry.getValue().progressAt >= stall.toNanos()) {
+        handleStall(entry.getKey(), entry.getValue());
       }
     }
   }
 
-  private void hasStalled(Key key, ChunkedMessage message) {
+  private void handleStall(Key key, ChunkedMessage message) {
     Long since = stalled.get(key);
     if (since == null) {
       LOG.warn(
@@ -179,7 +181,7 @@ final class ChunkAssembler {
           key.uuid(),
           key.topic(),
           PulsarSourceConfig.CHUNK_EXPIRY);
-      if (stalled.size() >= MOST_INCOMPLETE) {
+      if (stalled.size() >= MAX_INCOMPLETE) {
         stalled.keySet().retainAll(incomplete.keySet());
       }
       stalled.put(key, clock);
@@ -220,7 +222,7 @@ final class ChunkAssembler {
   boolean needsNewConsumers(int unsettled) {
     return blockedAt != null
         && ready.isEmpty()
-        && (unsettled == 0 || clock - blockedAt >= SETTLING.toNanos());
+        && (unsettled == 0 || clock - blockedAt >= SETTLE_TIMEOUT.toNanos());
   }
 
   /**

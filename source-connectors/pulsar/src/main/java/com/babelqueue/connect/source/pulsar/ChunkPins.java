@@ -25,7 +25,7 @@ final class ChunkPins {
 
   private static final EscapingLogger LOG = EscapingLogger.of(ChunkPins.class);
 
-  private static final Duration LIMIT = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final PulsarSourceConfig config;
   private final boolean shared;
@@ -58,7 +58,7 @@ final class ChunkPins {
                         .thenCompose(found -> free(client, topic)))
             .toArray(CompletableFuture<?>[]::new);
     try {
-      clients.await(CompletableFuture.allOf(freed), LIMIT, "resetting the subscription type");
+      clients.await(CompletableFuture.allOf(freed), TIMEOUT, "resetting the subscription type");
     } catch (BrokerException e) {
       LOG.debug("Chunks of {} may stay pinned to a closed consumer", topics, e);
     }

@@ -31,13 +31,14 @@ final class DeadLetterNames {
               "The subscription created on the dead-letter topic, so that Pulsar retains the copies. By default pulsar.subscription.name.");
 
   private final NameTemplate topic;
-  private final String reader;
-  private final String keeper;
+  private final String sourceSubscription;
+  private final String deadLetterSubscription;
 
   DeadLetterNames(PulsarSourceConfig config) {
     this.topic = NameTemplate.parse(TOPIC.key(), TOPIC.of(config), VARIABLES);
-    this.reader = config.subscriptionName();
-    this.keeper = Objects.requireNonNullElse(SUBSCRIPTION.of(config), reader);
+    this.sourceSubscription = config.subscriptionName();
+    this.deadLetterSubscription =
+        Objects.requireNonNullElse(SUBSCRIPTION.of(config), sourceSubscription);
   }
 
   /** Reports an invalid name, or one that equals a source topic and would loop its messages. */
@@ -55,7 +56,7 @@ final class DeadLetterNames {
   }
 
   String subscription() {
-    return keeper;
+    return deadLetterSubscription;
   }
 
   /** A wildcard that matches the local names of all dead-letter topics. */
@@ -65,7 +66,7 @@ final class DeadLetterNames {
 
   private String localName(String queue) {
     return Objects.requireNonNull(
-        topic.render(variable -> variable.equals("queue") ? queue : reader));
+        topic.render(variable -> variable.equals("queue") ? queue : sourceSubscription));
   }
 
   private static String namespace(String fullName) {

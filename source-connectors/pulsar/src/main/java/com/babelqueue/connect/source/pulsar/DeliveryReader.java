@@ -158,12 +158,13 @@ record DeliveryReader(long largestMessage, boolean forwards, boolean keyShared) 
       AckHandle handle,
       List<NativeHeader> headers,
       DeliveryBuilder reading) {
-    Position place = handle.position();
+    Position position = handle.position();
     int redeliveries = PulsarBinding.redeliveries(message);
     reading
         .messageId(handle.id().toString())
-        .batch(handle.isBatched() ? place.entryName() : "")
-        .identity(place.entryName() + ":" + place.batchIndex() + "@" + message.getPublishTime())
+        .batch(handle.isBatched() ? position.entryName() : "")
+        .identity(
+            position.entryName() + ":" + position.batchIndex() + "@" + message.getPublishTime())
         .headers(headers)
         .properties(PulsarProperties.read(message))
         .metadata(PulsarBinding.metadata(message, handle.id()))

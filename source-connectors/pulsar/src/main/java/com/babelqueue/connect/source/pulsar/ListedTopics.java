@@ -34,7 +34,7 @@ final class ListedTopics {
               "What happens when a topic of pulsar.topics does not exist: fail (validation refuses it), await (the others "
                   + "are read, and this one once it exists) or create (if the cluster auto-creates topics).");
 
-  static final Duration LOOK_AGAIN = Duration.ofSeconds(5);
+  static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
   private static final EscapingLogger LOG = EscapingLogger.of(ListedTopics.class);
 
@@ -68,8 +68,8 @@ final class ListedTopics {
     config
         .queues()
         .forEach(topic -> awaited.put(topic, client.getPartitionsForTopic(topic, creates)));
-    Map<String, Integer> found = answers(limit, missing == Missing.FAIL || creates);
-    requireRoom(found.values());
+    Map<String, Integer> found = collectFound(limit, missing == Missing.FAIL || creates);
+    requireCapacity(found.values());
     return found;
   }
 
@@ -79,7 +79,8 @@ final class ListedTopics {
    *
    * @param limit zero to use only completed lookups
    */
-  private Map<String, Integer> answers(Duration limit, boolean mustExist) throws BrokerException {
+  private Map<String, Integer> collectFound(Duration limit, boolean mustExist)
+      throws BrokerException {
     Map<String, Integer> found = new LinkedHashMap<>();
     for (Map.Entry<String, CompletableFuture<List<String>>> topic : awaited.entrySet()) {
       try {
@@ -99,7 +100,7 @@ final class ListedTopics {
     return found;
   }
 
-  private void requireRoom(Collection<Integer> partitions) throws BrokerException {
+  private void requireCapacity(Collection<Integer> partitions) throws BrokerException {
     int least = partitions.stream().mapToInt(ReceiverQueues::least).sum();
     if (SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config) < least) {
       throw BrokerException.misconfigured(
@@ -115,20 +116,20 @@ final class ListedTopics {
 
   /** Returns the topics found since the last call, in the form of {@link #find}. Never waits. */
   Map<String, Integer> appeared(long now) throws BrokerException {
-    if (awaited.isEmpty() || (askedAt != null && now - askedAt < LOOK_AGAIN.toNanos())) {
+    if (awaited.isEmpty() || (askedAt != null && now - askedAt < POLL_INTERVAL.toNanos())) {
       return Map.of();
     }
     if (askedAt == null) {
       LOG.warn("Topics {} do not exist and are awaited", awaited.keySet());
     }
     askedAt = now;
-    Map<String, Integer> found = answers(Duration.ZERO, false);
+    Map<String, Integer> found = collectFound(Duration.ZERO, false);
     found.keySet().forEach(topic -> LOG.info("Topic {} exists now and is read", topic));
     awaited.replaceAll(
-        (topic, answer) ->
-            answer.isCompletedExceptionally()
+        (topic, lookup) ->
+            lookup.isCompletedExceptionally()
                 ? client.getPartitionsForTopic(topic, false)
-                : answer);
+                : lookup);
     return found;
   }
 

@@ -40,7 +40,7 @@ final class OverflowInterceptor implements ConsumerInterceptor<byte[]> {
    * Whether a message is unbatched or first in its batch. Only such a one is refused: batches are
    * redelivered whole, so a truncated one would never get through.
    */
-  private static boolean isApart(Message<?> message) {
+  private static boolean startsEntry(Message<?> message) {
     return Position.of(message.getMessageId()).batchIndex() <= 0;
   }
 
@@ -48,7 +48,7 @@ final class OverflowInterceptor implements ConsumerInterceptor<byte[]> {
   public Message<byte[]> onArrival(Consumer<byte[]> consumer, Message<byte[]> message) {
     waiting.incrementAndGet();
     pins.arrived(message);
-    if (isApart(message)) {
+    if (startsEntry(message)) {
       budget.admit(message.size(), false);
     } else {
       budget.count(0, message.size(), false);
@@ -61,7 +61,7 @@ final class OverflowInterceptor implements ConsumerInterceptor<byte[]> {
 
   /** Counts a message taken from the client; returns whether it certainly has its body. */
   boolean taken(Message<?> message) {
-    budget.release(isApart(message) ? 1 : 0, message.size(), false);
+    budget.release(startsEntry(message) ? 1 : 0, message.size(), false);
     if (budget.hasOverflowed()) {
       return false;
     }

@@ -117,11 +117,11 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
   @Override
   public List<Delivery> receive(int maxMessages, long maxBytes, Duration wait)
       throws BrokerException, InterruptedException {
-    List<Delivery> taken = look(maxMessages, maxBytes, !wait.isZero());
+    List<Delivery> taken = poll(maxMessages, maxBytes, !wait.isZero());
     if (taken.isEmpty() && !wait.isZero()) {
       Duration longest = longestWait();
       boolean signalled = session().signal().await(wait.compareTo(longest) < 0 ? wait : longest);
-      taken = look(maxMessages, maxBytes, false);
+      taken = poll(maxMessages, maxBytes, false);
       if (!signalled && taken.isEmpty()) {
         repeatPermits();
       }
@@ -134,7 +134,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
    *
    * @param asks whether, if there are none, the next arrival should signal
    */
-  private synchronized List<Delivery> look(int maxMessages, long maxBytes, boolean asks)
+  private synchronized List<Delivery> poll(int maxMessages, long maxBytes, boolean asks)
       throws BrokerException {
     suspended = false;
     PulsarSession open = session();
@@ -311,7 +311,7 @@ final class PulsarReceiver extends PushReceiver<PulsarSourceConfig, String, Puls
     List<Delivery> copied = new ArrayList<>();
     List<Unsettled> failed = acknowledger().copy(deliveries, reason, copied);
     List<Unsettled> unacknowledged = acknowledger().acknowledge(copied);
-    unacknowledged.forEach(one -> copied.remove(one.delivery()));
+    unacknowledged.forEach(failure -> copied.remove(failure.delivery()));
     failed.addAll(unacknowledged);
     forget(copied);
     leaveIfIdle();

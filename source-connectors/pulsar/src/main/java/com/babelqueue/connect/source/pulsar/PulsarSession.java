@@ -39,13 +39,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class PulsarSession implements PushReceiver.Session {
 
-  private static final Duration OPEN_LIMIT = Duration.ofSeconds(8);
+  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(8);
 
   /**
    * How long the client may be disconnected, and silently reconnecting, before that is reported as
    * an outage and retried with the configured backoff.
    */
-  private static final Duration SILENT_LOSS = Duration.ofSeconds(5);
+  private static final Duration RECONNECT_GRACE_PERIOD = Duration.ofSeconds(5);
 
   private final PulsarSourceConfig config;
   private final PulsarClients clients;
@@ -120,7 +120,7 @@ final class PulsarSession implements PushReceiver.Session {
   void open() throws BrokerException {
     topics.putAll(
         config.pattern() == null
-            ? listed.find(OPEN_LIMIT, true)
+            ? listed.find(OPEN_TIMEOUT, true)
             : Map.of(config.queues().get(0), 0));
     pins.free(clients, client);
     subscribe();
@@ -128,7 +128,7 @@ final class PulsarSession implements PushReceiver.Session {
     for (TopicSubscription subscription : subscriptions) {
       String topic = names.next();
       try {
-        subscription.await(clients, OPEN_LIMIT);
+        subscription.await(clients, OPEN_TIMEOUT);
       } catch (BrokerException e) {
         throw !e.isRetriable() || timedOutAlone(e) ? e.ofQueue(topic) : e;
       }
@@ -248,14 +248,14 @@ final class PulsarSession implements PushReceiver.Session {
    */
   void allow(int unsettled, long now) {
     rotating = false;
-    int most = credit.budget().safeCredit();
-    if (most < least) {
+    int safeCredit = credit.budget().safeCredit();
+    if (safeCredit < least) {
       pause();
       if (unsettled == 0 || mayGetMore(unsettled)) {
         rotating =
             rotation.grant(
                 subscriptions.stream().map(TopicSubscription::queue).toList(),
-                most - overflow.waiting(),
+                safeCredit - overflow.waiting(),
                 now);
       }
       return;
@@ -296,7 +296,7 @@ final class PulsarSession implements PushReceiver.Session {
 
   /** The capacity reserved for prefetch once each topic has been asked for a message. */
   private int reservedAtMost() {
-    return reserved() + (int) subscriptions.stream().filter(one -> !one.hasAsked()).count();
+    return reserved() + (int) subscriptions.stream().filter(topic -> !topic.hasAsked()).count();
   }
 
   /**
@@ -312,7 +312,7 @@ final class PulsarSession implements PushReceiver.Session {
    * Checks that at least one topic is connected; a single disconnected topic is no outage.
    *
    * @param now the ticker's value
-   * @throws BrokerException an outage, if none was connected for {@link #SILENT_LOSS}
+   * @throws BrokerException an outage, if none was connected for {@link #RECONNECT_GRACE_PERIOD}
    */
   void checkConnection(long now) throws BrokerException {
     if (topics.isEmpty() || subscriptions.stream().anyMatch(TopicSubscription::isConnected)) {
@@ -320,7 +320,7 @@ final class PulsarSession implements PushReceiver.Session {
     } else if (!lost) {
       lost = true;
       lostAt = now;
-    } else if (now - lostAt > SILENT_LOSS.toNanos()) {
+    } else if (now - lostAt > RECONNECT_GRACE_PERIOD.toNanos()) {
       throw BrokerException.outage("the connection was lost", null);
     }
   }
@@ -386,18 +386,21 @@ final class PulsarSession implements PushReceiver.Session {
   /** The subscription of a topic or pattern; empty while it is not subscribed. */
   Optional<TopicSubscription> subscription(String source) {
     return subscriptions.stream()
-        .filter(one -> one.name().equals(source) && one.isSubscribed())
+        .filter(subscription -> subscription.name().equals(source) && subscription.isSubscribed())
         .findFirst();
   }
 
   /** Identifies the present consumer of a topic and its connection, for {@code equals}. */
   Object connection(String source) {
     return subscriptions.stream()
-        .filter(one -> one.name().equals(source))
+        .filter(subscription -> subscription.name().equals(source))
         .map(
-            one ->
+            subscription ->
                 List.of(
-                    one, one.isSubscribed() ? one.consumer().getLastDisconnectedTimestamp() : 0L))
+                    subscription,
+                    subscription.isSubscribed()
+                        ? subscription.consumer().getLastDisconnectedTimestamp()
+                        : 0L))
         .toList();
   }
 

@@ -104,7 +104,7 @@ public final class PulsarSourceConfig extends SourceConfig {
    * The default of {@code max.in.flight.messages}. A few producer batches, which arrive whole,
    * would fill the common default.
    */
-  private static final int IN_FLIGHT = 10_000;
+  private static final int DEFAULT_IN_FLIGHT = 10_000;
 
   /**
    * A consumer setting that {@link ChunkAssembler} applies instead of the client, like the next.
@@ -155,7 +155,7 @@ public final class PulsarSourceConfig extends SourceConfig {
             TopicStats.ADMIN_URL,
             EncryptionKeys.PRIVATE);
     PulsarSettings.define(def);
-    return defineCommon(def, IN_FLIGHT);
+    return defineCommon(def, DEFAULT_IN_FLIGHT);
   }
 
   /** Reports what single-key validators cannot see. */

@@ -101,8 +101,10 @@ public final class PulsarSourceConnector extends BridgeSourceConnector {
           topic -> {
             topic
                 .knownSubscriptions()
-                .filter(one -> one.name.equals(PulsarSourceConfig.DEFAULT_SUBSCRIPTION))
-                .forEach(one -> one.ofSource = true);
+                .filter(
+                    subscription ->
+                        subscription.name.equals(PulsarSourceConfig.DEFAULT_SUBSCRIPTION))
+                .forEach(subscription -> subscription.ofSource = true);
             topic.subscribe(config.subscriptionName(), start);
           });
     }

@@ -39,7 +39,7 @@ final class TopicSubscription {
    */
   private static final int SEARCH_SECONDS = 30;
 
-  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
   private final String name;
   private final ClientQueue queue;
@@ -62,7 +62,7 @@ final class TopicSubscription {
   private boolean permitted;
 
   /** The client's last disconnect time in ms when permits were sent. A disconnect voids them. */
-  private long lastLoss;
+  private long lastDisconnectMillis;
 
   private TopicSubscription(
       String name,
@@ -167,14 +167,14 @@ final class TopicSubscription {
       } else {
         consumer.resume();
         permitted = consumer.isConnected();
-        lastLoss = consumer.getLastDisconnectedTimestamp();
+        lastDisconnectMillis = consumer.getLastDisconnectedTimestamp();
       }
     }
   }
 
   /** Whether the cluster has a permit for another message. */
   boolean hasPermits() {
-    return permitted && consumer().getLastDisconnectedTimestamp() == lastLoss;
+    return permitted && consumer().getLastDisconnectedTimestamp() == lastDisconnectMillis;
   }
 
   /**
@@ -248,8 +248,8 @@ final class TopicSubscription {
   }
 
   private Message<byte[]> takeAsked(
-      CompletableFuture<Message<byte[]>> answer, PulsarClients clients) throws BrokerException {
-    Message<byte[]> message = clients.await(answer, Duration.ZERO, "receiving from " + name);
+      CompletableFuture<Message<byte[]>> response, PulsarClients clients) throws BrokerException {
+    Message<byte[]> message = clients.await(response, Duration.ZERO, "receiving from " + name);
     asked = null;
     return message;
   }
@@ -265,9 +265,9 @@ final class TopicSubscription {
     Consumer<byte[]> reader = readerOf(topic);
     long loss = reader.getLastDisconnectedTimestamp();
     if (reader.isConnected()) {
-      CompletableFuture<Void> answer = consumer().acknowledgeAsync(ids);
+      CompletableFuture<Void> response = consumer().acknowledgeAsync(ids);
       if (reader.getLastDisconnectedTimestamp() == loss) {
-        return answer;
+        return response;
       }
     }
     return CompletableFuture.failedFuture(new PulsarClientException.NotConnectedException());
@@ -290,9 +290,9 @@ final class TopicSubscription {
   }
 
   private Consumer<byte[]> readerOf(String topic) {
-    for (Consumer<byte[]> one : ClientInternals.partsOf(consumer())) {
-      if (one.getTopic().equals(topic)) {
-        return one;
+    for (Consumer<byte[]> part : ClientInternals.partsOf(consumer())) {
+      if (part.getTopic().equals(topic)) {
+        return part;
       }
     }
     return consumer();
@@ -307,7 +307,7 @@ final class TopicSubscription {
   /** Waits briefly for the consumer to close. */
   void awaitLeft(PulsarClients clients) {
     try {
-      clients.await(leaving, CLOSE_LIMIT, "leaving " + name);
+      clients.await(leaving, CLOSE_TIMEOUT, "leaving " + name);
     } catch (BrokerException e) {
       LOG.debug("A consumer of {} did not close cleanly", name, e);
     }

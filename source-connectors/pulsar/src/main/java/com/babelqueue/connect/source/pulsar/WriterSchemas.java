@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * receiver's lock.
  */
 final class WriterSchemas {
-  private static final Duration LOOKUP_LIMIT = Duration.ofSeconds(8);
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(8);
 
   /** The cache's size in characters, beyond which it is cleared. */
   private static final int CAPACITY = 4 * 1024 * 1024;
 
   /** The size counted for a cache entry in addition to its text. */
-  private static final int ENTRY = 256;
+  private static final int ENTRY_OVERHEAD = 256;
 
   /** The errors with which a broker that is up fails to read one schema. */
   private static final Set<Class<?>> UNREADABLE =
@@ -90,7 +90,7 @@ final class WriterSchemas {
           clients
               .await(
                   SchemaRegistry.get(client, topic, number),
-                  LOOKUP_LIMIT,
+                  LOOKUP_TIMEOUT,
                   "looking up a schema of " + topic)
               .map(schema -> Optional.ofNullable(SchemaHeader.write(schema)))
               .orElse(Optional.of(SchemaHeader.DELETED));
@@ -99,7 +99,7 @@ final class WriterSchemas {
         size = 0;
       }
       known.put(version, header);
-      size += ENTRY + header.orElse("").length();
+      size += ENTRY_OVERHEAD + header.orElse("").length();
     }
     return header;
   }

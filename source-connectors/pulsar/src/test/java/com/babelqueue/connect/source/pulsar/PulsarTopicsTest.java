@@ -79,7 +79,7 @@ class PulsarTopicsTest extends ReceiverFixture {
         "it is received and rejected",
         LIMIT,
         () -> {
-          ticker.addAndGet(ListedTopics.LOOK_AGAIN.toNanos());
+          ticker.addAndGet(ListedTopics.POLL_INTERVAL.toNanos());
           receiver.reject(receiver.receive(1, PLENTY, WAIT), "poison");
           return broker.unsettled("returns") == 0;
         });

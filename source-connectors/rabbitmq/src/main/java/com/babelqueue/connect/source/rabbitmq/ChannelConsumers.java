@@ -55,7 +55,7 @@ final class ChannelConsumers {
   private static final Duration CANCEL_WAIT = Duration.ofSeconds(5);
 
   /** Limits the backoff of {@link #awaitUsedUp} to nearly a minute. */
-  private static final int MOST_DOUBLINGS = 8;
+  private static final int MAX_BACKOFF_DOUBLINGS = 8;
 
   /** How much longer than one channel the others may take to respond. */
   private static final Duration RESPONSE_WAIT = Duration.ofSeconds(30);
@@ -97,7 +97,7 @@ final class ChannelConsumers {
   /**
    * Consecutive timeouts of {@link #awaitUsedUp}, which then backs off, since it delays messages.
    */
-  private int vainWaits;
+  private int timedOutWaits;
 
   private long awaitFrom = System.nanoTime();
 
@@ -205,8 +205,8 @@ final class ChannelConsumers {
     boolean usedUp =
         buffer.signal().awaitIgnoringWakeups(() -> delivered(consumer) >= consumer.window, limit);
     buffer.signal().check();
-    vainWaits = usedUp ? 0 : Math.min(vainWaits + 1, MOST_DOUBLINGS);
-    awaitFrom = System.nanoTime() + (usedUp ? 0 : CreditAllocator.TURN.toNanos() << vainWaits);
+    timedOutWaits = usedUp ? 0 : Math.min(timedOutWaits + 1, MAX_BACKOFF_DOUBLINGS);
+    awaitFrom = System.nanoTime() + (usedUp ? 0 : CreditAllocator.TURN.toNanos() << timedOutWaits);
   }
 
   /**
@@ -219,17 +219,17 @@ final class ChannelConsumers {
       return;
     }
     starvedCheckedAt = now;
-    for (Running one : running.values()) {
-      if (!one.placeholder
-          && one.unsettled >= one.window
-          && now - one.creditAt >= CREDIT_SPENT.toNanos()) {
-        credit.starved(one.queue());
+    for (Running active : running.values()) {
+      if (!active.placeholder
+          && active.unsettled >= active.window
+          && now - active.creditAt >= CREDIT_SPENT.toNanos()) {
+        credit.starved(active.queue());
       }
     }
   }
 
   private int delivered(Running consumer) {
-    return consumer.unsettled + buffer.count(one -> consumerOf(one) == consumer);
+    return consumer.unsettled + buffer.count(delivery -> consumerOf(delivery) == consumer);
   }
 
   private boolean isSafeToEnd(Running consumer, Grant<String> grant) {
@@ -242,10 +242,11 @@ final class ChannelConsumers {
 
   /** The highest value that {@link PrefetchBuffer#arrivals} can reach while nothing is settled. */
   long lastArrival() {
-    long open = running.values().stream().mapToLong(one -> one.window - one.unsettled).sum();
+    long open =
+        running.values().stream().mapToLong(active -> active.window - active.unsettled).sum();
     // Nothing may arrive between the two counts.
     synchronized (buffer) {
-      return open + buffer.arrivals() - buffer.count(one -> consumerOf(one) != null);
+      return open + buffer.arrivals() - buffer.count(delivery -> consumerOf(delivery) != null);
     }
   }
 
@@ -307,23 +308,23 @@ final class ChannelConsumers {
   }
 
   /** Sets the prefetch and starts a consumer. Any thread, but one at a time for each channel. */
-  private void begin(Running one) throws BrokerException {
-    Channel channel = one.consumer.getChannel();
+  private void begin(Running active) throws BrokerException {
+    Channel channel = active.consumer.getChannel();
     try {
-      if (one.window != prefetchOf(channel)) {
+      if (active.window != prefetchOf(channel)) {
         long asked = System.nanoTime();
-        channel.basicQos(one.window);
+        channel.basicQos(active.window);
         roundTrip = System.nanoTime() - asked;
-        prefetch.put(channel, one.window);
+        prefetch.put(channel, active.window);
       }
-      if (one.tag == null) {
-        one.consumer.begin();
+      if (active.tag == null) {
+        active.consumer.begin();
       } else {
-        one.consumer.begin(one.tag);
+        active.consumer.begin(active.tag);
       }
     } catch (IOException | ShutdownSignalException e) {
       throw RabbitMqFailures.withDeliveryHint(
-          failures.queue(one.queue(), RabbitMqSourceConfig.QUEUES.key(), e));
+          failures.queue(active.queue(), RabbitMqSourceConfig.QUEUES.key(), e));
     }
   }
 
@@ -361,7 +362,7 @@ final class ChannelConsumers {
     replace(
         running.values().stream()
             .filter(this::endsInPause)
-            .sorted(Comparator.comparing(one -> one.consumer.isRegistered()))
+            .sorted(Comparator.comparing(active -> active.consumer.isRegistered()))
             .toList(),
         0);
   }
@@ -411,14 +412,14 @@ final class ChannelConsumers {
   }
 
   /** Cancels a consumer, once its successor has begun. Any thread, like {@link #begin}. */
-  private void cancel(Running one) throws BrokerException {
-    if (one.next != null) {
-      begin(one.next);
+  private void cancel(Running active) throws BrokerException {
+    if (active.next != null) {
+      begin(active.next);
     }
     try {
-      one.consumer.end();
+      active.consumer.end();
     } catch (IOException | ShutdownSignalException e) {
-      throw failures.receiving("cannot stop consuming queue " + one.queue(), e);
+      throw failures.receiving("cannot stop consuming queue " + active.queue(), e);
     }
   }
 

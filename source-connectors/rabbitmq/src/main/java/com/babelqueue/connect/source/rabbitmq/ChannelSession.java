@@ -35,9 +35,9 @@ final class ChannelSession implements PushReceiver.Session {
   private static final int CLOSE_TIMEOUT_MS = 2_000;
 
   /** The time without arrivals after which nothing is assumed to be in transit. */
-  private static final Duration LULL = Duration.ofMillis(200);
+  private static final Duration QUIET_PERIOD = Duration.ofMillis(200);
 
-  private static final Duration LONGEST_LULL = Duration.ofSeconds(1);
+  private static final Duration MAX_QUIET_WAIT = Duration.ofSeconds(1);
 
   /** The interval between checks whether a queue has requeued its messages. */
   private static final Duration REQUEUE_CHECK = Duration.ofMillis(50);
@@ -118,19 +118,19 @@ final class ChannelSession implements PushReceiver.Session {
   }
 
   /** Checks that the queues exist, or declares them. */
-  void lookForQueues(RabbitMqSourceConfig config) throws BrokerException {
+  void declareQueues(RabbitMqSourceConfig config) throws BrokerException {
     SideBySide.ask(
         queues,
         QueueChannels.leftForInspection(connection),
         "rabbitmq-open",
-        queue -> lookFor(queue, config));
+        queue -> declare(queue, config));
   }
 
   /**
    * Checks or declares one queue. Among several, each gets a new channel if possible, since a
    * channel handles one request at a time.
    */
-  private String lookFor(String queue, RabbitMqSourceConfig config) throws BrokerException {
+  private String declare(String queue, RabbitMqSourceConfig config) throws BrokerException {
     try {
       Channel own = queues.size() == 1 ? null : connection.createChannel();
       config
@@ -205,7 +205,7 @@ final class ChannelSession implements PushReceiver.Session {
   void suspend() throws BrokerException, InterruptedException {
     suspended = true;
     if (consumers.areRunning() && !buffer.hasRefused()) {
-      buffer.awaitQuiet(consumers.lastArrival(), LULL, LONGEST_LULL);
+      buffer.awaitQuiet(consumers.lastArrival(), QUIET_PERIOD, MAX_QUIET_WAIT);
     }
     cancelIfSuspended();
   }
@@ -284,7 +284,7 @@ final class ChannelSession implements PushReceiver.Session {
     drained = true;
     if (buffer.hasRefused()) {
       // Let the rest arrive, since the largest requeued message determines the next prefetch.
-      buffer.awaitQuiet(Long.MAX_VALUE, LULL, wait);
+      buffer.awaitQuiet(Long.MAX_VALUE, QUIET_PERIOD, wait);
       return;
     }
     buffer.forEach(redeliveries::note);
@@ -303,9 +303,9 @@ final class ChannelSession implements PushReceiver.Session {
     buffer.signal().checkConnection();
     try {
       Map<Channel, List<Long>> accepted = tagsOf(deliveries);
-      for (Map.Entry<Channel, List<Long>> on : accepted.entrySet()) {
-        for (Frame frame : channels.tagsOn(on.getKey()).settle(on.getValue())) {
-          on.getKey().basicAck(frame.tag(), frame.multiple());
+      for (Map.Entry<Channel, List<Long>> entry : accepted.entrySet()) {
+        for (Frame frame : channels.tagsOn(entry.getKey()).settle(entry.getValue())) {
+          entry.getKey().basicAck(frame.tag(), frame.multiple());
         }
       }
       if (exactlyOnce) {
@@ -321,10 +321,10 @@ final class ChannelSession implements PushReceiver.Session {
   void reject(List<Delivery> deliveries) throws BrokerException {
     buffer.signal().check();
     try {
-      for (Map.Entry<Channel, List<Long>> on : tagsOf(deliveries).entrySet()) {
-        for (long tag : on.getValue()) {
-          if (channels.tagsOn(on.getKey()).remove(tag)) {
-            on.getKey().basicReject(tag, false);
+      for (Map.Entry<Channel, List<Long>> entry : tagsOf(deliveries).entrySet()) {
+        for (long tag : entry.getValue()) {
+          if (channels.tagsOn(entry.getKey()).remove(tag)) {
+            entry.getKey().basicReject(tag, false);
           }
         }
       }
@@ -348,9 +348,9 @@ final class ChannelSession implements PushReceiver.Session {
       return;
     }
     try {
-      for (Map.Entry<Channel, List<Long>> on : tagsOf(deliveries).entrySet()) {
+      for (Map.Entry<Channel, List<Long>> entry : tagsOf(deliveries).entrySet()) {
         Redeliveries.of(connection)
-            .requeue(on.getKey(), channels.tagsOn(on.getKey()), on.getValue());
+            .requeue(entry.getKey(), channels.tagsOn(entry.getKey()), entry.getValue());
       }
     } catch (IOException | ShutdownSignalException e) {
       throw failures.receiving("cannot requeue", e);

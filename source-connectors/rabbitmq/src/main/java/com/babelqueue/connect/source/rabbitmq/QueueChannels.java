@@ -51,8 +51,8 @@ final class QueueChannels {
       ShutdownListener closed)
       throws BrokerException {
     int count = count(queues.size(), limits.queuesPerChannel(), connection);
-    int mostOnOne = (queues.size() + count - 1) / count;
-    if (mostOnOne > limits.consumersPerChannel()) {
+    int maxPerChannel = (queues.size() + count - 1) / count;
+    if (maxPerChannel > limits.consumersPerChannel()) {
       // Fail now: each further attempt would count towards the delivery limit of the messages that
       // it gets.
       throw BrokerException.unusable(
@@ -64,7 +64,7 @@ final class QueueChannels {
               + "; raise one of these, or tasks.max",
           null);
     }
-    spareConsumer = mostOnOne < limits.consumersPerChannel();
+    spareConsumer = maxPerChannel < limits.consumersPerChannel();
     all = SideBySide.ask(Collections.nCopies(count, connection), THREADS, on -> open(on, failures));
     all.forEach(channel -> channel.addShutdownListener(closed));
     all.forEach(channel -> tags.put(channel, new DeliveryTags()));
@@ -77,8 +77,8 @@ final class QueueChannels {
    * Returns how many channels to open. The known channel limit takes precedence over the assumed
    * consumer limit.
    */
-  private static int count(int queues, int queuesOfAChannel, Connection connection) {
-    int wanted = (queues - 1) / queuesOfAChannel + 1;
+  private static int count(int queues, int queuesPerChannel, Connection connection) {
+    int wanted = (queues - 1) / queuesPerChannel + 1;
     int allowed = channelMax(connection) - Math.min(queues, leftForInspection(connection));
     return Math.max(1, Math.min(wanted, allowed));
   }
@@ -119,10 +119,10 @@ final class QueueChannels {
   }
 
   /** Groups items by their queue's channel, keeping their order. */
-  <T> Map<Channel, List<T>> group(Collection<T> things, Function<T, String> queueOf) {
+  <T> Map<Channel, List<T>> group(Collection<T> items, Function<T, String> queueOf) {
     Map<Channel, List<T>> groups = new LinkedHashMap<>();
-    for (T thing : things) {
-      groups.computeIfAbsent(of(queueOf.apply(thing)), channel -> new ArrayList<>()).add(thing);
+    for (T item : items) {
+      groups.computeIfAbsent(of(queueOf.apply(item)), channel -> new ArrayList<>()).add(item);
     }
     return groups;
   }
@@ -131,17 +131,17 @@ final class QueueChannels {
    * Runs an action on each item: in order within a channel, and the channels in parallel, so that
    * their round trips overlap.
    */
-  <T> void forEach(List<T> things, Function<T, String> queueOf, Action<T> action)
+  <T> void forEach(List<T> items, Function<T, String> queueOf, Action<T> action)
       throws BrokerException {
-    if (things.isEmpty()) {
+    if (items.isEmpty()) {
       return;
     }
     SideBySide.ask(
-        List.copyOf(group(things, queueOf).values()),
+        List.copyOf(group(items, queueOf).values()),
         THREADS,
         ofChannel -> {
-          for (T thing : ofChannel) {
-            action.on(thing);
+          for (T item : ofChannel) {
+            action.on(item);
           }
           return ofChannel;
         });
@@ -165,6 +165,6 @@ final class QueueChannels {
   /** An action for {@link #forEach}; may run on any thread. */
   @FunctionalInterface
   interface Action<T> {
-    void on(T thing) throws BrokerException;
+    void on(T item) throws BrokerException;
   }
 }

@@ -34,7 +34,7 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   private static final int SETTLEMENT_BATCH = 250;
 
   /** The batch size with exactly-once, where each batch costs a round trip. */
-  private static final int ANSWERED_BATCH = 1_000;
+  private static final int EXACTLY_ONCE_BATCH = 1_000;
 
   /** How long a queue may take to requeue what a closed channel left. */
   private static final Duration REQUEUE_WAIT = Duration.ofSeconds(3);
@@ -66,10 +66,10 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   @Override
   protected ChannelSession connect() throws BrokerException {
     // Among many queues, the first message of each is not counted in an allocator's capacity.
-    int most = Math.max(1, limits.unacknowledged() - config.queues().size());
+    int max = Math.max(1, limits.unacknowledged() - config.queues().size());
     allowed =
-        most < SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config)
-            ? new CreditAllocator<>(most, credit.budget(), CreditTerms.refilledOnSettlement())
+        max < SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config)
+            ? new CreditAllocator<>(max, credit.budget(), CreditTerms.refilledOnSettlement())
             : credit;
     ChannelSession opened =
         ChannelSession.open(
@@ -84,7 +84,7 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
     try {
       // The inspection finds a missing queue too, and with many queues each check takes seconds.
       if (!inspected.isEmpty() || config.declaration().declares() || config.queues().size() == 1) {
-        opened.lookForQueues(config);
+        opened.declareQueues(config);
       }
       inspected.update(config, connections.failures(), opened.connection());
       if (last != null) {
@@ -197,8 +197,8 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
 
   @Override
   public int settlementBatch() {
-    int most = config.isExactlyOnce() ? ANSWERED_BATCH : SETTLEMENT_BATCH;
-    return Math.min(most, Math.max(1, allowed.usedCapacity() / 4));
+    int max = config.isExactlyOnce() ? EXACTLY_ONCE_BATCH : SETTLEMENT_BATCH;
+    return Math.min(max, Math.max(1, allowed.usedCapacity() / 4));
   }
 
   @Override

@@ -130,8 +130,8 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
   private Map<String, Long> positions() {
     Map<String, Long> read = new HashMap<>();
     next.forEach(
-        (queue, place) -> {
-          if (place instanceof Long number && !place.equals(config.streamStart())) {
+        (queue, position) -> {
+          if (position instanceof Long number && !position.equals(config.streamStart())) {
             read.put(queue, number);
           }
         });
@@ -195,8 +195,8 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
 
   /** Returns the position from which to consume a stream now. */
   private Object from(String queue, long now) {
-    Object place = Objects.requireNonNull(next.get(queue));
-    return begun == null ? place : StreamStart.again(place, Duration.ofNanos(now - begun));
+    Object position = Objects.requireNonNull(next.get(queue));
+    return begun == null ? position : StreamStart.again(position, Duration.ofNanos(now - begun));
   }
 
   @Override
@@ -212,7 +212,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     buffer.await(wait);
     buffer.signal().check();
     List<Delivery> taken = buffer.take(maxMessages, maxBytes);
-    askForMore(taken);
+    grantCredit(taken);
     long now = ticker.getAsLong();
     // Advance the offsets only now that the engine is certain to get the messages.
     for (Delivery delivery : taken) {
@@ -237,7 +237,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
    * Acknowledges the taken messages to grant credit. One frame per channel suffices, since all
    * earlier ones were taken too.
    */
-  private void askForMore(List<Delivery> taken) throws BrokerException {
+  private void grantCredit(List<Delivery> taken) throws BrokerException {
     try {
       for (Map.Entry<Channel, List<Delivery>> on :
           Objects.requireNonNull(channels).group(taken, Delivery::queue).entrySet()) {

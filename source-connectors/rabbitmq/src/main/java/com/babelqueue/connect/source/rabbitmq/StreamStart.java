@@ -45,11 +45,13 @@ final class StreamStart {
    * Returns where to restart a stream that has delivered nothing yet, so that messages published
    * meanwhile are not skipped.
    *
-   * @param place the original start
+   * @param position the original start
    * @param since how long ago reading began
    */
-  static Object again(Object place, Duration since) {
+  static Object again(Object position, Duration since) {
     // The broker measures an interval by its own clock, in whole seconds.
-    return place.equals("next") || place.equals("last") ? since.toSeconds() + 1 + "s" : place;
+    return position.equals("next") || position.equals("last")
+        ? since.toSeconds() + 1 + "s"
+        : position;
   }
 }

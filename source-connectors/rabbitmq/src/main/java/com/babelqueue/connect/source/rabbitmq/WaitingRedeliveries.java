@@ -34,7 +34,7 @@ final class WaitingRedeliveries {
   /**
    * The longest wait for a message. A queue with a single active consumer sends none to another.
    */
-  private static final Duration LULL = Duration.ofMillis(500);
+  private static final Duration QUIET_PERIOD = Duration.ofMillis(500);
 
   /** The queues whose latest delivery was a redelivery that is not near its limit. */
   private final Set<String> queues = new LinkedHashSet<>();
@@ -93,7 +93,7 @@ final class WaitingRedeliveries {
   /** A consumer that takes messages and drops their bodies. Called on the client's thread. */
   private static final class Taker extends DefaultConsumer {
     private final Semaphore arrived = new Semaphore(0);
-    private volatile boolean metNewOne;
+    private volatile boolean sawFirstDelivery;
 
     /** The number of messages still expected. Owned by the engine's thread, like the tag. */
     private int expected;
@@ -109,10 +109,10 @@ final class WaitingRedeliveries {
       getChannel().basicQos(expected);
       tag = getChannel().basicConsume(queue, false, this);
       boolean arriving = true;
-      while (arriving && expected > 0 && !metNewOne) {
+      while (arriving && expected > 0 && !sawFirstDelivery) {
         arriving = awaitOne(end);
       }
-      return arriving && !metNewOne;
+      return arriving && !sawFirstDelivery;
     }
 
     /**
@@ -134,7 +134,7 @@ final class WaitingRedeliveries {
 
     /** Waits for one message. After a lull, no more are expected. */
     private boolean awaitOne(long end) throws InterruptedException {
-      long wait = Math.min(LULL.toNanos(), end - System.nanoTime());
+      long wait = Math.min(QUIET_PERIOD.toNanos(), end - System.nanoTime());
       boolean came = arrived.tryAcquire(wait, TimeUnit.NANOSECONDS);
       expected = came ? expected - 1 : 0;
       return came;
@@ -144,7 +144,7 @@ final class WaitingRedeliveries {
     public void handleDelivery(
         String consumerTag, Envelope envelope, AMQP.BasicProperties properties, byte[] body) {
       if (!envelope.isRedeliver()) {
-        metNewOne = true;
+        sawFirstDelivery = true;
       }
       arrived.release();
     }

@@ -47,13 +47,14 @@ final class Fence {
   private static final long HEARTBEAT_MILLIS = SILENCE.toMillis() / 5;
 
   /** The longest gap between a running owner's heartbeats, even while it waits for messages. */
-  static final long LONGEST_GAP_MILLIS = HEARTBEAT_MILLIS + 2 * OpenConnections.BLOCK.toMillis();
+  static final long MAX_HEARTBEAT_GAP_MILLIS =
+      HEARTBEAT_MILLIS + 2 * OpenConnections.BLOCK.toMillis();
 
   private static final Pattern VALUE = Pattern.compile("\\d+:(\\d{1,15})\\d{30}");
   private static final String FENCED = "FENCED ";
 
   /** The most arguments that a script can pass to one command. */
-  private static final int MOST_ARGUMENTS = 7_000;
+  private static final int MAX_UNPACKED_ARGUMENTS = 7_000;
 
   /**
    * The ownership check that starts each script. The key expires after a week without a heartbeat,
@@ -193,17 +194,17 @@ final class Fence {
       other = null;
       return null;
     } catch (JedisDataException e) {
-      String said = String.valueOf(e.getMessage());
+      String error = String.valueOf(e.getMessage());
       if (hasRefused(e)) {
-        noteOwner(said.substring(FENCED.length()));
+        noteOwner(error.substring(FENCED.length()));
         throw replaced(doing, e);
       }
       BrokerException judged = failures.inUse(doing, RedisSourceConfig.QUEUES.key(), e);
-      if (judged.isRetriable() && !RedisFailures.cannotMove(e) && !said.startsWith("ERR")) {
+      if (judged.isRetriable() && !RedisFailures.cannotMove(e) && !error.startsWith("ERR")) {
         throw judged;
       }
       active = false;
-      return "key " + key + ": " + said;
+      return "key " + key + ": " + error;
     }
   }
 
@@ -254,7 +255,7 @@ final class Fence {
    * or the command too long.
    */
   CommandArguments guard(CommandArguments command, byte[] onKey) {
-    if (!active || command.size() > MOST_ARGUMENTS) {
+    if (!active || command.size() > MAX_UNPACKED_ARGUMENTS) {
       return command;
     }
     CommandArguments call = script(CALL, List.of(onKey));

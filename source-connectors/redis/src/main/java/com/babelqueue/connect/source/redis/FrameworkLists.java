@@ -33,7 +33,7 @@ final class FrameworkLists {
   private final RedisSourceConfig config;
 
   /** The queues that need no further check. */
-  private final Set<String> judged = ConcurrentHashMap.newKeySet();
+  private final Set<String> checked = ConcurrentHashMap.newKeySet();
 
   FrameworkLists(RedisSourceConfig config) {
     this.config = config;
@@ -50,15 +50,15 @@ final class FrameworkLists {
 
   /** Checks the keys of a task's current queues, before anything is taken from them. */
   void checkKeys() {
-    judged.retainAll(Set.copyOf(config.queues()));
+    checked.retainAll(Set.copyOf(config.queues()));
     for (String queue : config.queues()) {
-      ofKey(queue).filter(warning -> judged.add(queue)).ifPresent(this::warn);
+      ofKey(queue).filter(warning -> checked.add(queue)).ifPresent(this::warn);
     }
   }
 
   /** Checks a queue's first element, unless its key has already caused a warning. */
   void checkElement(String queue, byte[] element) {
-    if (judged.add(queue)) {
+    if (checked.add(queue)) {
       ofElement(queue, element).ifPresent(this::warn);
     }
   }

@@ -97,11 +97,11 @@ final class ListPull {
   /**
    * Makes pulls first return these elements of the processing list. Call it before the first pull.
    */
-  void giveOutFirst(List<byte[]> elements) {
+  void deliverFirst(List<byte[]> elements) {
     left.addAll(elements);
   }
 
-  /** Whether elements from {@link #giveOutFirst} remain. */
+  /** Whether elements from {@link #deliverFirst} remain. */
   boolean hasLeft() {
     return !left.isEmpty();
   }
@@ -129,7 +129,7 @@ final class ListPull {
         connection.executeCommand(LaravelQueue.bringDue(laravelQueue));
       }
       if (backlog == 0) {
-        look(connection, waits, pulled);
+        moveFirst(connection, waits, pulled);
       }
       int more = (int) Math.min(backlog, Math.min(fitting(), max) - pulled.size());
       if (more > 0 && bytes(pulled) < maxBytes) {
@@ -166,7 +166,7 @@ final class ListPull {
     return elements.stream().mapToLong(element -> element.length).sum();
   }
 
-  private void look(BoundedConnection connection, boolean waits, List<byte[]> pulled) {
+  private void moveFirst(BoundedConnection connection, boolean waits, List<byte[]> pulled) {
     if (fence.isActive()) {
       moveByScript(connection, 1, waits, pulled);
       return;
@@ -262,7 +262,7 @@ final class ListPull {
     backlog = (Long) connection.getOne();
     waiting = backlog;
     if (surplus > 0) {
-      giveBack(connection, surplus);
+      requeueSurplus(connection, surplus);
     }
     if (refusal != null) {
       throw refusal;
@@ -270,7 +270,7 @@ final class ListPull {
   }
 
   /** Requeues the most recently moved elements, which are at the processing list's tail. */
-  private void giveBack(BoundedConnection connection, int count) {
+  private void requeueSurplus(BoundedConnection connection, int count) {
     for (int i = 0; i < count; i++) {
       connection.sendCommand(
           new CommandArguments(Command.LMOVE)
@@ -292,17 +292,17 @@ final class ListPull {
       throws InterruptedException {
     List<byte[]> elements = new ArrayList<>();
     for (int at = 0; at < Math.min(max, FIRST) && bytes(elements) < maxBytes; at++) {
-      List<?> one =
+      List<?> range =
           (List<?>)
               connection.executeCommand(
                   new CommandArguments(Command.LRANGE)
                       .add(queue)
                       .add(head.index(at))
                       .add(head.index(at)));
-      if (one.isEmpty()) {
+      if (range.isEmpty()) {
         break;
       }
-      elements.add((byte[]) one.get(0));
+      elements.add((byte[]) range.get(0));
     }
     if (elements.isEmpty() && waits) {
       // Sleep, since the server refuses blocking moves too.

@@ -68,11 +68,11 @@ final class ListReceiver extends RedisReceiver {
   }
 
   private UnacknowledgedElements unacknowledged(String queue) {
-    return unacknowledged.computeIfAbsent(queue, any -> new UnacknowledgedElements());
+    return unacknowledged.computeIfAbsent(queue, ignored -> new UnacknowledgedElements());
   }
 
   private UnmovedElements unmoved(String queue) {
-    return unmoved.computeIfAbsent(queue, any -> new UnmovedElements());
+    return unmoved.computeIfAbsent(queue, ignored -> new UnmovedElements());
   }
 
   @Override
@@ -98,7 +98,7 @@ final class ListReceiver extends RedisReceiver {
   }
 
   @Override
-  CommandArguments question(String queue, boolean due) {
+  CommandArguments probe(String queue, boolean due) {
     return due && config.isLaravel()
         ? LaravelQueue.bringDue(queue)
         : new CommandArguments(Command.LLEN).add(queue);

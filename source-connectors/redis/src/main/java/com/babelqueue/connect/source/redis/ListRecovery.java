@@ -37,7 +37,7 @@ final class ListRecovery {
     processing.requireLists(config.rejects());
     unmoved.keep(own.elements());
     try {
-      long back = config.isExactlyOnce() ? 0 : handBackStrays(processing, own);
+      long back = config.isExactlyOnce() ? 0 : releaseStrays(processing, own);
       back += processing.sweep(config.formerLists(lists.queue()));
       if (back > 0) {
         LOG.info(
@@ -65,11 +65,11 @@ final class ListRecovery {
         throw e;
       }
     }
-    opened.giveOutFirst(lists.queue(), findings.strays());
+    opened.deliverFirst(lists.queue(), findings.strays());
     return findings.strays();
   }
 
-  private static long handBackStrays(ProcessingList processing, UnacknowledgedElements own)
+  private static long releaseStrays(ProcessingList processing, UnacknowledgedElements own)
       throws BrokerException {
     if (own.isEmpty()) {
       return processing.sweep();

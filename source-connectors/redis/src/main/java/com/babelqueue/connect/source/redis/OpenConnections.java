@@ -37,7 +37,7 @@ final class OpenConnections {
   static final Duration BLOCK = Duration.ofMillis(500);
 
   /** The most idle connections to keep for each node; recovery briefly needs more. */
-  private static final int KEPT = RedisReceiver.PULL_THREADS + 1;
+  private static final int MAX_IDLE = RedisReceiver.PULL_THREADS + 1;
 
   private static final Set<Object> NOTHING = Set.of(0L, List.of());
 
@@ -140,7 +140,7 @@ final class OpenConnections {
 
   void giveBack(String queue, BoundedConnection lent) {
     Queue<BoundedConnection> free = node(queue).free();
-    if (free.size() < KEPT) {
+    if (free.size() < MAX_IDLE) {
       free.add(lent);
     } else {
       lent.close();
@@ -155,16 +155,16 @@ final class OpenConnections {
    *
    * @return the queues whose response is neither 0 nor an empty list, including errors
    */
-  Set<String> holding(List<String> queues, Function<String, CommandArguments> question)
+  Set<String> holding(List<String> queues, Function<String, CommandArguments> probe)
       throws BrokerException {
     Set<String> holding = new HashSet<>();
     for (List<String> ofNode :
         queues.stream().collect(Collectors.groupingBy(this::node)).values()) {
       BoundedConnection lent = lend(ofNode.get(0));
       try {
-        ofNode.forEach(queue -> lent.sendCommand(question.apply(queue)));
+        ofNode.forEach(queue -> lent.sendCommand(probe.apply(queue)));
         for (String queue : ofNode) {
-          if (isSomething(lent)) {
+          if (hasMessages(lent)) {
             holding.add(queue);
           }
         }
@@ -177,7 +177,7 @@ final class OpenConnections {
     return holding;
   }
 
-  private static boolean isSomething(BoundedConnection asked) {
+  private static boolean hasMessages(BoundedConnection asked) {
     try {
       return !NOTHING.contains(asked.skimOne());
     } catch (JedisDataException e) {
@@ -192,9 +192,9 @@ final class OpenConnections {
    */
   void awaitSilence() throws BrokerException {
     boolean certain = true;
-    for (OpenConnections one = earlier; one != null; one = one.earlier) {
-      for (Member member : one.members()) {
-        for (String queue : waysTo(member)) {
+    for (OpenConnections previous = earlier; previous != null; previous = previous.earlier) {
+      for (Member member : previous.members()) {
+        for (String queue : queuesOnNodeOf(member)) {
           BoundedConnection over = lend(queue);
           certain &= end(member, over);
           giveBack(queue, over);
@@ -238,7 +238,7 @@ final class OpenConnections {
    * Returns a queue on an earlier connection's node, or one on each node if its queue is no longer
    * read.
    */
-  private List<String> waysTo(Member member) {
+  private List<String> queuesOnNodeOf(Member member) {
     if (nodes.containsKey(member.queue())) {
       return List.of(member.queue());
     }

@@ -25,34 +25,34 @@ final class ReceivedEntries {
   }
 
   /** The stage of each unsettled entry; guarded by this. */
-  private final TreeMap<Place, Stage> entries = new TreeMap<>();
+  private final TreeMap<EntryId, Stage> entries = new TreeMap<>();
 
   /** The highest id ever received; guarded by this. */
-  private @Nullable Place last;
+  private @Nullable EntryId last;
 
   /** Records a received entry; false if the task already has it. */
   synchronized boolean add(String id) {
-    Place place = Place.of(id);
-    last = last == null || last.compareTo(place) < 0 ? place : last;
+    EntryId entryId = EntryId.of(id);
+    last = last == null || last.compareTo(entryId) < 0 ? entryId : last;
     boolean fresh = !has(id);
     if (fresh) {
-      entries.put(place, Stage.RECEIVED);
+      entries.put(entryId, Stage.RECEIVED);
     }
     return fresh;
   }
 
   /** Whether the task has this entry and has not released it. */
   synchronized boolean has(String id) {
-    return entries.getOrDefault(Place.of(id), Stage.RETURNED) != Stage.RETURNED;
+    return entries.getOrDefault(EntryId.of(id), Stage.RETURNED) != Stage.RETURNED;
   }
 
   synchronized void set(String id, Stage stage) {
-    entries.put(Place.of(id), stage);
+    entries.put(EntryId.of(id), stage);
   }
 
   /** Forgets an entry whose acknowledgement the server has confirmed. */
   synchronized void settled(String id) {
-    entries.remove(Place.of(id));
+    entries.remove(EntryId.of(id));
   }
 
   /** Forgets all entries in a stage, since they were or will be redelivered. */
@@ -69,13 +69,13 @@ final class ReceivedEntries {
     return entries.entrySet().stream()
         .filter(entry -> entry.getValue() == Stage.DONE)
         .map(Map.Entry::getKey)
-        .map(Place::toString)
+        .map(EntryId::toString)
         .toList();
   }
 
   /** Returns the id after which all unsettled entries lie; null if none was ever received. */
   synchronized @Nullable String resumeAfter() {
-    Place after = entries.isEmpty() ? last : entries.firstKey().previous();
+    EntryId after = entries.isEmpty() ? last : entries.firstKey().previous();
     return after == null ? null : after.toString();
   }
 
@@ -85,21 +85,21 @@ final class ReceivedEntries {
    * @param time the server's time in epoch ms; unsigned, like the number
    * @param number the sequence number within that time
    */
-  private record Place(long time, long number) implements Comparable<Place> {
-    static Place of(String id) {
+  private record EntryId(long time, long number) implements Comparable<EntryId> {
+    static EntryId of(String id) {
       int dash = id.indexOf('-');
-      return new Place(
+      return new EntryId(
           Long.parseUnsignedLong(id.substring(0, dash)),
           Long.parseUnsignedLong(id.substring(dash + 1)));
     }
 
     /** Returns the greatest id below this one, which must not be 0-0. */
-    Place previous() {
-      return number == 0 ? new Place(time - 1, -1) : new Place(time, number - 1);
+    EntryId previous() {
+      return number == 0 ? new EntryId(time - 1, -1) : new EntryId(time, number - 1);
     }
 
     @Override
-    public int compareTo(Place other) {
+    public int compareTo(EntryId other) {
       int byTime = Long.compareUnsigned(time, other.time);
       return byTime == 0 ? Long.compareUnsigned(number, other.number) : byTime;
     }

@@ -48,9 +48,9 @@ record RedisClientId(String id, String address) {
   static List<RedisClientId> namesakes(Connection connection) {
     List<RedisClientId> namesakes = new ArrayList<>();
     for (Map<String, String> own : ask(connection, "INFO")) {
-      for (Map<String, String> one : ask(connection, "LIST")) {
-        if (isNamesake(own, one)) {
-          namesakes.add(read(one));
+      for (Map<String, String> other : ask(connection, "LIST")) {
+        if (isNamesake(own, other)) {
+          namesakes.add(read(other));
         }
       }
     }
@@ -65,10 +65,11 @@ record RedisClientId(String id, String address) {
             .allMatch(field -> Objects.equals(own.get(field), other.get(field)));
   }
 
-  private static List<Map<String, String>> ask(Connection connection, String question) {
+  private static List<Map<String, String>> ask(Connection connection, String subcommand) {
     try {
-      Object answer = connection.executeCommand(new CommandArguments(Command.CLIENT).add(question));
-      return new String((byte[]) answer, UTF_8)
+      Object response =
+          connection.executeCommand(new CommandArguments(Command.CLIENT).add(subcommand));
+      return new String((byte[]) response, UTF_8)
           .lines()
           .map(RedisClientId::fields)
           .filter(fields -> fields.keySet().containsAll(List.of("id", "addr", "name")))

@@ -74,7 +74,7 @@ final class RedisQueueListing implements QueueListing {
     }
     Pattern own = lists(template, Pattern.quote(redis.connectorName()));
     Pattern others = lists(template, ".+");
-    Pattern letters = lists(RedisSourceConfig.DEAD_LETTER_LIST.of(redis), ".+");
+    Pattern deadLetters = lists(RedisSourceConfig.DEAD_LETTER_LIST.of(redis), ".+");
     Set<String> queues = new HashSet<>();
     for (String key : keys) {
       Matcher received = own.matcher(key);
@@ -85,7 +85,7 @@ final class RedisQueueListing implements QueueListing {
       String queue = isOwn ? received.group(1) : key;
       if (!isOwn && SIDE_LISTS.matcher(key).matches()) {
         skipped.accept(key, SkipReason.INTERNAL);
-      } else if (DEAD_LETTERS.matcher(queue).matches() || letters.matcher(queue).matches()) {
+      } else if (DEAD_LETTERS.matcher(queue).matches() || deadLetters.matcher(queue).matches()) {
         skipped.accept(queue, SkipReason.DEAD_LETTERS);
       } else {
         queues.add(queue);
@@ -107,7 +107,7 @@ final class RedisQueueListing implements QueueListing {
       survey.attempt(
           "matches of the other type",
           () ->
-              connections.queues(glob(pattern), other, RedisSurvey.MOST_SCANNED).stream()
+              connections.queues(glob(pattern), other, RedisSurvey.MAX_SCANNED_KEYS).stream()
                   .sorted()
                   .forEach(name -> survey.skip(name, SkipReason.OTHER_TYPE, reason)));
     }

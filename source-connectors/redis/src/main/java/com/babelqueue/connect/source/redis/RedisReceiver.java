@@ -38,7 +38,7 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
    * One in this many polls of idle queues checks for due messages, which are rare and costly to
    * query.
    */
-  private static final int LOOKS_FOR_DUE = 10;
+  private static final int POLLS_PER_DUE_CHECK = 10;
 
   /** The most settlements in one round trip; at 20 ms that allows 50,000 messages a second. */
   private static final int SETTLEMENT_BATCH = 1_000;
@@ -50,10 +50,10 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   private static final int PARTS = 3;
 
   /** The largest factor by which the socket timeout is extended. */
-  private static final int MOST_TIMEOUTS = 8;
+  private static final int MAX_TIMEOUT_FACTOR = 8;
 
   final RedisConnections connections;
-  private final AdaptiveTimeout timeout = new AdaptiveTimeout(MOST_TIMEOUTS);
+  private final AdaptiveTimeout timeout = new AdaptiveTimeout(MAX_TIMEOUT_FACTOR);
 
   private final Clock clock;
   private final Instant started;
@@ -80,7 +80,7 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   private boolean begun;
 
   /** The number of polls of idle queues; owned by the thread that makes them. */
-  private int looks;
+  private int idlePolls;
 
   RedisReceiver(RedisSourceConfig config, Clock clock) {
     super(config, "redis-pull-" + config.clientName());
@@ -103,7 +103,7 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
    *
    * @param due whether to check for messages that have become due again, rather than new ones
    */
-  abstract CommandArguments question(String queue, boolean due);
+  abstract CommandArguments probe(String queue, boolean due);
 
   @Override
   protected final int pullThreads() {
@@ -113,9 +113,9 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
   @Override
   protected Set<String> filled(List<String> idle) throws BrokerException {
     OpenConnections current = open;
-    boolean due = ++looks % LOOKS_FOR_DUE == 0;
+    boolean due = ++idlePolls % POLLS_PER_DUE_CHECK == 0;
     try {
-      return current == null ? Set.of() : current.holding(idle, queue -> question(queue, due));
+      return current == null ? Set.of() : current.holding(idle, queue -> probe(queue, due));
     } catch (BrokerException e) {
       throw noted(e);
     }

@@ -100,7 +100,7 @@ public final class RedisSourceConfig extends SourceConfig {
    * The default of {@code max.in.flight.messages}. Each message counts for at least two round
    * trips, and one pull may take a third.
    */
-  private static final int IN_FLIGHT = 10_000;
+  private static final int DEFAULT_IN_FLIGHT = 10_000;
 
   /** Every key of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
@@ -138,7 +138,7 @@ public final class RedisSourceConfig extends SourceConfig {
         .addWith(RedisQueueType.LISTS, FRAME_ENABLED)
         .add(QueueListing.REFRESH);
     RedisSettings.define(def);
-    return defineCommon(def, IN_FLIGHT);
+    return defineCommon(def, DEFAULT_IN_FLIGHT);
   }
 
   @Override

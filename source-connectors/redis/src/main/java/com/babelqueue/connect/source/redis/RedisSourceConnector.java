@@ -46,10 +46,10 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
   /**
    * The queues to validate on one connection. A thousand queues then take about fifty round trips.
    */
-  private static final int QUEUES_OF_A_CONNECTION = 25;
+  private static final int QUEUES_PER_CONNECTION = 25;
 
   /** The most members of a group whose owner key is looked up. */
-  private static final int MOST_TASKS = 10;
+  private static final int MAX_TASKS = 10;
 
   @Override
   public ConfigDef config() {
@@ -83,7 +83,7 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
         new RedisConnections(config.redis(), config.clientName() + "-validation");
     List<QueueLists> all = config.lists();
     // In a cluster each queue may be on another node.
-    int share = connections.reachesAllKeys() ? QUEUES_OF_A_CONNECTION : 1;
+    int share = connections.reachesAllKeys() ? QUEUES_PER_CONNECTION : 1;
     List<List<QueueLists>> shares = new ArrayList<>();
     for (int from = 0; from < all.size(); from += share) {
       shares.add(all.subList(from, Math.min(from + share, all.size())));
@@ -224,12 +224,12 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
    */
   private static void findTasks(Jedis redis, String stream, Subscription group) {
     Map<String, Member> members = new LinkedHashMap<>();
-    Objects.requireNonNull(group.members).forEach(one -> members.put(one.name(), one));
+    Objects.requireNonNull(group.members).forEach(member -> members.put(member.name(), member));
     List<String> candidates =
         Stream.concat(members.keySet().stream(), Stream.of(group.name + "-0"))
             .filter(name -> name.matches("(?s).+-\\d+"))
             .distinct()
-            .limit(MOST_TASKS)
+            .limit(MAX_TASKS)
             .toList();
     try {
       for (String name : candidates) {
@@ -239,7 +239,7 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
                 silence -> {
                   Member known = members.get(name);
                   long seen = known == null ? silence : Math.min(silence, known.lastSeenMs());
-                  members.put(name, new Member(name, seen, seen < Fence.LONGEST_GAP_MILLIS));
+                  members.put(name, new Member(name, seen, seen < Fence.MAX_HEARTBEAT_GAP_MILLIS));
                   group.ofSource = true;
                 });
       }

@@ -52,9 +52,9 @@ final class Session {
     return open;
   }
 
-  /** See {@link ListPull#giveOutFirst}. Engine's thread, before there are pull threads. */
-  void giveOutFirst(String queue, List<byte[]> elements) {
-    open(queue).pull().giveOutFirst(elements);
+  /** See {@link ListPull#deliverFirst}. Engine's thread, before there are pull threads. */
+  void deliverFirst(String queue, List<byte[]> elements) {
+    open(queue).pull().deliverFirst(elements);
   }
 
   /** See {@link ListPull#hasLeft}. Call it only while nobody pulls from the queue. */

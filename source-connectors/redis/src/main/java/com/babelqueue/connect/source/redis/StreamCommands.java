@@ -252,7 +252,7 @@ record StreamCommands(QueueLists keys, String group, String consumer) {
   }
 
   /** Releases entries, so that any consumer can claim them at once, whatever its idle threshold. */
-  CommandArguments handBack(List<String> ids) {
+  CommandArguments release(List<String> ids) {
     return claim(0, ids).addObjects("TIME", 0, "JUSTID");
   }
 

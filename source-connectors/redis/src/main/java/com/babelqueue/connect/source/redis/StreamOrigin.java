@@ -41,12 +41,12 @@ final class StreamOrigin {
 
   /** Whether the server says that the key is missing, has another type, or lacks the group. */
   static boolean isGone(JedisDataException refusal) {
-    String said = RedisFailures.text(refusal);
-    return said.startsWith("NOGROUP")
-        || said.startsWith("WRONGTYPE")
-        || said.startsWith("UNBLOCKED the stream key")
-        || said.startsWith("ERR no such key")
-        || said.contains("requires the key to exist");
+    String error = RedisFailures.text(refusal);
+    return error.startsWith("NOGROUP")
+        || error.startsWith("WRONGTYPE")
+        || error.startsWith("UNBLOCKED the stream key")
+        || error.startsWith("ERR no such key")
+        || error.contains("requires the key to exist");
   }
 
   /** Remembers an entry by which to recognize the stream. */
@@ -107,10 +107,12 @@ final class StreamOrigin {
   private @Nullable List<String> consumers(Connection connection) {
     try {
       return ((List<?>) connection.executeCommand(commands.consumers()))
-          .stream().map(one -> new String((byte[]) ((List<?>) one).get(1), UTF_8)).toList();
+          .stream()
+              .map(consumer -> new String((byte[]) ((List<?>) consumer).get(1), UTF_8))
+              .toList();
     } catch (JedisDataException e) {
-      String said = RedisFailures.text(e);
-      if (said.startsWith("NOPERM") || said.startsWith("ERR unknown")) {
+      String error = RedisFailures.text(e);
+      if (error.startsWith("NOPERM") || error.startsWith("ERR unknown")) {
         return null;
       }
       throw e;

@@ -44,7 +44,7 @@ final class StreamPull {
   private static final int PAGE = 1_000;
 
   /** The pulls after which a stream that is never empty is scanned for idle pending entries. */
-  private static final int PULLS_BETWEEN_LOOKS = 100;
+  private static final int PULLS_BETWEEN_SCANS = 100;
 
   private static final String FIRST = "0";
 
@@ -120,8 +120,8 @@ final class StreamPull {
                 : guard(commands.acknowledge(page)));
   }
 
-  List<CommandArguments> handBack(List<String> ids) {
-    return inPages(ids, page -> guard(commands.handBack(page)));
+  List<CommandArguments> release(List<String> ids) {
+    return inPages(ids, page -> guard(commands.release(page)));
   }
 
   List<CommandArguments> renew(List<String> ids) {
@@ -256,7 +256,7 @@ final class StreamPull {
     List<String> done = received.doubtful();
     acknowledge(done).forEach(connection::executeCommand);
     done.forEach(received::settled);
-    handBackStrays(connection);
+    releaseStrays(connection);
     try {
       connection.executeCommand(commands.peek("$"));
       peeks = true;
@@ -269,7 +269,7 @@ final class StreamPull {
    * Releases this consumer's pending entries that the task does not have, so that they are claimed
    * again.
    */
-  private void handBackStrays(BoundedConnection connection) {
+  private void releaseStrays(BoundedConnection connection) {
     Set<String> strays = new LinkedHashSet<>();
     List<?> page;
     String from = "-";
@@ -284,7 +284,7 @@ final class StreamPull {
         }
       }
     } while (page.size() == PAGE);
-    for (CommandArguments command : handBack(List.copyOf(strays))) {
+    for (CommandArguments command : release(List.copyOf(strays))) {
       ((List<?>) connection.executeCommand(command))
           .forEach(id -> strays.remove(new String((byte[]) id, UTF_8)));
     }
@@ -334,7 +334,7 @@ final class StreamPull {
     }
     if (pulled.isEmpty()) {
       read(connection, max, waits, pulled);
-      if (position == null && (pulled.isEmpty() || ++pulls % PULLS_BETWEEN_LOOKS == 0)) {
+      if (position == null && (pulled.isEmpty() || ++pulls % PULLS_BETWEEN_SCANS == 0)) {
         position = "-";
         if (config.deletesEntries()) {
           connection.executeCommand(commands.acknowledgeAndDelete(fence, List.of()));
@@ -344,7 +344,7 @@ final class StreamPull {
   }
 
   /** Returns the command that probes for idle pending entries, or for new ones. Any thread. */
-  CommandArguments question(boolean due) {
+  CommandArguments probe(boolean due) {
     return due && joined
         ? commands.pending("IDLE", config.claimIdle(), "-", "+", 1)
         : commands.next(delivered);

@@ -39,7 +39,7 @@ import redis.clients.jedis.exceptions.JedisException;
  */
 final class StreamReceiver extends RedisReceiver {
   /** The size of {@link #former}. */
-  private static final int MOST_FORMER = 50_000;
+  private static final int MAX_FORMER = 50_000;
 
   private final Map<String, StreamPull> streams = new ConcurrentHashMap<>();
 
@@ -49,7 +49,7 @@ final class StreamReceiver extends RedisReceiver {
    * The keys that the task no longer reads. Written by the engine's thread, while no joining thread
    * reads it.
    */
-  private final Set<String> former = Collections.newSetFromMap(BoundedMap.byInsertion(MOST_FORMER));
+  private final Set<String> former = Collections.newSetFromMap(BoundedMap.byInsertion(MAX_FORMER));
 
   /** The lock shared by the thread that settles and the engine's thread, which renews. */
   private final Object settling = new Object();
@@ -86,8 +86,8 @@ final class StreamReceiver extends RedisReceiver {
   }
 
   @Override
-  CommandArguments question(String queue, boolean due) {
-    return stream(queue).question(due);
+  CommandArguments probe(String queue, boolean due) {
+    return stream(queue).probe(due);
   }
 
   @Override
@@ -116,14 +116,14 @@ final class StreamReceiver extends RedisReceiver {
   private static void mark(List<Delivery> deliveries, Stage stage) {
     deliveries.stream()
         .map(StreamPull::receipt)
-        .forEach(one -> one.stream().set(one.entry().id(), stage));
+        .forEach(receipt -> receipt.stream().set(receipt.entry().id(), stage));
   }
 
   /**
    * Whether the entry's stream has not ended. The result holds while the caller holds {@link
    * #settling}.
    */
-  private boolean isThere(Delivery delivery) {
+  private boolean streamExists(Delivery delivery) {
     return StreamPull.receipt(delivery).stream() == stream(delivery.queue()).received();
   }
 
@@ -135,10 +135,10 @@ final class StreamReceiver extends RedisReceiver {
   @Override
   public List<Unsettled> accept(List<Delivery> deliveries) throws BrokerException {
     mark(deliveries, Stage.DONE);
-    tell(deliveries, StreamPull::acknowledge);
+    send(deliveries, StreamPull::acknowledge);
     deliveries.stream()
         .map(StreamPull::receipt)
-        .forEach(one -> one.stream().settled(one.entry().id()));
+        .forEach(receipt -> receipt.stream().settled(receipt.entry().id()));
     return List.of();
   }
 
@@ -151,27 +151,30 @@ final class StreamReceiver extends RedisReceiver {
     // Only the server could copy an entry that was too large to load.
     Map<String, List<Delivery>> shares =
         byQueue(
-            deliveries.stream().filter(one -> !entry(one).isSkipped() || isThere(one)).toList());
+            deliveries.stream()
+                .filter(delivery -> !entry(delivery).isSkipped() || streamExists(delivery))
+                .toList());
     Iterator<@Nullable Object> replies =
-        tell(
+        send(
                 shares,
-                (stream, share) -> share.stream().map(one -> stream.bury(entry(one))).toList(),
-                (stream, connection) -> replyOrLackOfRoom(connection))
+                (stream, share) ->
+                    share.stream().map(delivery -> stream.bury(entry(delivery))).toList(),
+                (stream, connection) -> replyOrOutOfMemory(connection))
             .iterator();
     List<Delivery> copied = new ArrayList<>();
     List<Unsettled> refused = new ArrayList<>();
-    for (Delivery one : shares.values().stream().flatMap(List::stream).toList()) {
+    for (Delivery delivery : shares.values().stream().flatMap(List::stream).toList()) {
       if (replies.next() instanceof JedisDataException refusal) {
-        refused.add(new Unsettled(one, RedisFailures.text(refusal)));
+        refused.add(new Unsettled(delivery, RedisFailures.text(refusal)));
       } else {
-        copied.add(one);
+        copied.add(delivery);
       }
     }
     accept(copied);
     return refused;
   }
 
-  private static @Nullable Object replyOrLackOfRoom(Connection connection) {
+  private static @Nullable Object replyOrOutOfMemory(Connection connection) {
     try {
       return connection.getOne();
     } catch (JedisDataException e) {
@@ -194,8 +197,8 @@ final class StreamReceiver extends RedisReceiver {
   public List<Unsettled> release(List<Delivery> deliveries) throws BrokerException {
     synchronized (settling) {
       mark(deliveries, Stage.RETURNED);
-      deleted.add(deliveries.stream().filter(one -> !isThere(one)).count());
-      tell(deliveries, StreamPull::handBack);
+      deleted.add(deliveries.stream().filter(delivery -> !streamExists(delivery)).count());
+      send(deliveries, StreamPull::release);
     }
     return List.of();
   }
@@ -211,7 +214,7 @@ final class StreamReceiver extends RedisReceiver {
    */
   @Override
   public List<Unsettled> renew(List<Delivery> deliveries) throws BrokerException {
-    tell(deliveries, StreamPull::renew);
+    send(deliveries, StreamPull::renew);
     return List.of();
   }
 
@@ -219,14 +222,14 @@ final class StreamReceiver extends RedisReceiver {
    * Sends commands for these entries, except those of ended streams, whose ids may have been
    * reused.
    */
-  private void tell(
+  private void send(
       List<Delivery> deliveries,
-      BiFunction<StreamPull, List<String>, List<CommandArguments>> telling)
+      BiFunction<StreamPull, List<String>, List<CommandArguments>> commands)
       throws BrokerException {
     synchronized (settling) {
-      tell(
-          byQueue(deliveries.stream().filter(this::isThere).toList()),
-          (stream, share) -> telling.apply(stream, ids(share)),
+      send(
+          byQueue(deliveries.stream().filter(this::streamExists).toList()),
+          (stream, share) -> commands.apply(stream, ids(share)),
           StreamReceiver::replyUnlessEnded);
     }
   }
@@ -243,9 +246,9 @@ final class StreamReceiver extends RedisReceiver {
   }
 
   /** Sends the commands for all queues before it reads the first reply; returns the replies. */
-  private List<@Nullable Object> tell(
+  private List<@Nullable Object> send(
       Map<String, List<Delivery>> shares,
-      BiFunction<StreamPull, List<Delivery>, List<CommandArguments>> telling,
+      BiFunction<StreamPull, List<Delivery>, List<CommandArguments>> commands,
       BiFunction<StreamPull, Connection, @Nullable Object> reading)
       throws BrokerException {
     OpenConnections current = connected(open);
@@ -254,7 +257,7 @@ final class StreamReceiver extends RedisReceiver {
         List<Supplier<@Nullable Object>> asked = new ArrayList<>();
         shares.forEach(
             (queue, share) -> {
-              for (CommandArguments command : telling.apply(stream(queue), share)) {
+              for (CommandArguments command : commands.apply(stream(queue), share)) {
                 current.settling(queue).sendCommand(command);
                 asked.add(() -> reading.apply(stream(queue), current.settling(queue)));
               }

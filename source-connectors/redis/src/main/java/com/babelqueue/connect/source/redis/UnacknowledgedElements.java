@@ -112,7 +112,7 @@ final class UnacknowledgedElements {
     Map<ByteBuffer, Deque<Removal>> done = new HashMap<>();
     for (Removal removal : doubtful.values()) {
       if (removal.settlement > lastSettled) {
-        done.computeIfAbsent(ByteBuffer.wrap(removal.element), any -> new ArrayDeque<>())
+        done.computeIfAbsent(ByteBuffer.wrap(removal.element), ignored -> new ArrayDeque<>())
             .add(removal);
       }
     }

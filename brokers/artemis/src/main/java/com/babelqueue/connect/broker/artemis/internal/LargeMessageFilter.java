@@ -30,7 +30,7 @@ public final class LargeMessageFilter implements FrameHandler {
   public static final String OMITTED = "babelqueue:omitted-bytes:";
 
   /** The bytes allowed for the sections other than the body. */
-  private static final int ALLOWANCE = 1 << 20;
+  private static final int NON_BODY_BYTES = 1 << 20;
 
   /** The most bytes that a section's descriptor and its value's type and length take. */
   private static final int SECTION_PREFIX = 8;
@@ -67,7 +67,7 @@ public final class LargeMessageFilter implements FrameHandler {
       partial.remove(link);
       return frame;
     }
-    PartialMessage message = partial.computeIfAbsent(link, any -> new PartialMessage());
+    PartialMessage message = partial.computeIfAbsent(link, ignored -> new PartialMessage());
     message.add(frame.getPayload());
     if (transfer.getMore()) {
       return new TransportFrame(frame.getChannel(), transfer, null);
@@ -135,7 +135,8 @@ public final class LargeMessageFilter implements FrameHandler {
     }
 
     private boolean isTooLarge() {
-      return bytes - ALLOWANCE > Math.min(largestBody, Integer.MAX_VALUE - 2L * ALLOWANCE);
+      return bytes - NON_BODY_BYTES
+          > Math.min(largestBody, Integer.MAX_VALUE - 2L * NON_BODY_BYTES);
     }
 
     Binary payload() {

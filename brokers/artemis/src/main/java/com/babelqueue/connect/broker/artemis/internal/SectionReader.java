@@ -40,17 +40,17 @@ public final class SectionReader<V> implements FastPathDescribedTypeConstructor<
   public static final String CLAIMED_TYPE = "x-opt-bq-claimed-type";
 
   private final DecoderImpl decoder;
-  private final FastPathDescribedTypeConstructor<V> usual;
+  private final FastPathDescribedTypeConstructor<V> delegate;
   private final Function<Binary, V> substitute;
   private final Consumer<V> correction;
 
   private SectionReader(
       DecoderImpl decoder,
-      FastPathDescribedTypeConstructor<V> usual,
+      FastPathDescribedTypeConstructor<V> delegate,
       Function<Binary, V> substitute,
       Consumer<V> correction) {
     this.decoder = decoder;
-    this.usual = usual;
+    this.delegate = delegate;
     this.substitute = substitute;
     this.correction = correction;
   }
@@ -137,7 +137,7 @@ public final class SectionReader<V> implements FastPathDescribedTypeConstructor<
   public V readValue() {
     int from = decoder.getBuffer().position();
     try {
-      V section = usual.readValue();
+      V section = delegate.readValue();
       correction.accept(section);
       return section;
     } catch (RuntimeException | StackOverflowError e) {
@@ -175,7 +175,7 @@ public final class SectionReader<V> implements FastPathDescribedTypeConstructor<
 
   @Override
   public void skipValue() {
-    usual.skipValue();
+    delegate.skipValue();
   }
 
   @Override
@@ -185,6 +185,6 @@ public final class SectionReader<V> implements FastPathDescribedTypeConstructor<
 
   @Override
   public Class<V> getTypeClass() {
-    return usual.getTypeClass();
+    return delegate.getTypeClass();
   }
 }

@@ -11,7 +11,7 @@ import org.apache.qpid.jms.transports.netty.NettyWsTransport;
  * amqp.maxFrameSize} would also limit incoming frames.
  */
 final class SlicingWebSocket extends NettyWsTransport {
-  private static final int LARGEST_FRAME = 60_000;
+  private static final int MAX_FRAME_BYTES = 60_000;
 
   /** Replaces a transport that has not connected yet. */
   SlicingWebSocket(Transport original) {
@@ -20,8 +20,8 @@ final class SlicingWebSocket extends NettyWsTransport {
 
   @Override
   public void write(ByteBuf output) throws IOException {
-    while (output.readableBytes() > LARGEST_FRAME) {
-      super.write(output.readRetainedSlice(LARGEST_FRAME));
+    while (output.readableBytes() > MAX_FRAME_BYTES) {
+      super.write(output.readRetainedSlice(MAX_FRAME_BYTES));
     }
     super.write(output);
   }

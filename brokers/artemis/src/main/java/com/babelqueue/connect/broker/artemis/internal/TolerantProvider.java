@@ -36,7 +36,7 @@ final class TolerantProvider extends AmqpProvider {
   private static final Method SCHEDULER =
       MessageSections.getter(AmqpProvider.class, "getScheduler");
 
-  private final AsyncResult unheard = new UnheardWrites();
+  private final AsyncResult asyncResult = new AsyncWriteResult();
 
   /** Whether frames are held back until a batch is complete; owned by the client's thread. */
   private boolean batching;
@@ -104,7 +104,7 @@ final class TolerantProvider extends AmqpProvider {
         && message.getConsumerId().getProviderHint() instanceof AmqpConsumer consumer) {
       batch.add(this, () -> consumer.acknowledge(message, type));
     } else {
-      super.acknowledge(message, type, unheard);
+      super.acknowledge(message, type, asyncResult);
     }
     request.onSuccess();
   }
@@ -143,9 +143,9 @@ final class TolerantProvider extends AmqpProvider {
 
   private void transfer(AmqpFixedProducer producer, JmsOutboundMessageDispatch message) {
     try {
-      producer.send(message, unheard);
+      producer.send(message, asyncResult);
     } catch (ProviderException e) {
-      unheard.onFailure(e);
+      asyncResult.onFailure(e);
     }
   }
 
@@ -165,7 +165,7 @@ final class TolerantProvider extends AmqpProvider {
     try {
       writes.forEach(Runnable::run);
     } catch (RuntimeException | Error e) {
-      unheard.onFailure(ProviderExceptionSupport.createNonFatalOrPassthrough(e));
+      asyncResult.onFailure(ProviderExceptionSupport.createNonFatalOrPassthrough(e));
     } finally {
       batching = false;
     }
@@ -194,7 +194,7 @@ final class TolerantProvider extends AmqpProvider {
    * Ends the connection when an asynchronous write fails. The broker then redelivers unacknowledged
    * messages, and a sink resends unconfirmed ones.
    */
-  private final class UnheardWrites extends NoOpAsyncResult {
+  private final class AsyncWriteResult extends NoOpAsyncResult {
     /** Whether a failure was already seen; owned by the client's thread. */
     private boolean failed;
 

@@ -35,10 +35,10 @@ public final class TolerantProviderFactory extends AmqpProviderFactory {
   @Override
   public AmqpProvider createProvider(URI address, ProviderFutureFactory futures) throws Exception {
     Map<String, String> options = PropertyUtil.parseQuery(address);
-    Map<String, String> ours = PropertyUtil.filterProperties(options, "amqp.");
-    Map<String, String> waiting = PropertyUtil.filterProperties(options, "provider.");
+    Map<String, String> amqpOptions = PropertyUtil.filterProperties(options, "amqp.");
+    Map<String, String> providerOptions = PropertyUtil.filterProperties(options, "provider.");
     ProviderFutureFactory chosen =
-        futures == null ? ProviderFutureFactory.create(waiting) : futures;
+        futures == null ? ProviderFutureFactory.create(providerOptions) : futures;
     Transport transport =
         TransportFactory.create(getTransportScheme(), PropertyUtil.replaceQuery(address, options));
     for (String buffer : List.of("sendBufferSize", "receiveBufferSize")) {
@@ -50,8 +50,8 @@ public final class TolerantProviderFactory extends AmqpProviderFactory {
       transport = new SlicingWebSocket(transport);
     }
     AmqpProvider provider = new TolerantProvider(address, transport, chosen);
-    if (!PropertyUtil.setProperties(provider, ours).isEmpty()
-        || (futures == null && !waiting.isEmpty())) {
+    if (!PropertyUtil.setProperties(provider, amqpOptions).isEmpty()
+        || (futures == null && !providerOptions.isEmpty())) {
       throw new IllegalArgumentException("the URI has an option that the client does not know");
     }
     return provider;

@@ -326,8 +326,8 @@ public final class BinaryStrings {
     }
 
     private static void write(byte[] bytes, ContentHeaderPropertyWriter writer) throws IOException {
-      for (byte one : bytes) {
-        writer.writeOctet(one);
+      for (byte octet : bytes) {
+        writer.writeOctet(octet);
       }
     }
   }

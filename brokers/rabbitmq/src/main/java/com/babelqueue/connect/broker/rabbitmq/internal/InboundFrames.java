@@ -25,7 +25,7 @@ public final class InboundFrames {
    * sends properties in one frame even above the negotiated size, as when it adds {@code x-death}
    * or converts from AMQP 1.0.
    */
-  private static final int LARGEST_FRAME_BYTES = 32 * 1024 * 1024;
+  private static final int MAX_FRAME_BYTES = 32 * 1024 * 1024;
 
   private final FrameHandler socket;
   private final OversizeBodies oversize;
@@ -61,7 +61,7 @@ public final class InboundFrames {
             none -> read(),
             "setFrameMax",
             arguments -> {
-              socket.setFrameMax(Math.max((Integer) arguments[0], LARGEST_FRAME_BYTES));
+              socket.setFrameMax(Math.max((Integer) arguments[0], MAX_FRAME_BYTES));
               return null;
             }));
   }

@@ -36,7 +36,7 @@ public class BoundedConnection extends Connection {
   /** The slowest network rate, in bytes per second, that causes no timeout. */
   private static final int SLOWEST_RATE = 250_000;
 
-  private static final int MOST_TRANSIT_SECONDS = 60;
+  private static final int MAX_TRANSIT_SECONDS = 60;
 
   /** The large buffer's size: the most that the JDK passes to the operating system in one call. */
   private static final int WRITE_BUFFER = 128 * 1024;
@@ -128,7 +128,7 @@ public class BoundedConnection extends Connection {
   }
 
   private void allowForTransit() {
-    int millis = 1_000 * (int) Math.min(MOST_TRANSIT_SECONDS, written / SLOWEST_RATE);
+    int millis = 1_000 * (int) Math.min(MAX_TRANSIT_SECONDS, written / SLOWEST_RATE);
     written = 0;
     if (millis != transitMillis) {
       setSoTimeout(getSoTimeout() - transitMillis + millis);
