@@ -14,10 +14,10 @@ public final class RedisBinding {
   /** The broker's name in settings and in the origin of a dead letter. */
   public static final String BROKER = "redis";
 
-  /** What a list element can carry: no native fields, and text headers inside a frame. */
+  /** The native fields of a list element: none, except text headers inside a frame. */
   public static final NativeFields LIST_FIELDS = NativeFields.builder().build();
 
-  /** What a stream entry can carry. Bytes that are UTF-8 are read back as text. */
+  /** The header types that a stream entry can carry. Bytes that are UTF-8 are read back as text. */
   public static final NativeFields STREAM_FIELDS =
       NativeFields.builder()
           .headers(value -> value instanceof byte[] bytes && HeaderText.of(bytes) == null)

@@ -18,7 +18,7 @@ import org.apache.kafka.common.config.AbstractConfig;
  * that another process refreshes. Thread-safe.
  */
 final class RedisTokens {
-  /** Where the password comes from. */
+  /** The source of the password. */
   enum Login {
     PASSWORD,
     OAUTH2,

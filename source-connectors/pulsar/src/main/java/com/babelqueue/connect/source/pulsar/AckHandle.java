@@ -67,7 +67,7 @@ record AckHandle(
   }
 
   /**
-   * Where a message is stored; a redelivery has the same position.
+   * A message's storage position, which is the same for a redelivery.
    *
    * @param batchIndex the message's index in its producer's batch; -1 without one
    */

@@ -238,6 +238,6 @@ final class ChunkAssembler {
     return messages;
   }
 
-  /** What all chunks of a message have in common. */
+  /** Identifies a chunked message by the fields that all its chunks share. */
   private record Key(String topic, String uuid, int chunks, int bytes) {}
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * at a time.
  */
 final class ListedTopics {
-  /** What to do about a topic that does not exist. */
+  /** The policy for a topic that does not exist. */
   enum Missing {
     FAIL,
     AWAIT,

@@ -119,7 +119,10 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
     }
   }
 
-  /** Also true if only a new connection can give a single active consumer its usual window. */
+  /**
+   * Whether to reconnect, which includes when only a new connection can give a single active
+   * consumer its usual window.
+   */
   @Override
   public boolean needsReconnect() {
     return super.needsReconnect() || allowed.isPinnedTooSmall();

@@ -126,7 +126,7 @@ public final class RabbitMqSourceConfig extends SourceConfig {
     return streamStart() != null;
   }
 
-  /** Where to start in a stream, as the client sends it; null if the queues are not streams. */
+  /** The start position in a stream, as the client sends it; null if the queues are not streams. */
   @Nullable Object streamStart() {
     return StreamStart.parse(STREAM_OFFSET.of(this));
   }

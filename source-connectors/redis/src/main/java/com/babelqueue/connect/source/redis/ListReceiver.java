@@ -104,7 +104,7 @@ final class ListReceiver extends RedisReceiver {
         : new CommandArguments(Command.LLEN).add(queue);
   }
 
-  /** Also includes empty queues whose processing list holds recovered elements. */
+  /** Returns the idle queues that have messages, including recovered ones in a processing list. */
   @Override
   protected Set<String> filled(List<String> idle) throws BrokerException {
     Set<String> filled = new HashSet<>(super.filled(idle));

@@ -256,7 +256,7 @@ public final class RedisSourceConfig extends SourceConfig {
     return ListTemplate.fill(getString(setting), queue, connectorName(), reader);
   }
 
-  /** Where a new group starts. */
+  /** The start position of a new group. */
   private enum StreamOffset {
     FIRST,
     NEXT

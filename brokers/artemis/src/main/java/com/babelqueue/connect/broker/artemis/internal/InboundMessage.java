@@ -42,7 +42,7 @@ public final class InboundMessage extends JmsMessage {
     tagged.clearBody();
   }
 
-  /** What {@link #content} is, as one of the tags of {@link BodyReader}. */
+  /** The kind of {@link #content}, as one of the tags of {@link BodyReader}. */
   public byte tag() {
     return tag;
   }
