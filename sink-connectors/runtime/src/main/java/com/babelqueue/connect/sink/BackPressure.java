@@ -12,13 +12,16 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
- * Stops Connect from reading on while too much waits to be sent, without keeping the consumer from
- * polling. Owned by the task's thread.
+ * Pauses partitions while too much waits to be sent, so that the consumer keeps polling but reads
+ * nothing. Owned by the task thread.
  */
 final class BackPressure {
   private static final int MORE_BLOCKED = 10;
 
-  /** Each takes about a kilobyte beside the bytes that are counted. */
+  /**
+   * The cap on messages for blocked destinations. Each takes about a kilobyte beyond its counted
+   * bytes.
+   */
   private static final int MOST_BLOCKED = 20_000;
 
   private final SinkTaskContext context;
@@ -28,10 +31,10 @@ final class BackPressure {
   private final long maxBlockedBytes;
   private final SinkMetrics metrics;
 
-  /** Whether there are destinations that could go on beside a blocked one. */
+  /** Whether other destinations could continue while one is blocked. */
   private final boolean severalDestinations;
 
-  /** Partitions that are paused on their own, each with the destination of its next record. */
+  /** The individually paused partitions, each with the destination of its next record. */
   private final Map<TopicPartition, String> deferred = new HashMap<>();
 
   private boolean paused;
@@ -48,10 +51,10 @@ final class BackPressure {
   }
 
   /**
-   * Pauses from the bound on, and resumes at half of it.
+   * Pauses at the limit, and resumes at half of it.
    *
-   * @param flowing what waits for its turn
-   * @param blocked what waits for destinations that take nothing now
+   * @param flowing the backlog of working destinations
+   * @param blocked the backlog of destinations that currently accept nothing
    */
   void update(Backlog flowing, Backlog blocked, Predicate<String> isBlocked) {
     List<TopicPartition> free =
@@ -81,7 +84,8 @@ final class BackPressure {
   }
 
   /**
-   * Pauses a partition before a record, until its destination takes messages or capacity is free.
+   * Pauses a partition and rewinds it to a record, until its destination accepts messages or
+   * capacity is free.
    */
   void defer(RecordOrigin next, String destination) {
     deferred.put(next.partition(), destination);
@@ -102,11 +106,12 @@ final class BackPressure {
   }
 
   /**
-   * Whether more may be read while so much waits. What is blocked has capacity of its own, so that
-   * it takes none from others: more bytes than they have, and many more messages.
+   * Whether these backlogs allow further reads. Blocked destinations have separate capacity, so
+   * that they take none from the others: more bytes, and many more messages.
    */
   boolean hasCapacityFor(Backlog flowing, Backlog blocked) {
-    // A destination that becomes blocked brings its backlog along, beyond the limit of those.
+    // A destination that becomes blocked brings its backlog along, which may exceed the blocked
+    // limit.
     return flowing.messages() < maxMessages
         && flowing.bytes() + Math.max(0, blocked.bytes() - maxBlockedBytes) < maxBytes
         && (severalDestinations
@@ -114,7 +119,7 @@ final class BackPressure {
             : !isFull(blocked));
   }
 
-  /** Partitions that were just assigned begin like the others, whatever Connect remembers. */
+  /** Pauses or resumes newly assigned partitions like the others, whatever Connect remembers. */
   void opened(Collection<TopicPartition> partitions) {
     if (paused) {
       context.pause(array(partitions));
@@ -123,7 +128,7 @@ final class BackPressure {
     }
   }
 
-  /** Pauses a partition again, if need be, that was resumed during the connector's pause. */
+  /** Restores the state of a partition that was resumed during the connector's pause. */
   void restore(TopicPartition partition) {
     opened(List.of(partition));
   }

@@ -27,9 +27,9 @@ import org.apache.kafka.connect.sink.SinkConnector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one sink connector: validates settings as a whole and gives every task the same ones, since
- * Connect deals out the partitions. A broker's connector adds its definition, its cross-key checks
- * and a way to try the connection.
+ * The base of all brokers' sink connectors. It validates the settings as a whole, and gives every
+ * task the same ones, since Connect assigns the partitions. A subclass adds its definition,
+ * cross-key checks and connection test.
  *
  * <p>Called by the worker's herder threads, one call at a time.
  */
@@ -44,19 +44,20 @@ public abstract class BridgeSinkConnector extends SinkConnector {
   protected abstract SinkConfig configure(Map<String, String> props);
 
   /**
-   * Adds what single-key validators cannot see. Called only when every key is good by itself.
+   * Reports problems that single-key validators cannot see. Called only if every key is valid by
+   * itself.
    *
    * @param parsed the settings
-   * @param problems takes one message per key at fault
+   * @param problems receives one message per key at fault
    */
   protected abstract void crossCheck(SinkConfig parsed, ConfigErrors problems);
 
   /**
-   * Reaches the broker with these settings and looks for every destination they fix. Runs on a
-   * thread of its own that is interrupted when its time is up.
+   * Connects to the broker and checks every fixed destination. Runs on a separate thread, which is
+   * interrupted at the timeout.
    *
    * @throws BrokerException naming the setting at fault, or an outage
-   * @throws InterruptedException when the time is up
+   * @throws InterruptedException at the timeout
    */
   protected abstract void tryConnection(SinkConfig parsed)
       throws BrokerException, InterruptedException;
@@ -64,7 +65,7 @@ public abstract class BridgeSinkConnector extends SinkConnector {
   /** The key that holds the broker's address, blamed when the broker cannot be reached. */
   protected abstract String addressSetting();
 
-  /** The same where the settings choose among several such keys. */
+  /** Returns the address key in use, for settings that have several. */
   protected String addressSetting(SinkConfig parsed) {
     return addressSetting();
   }
@@ -73,17 +74,17 @@ public abstract class BridgeSinkConnector extends SinkConnector {
    * Asks the broker whether the destination refuses messages without a session, for the default
    * {@link #describeQueues}. Any thread.
    *
-   * @return false, the default, also where the broker does not tell
+   * @return false by default, and if the broker does not say
    */
   protected boolean requiresSessions(SinkConfig parsed) throws BrokerException {
     return false;
   }
 
   /**
-   * Adds what the broker tells of some destinations, and changes nothing. Only {@code check} and
-   * {@code apply} ask, and a failure costs them only facts. Any thread.
+   * Adds the broker's facts about destinations to a survey, without changing anything. Only {@code
+   * check} and {@code apply} call this, and a failure only costs them facts. Any thread.
    *
-   * @param names at least one; those that the settings determine
+   * @param names the destinations that the settings determine; at least one
    */
   protected void describeQueues(SinkConfig parsed, List<String> names, QueueSurvey survey)
       throws BrokerException {
@@ -92,13 +93,14 @@ public abstract class BridgeSinkConnector extends SinkConnector {
     }
   }
 
-  /** The strongest promise that the broker can keep; at-least-once by default. */
+  /** Returns the strongest guarantee that the broker supports; at-least-once by default. */
   protected Delivery strongestDelivery() {
     return Delivery.AT_LEAST_ONCE;
   }
 
   /**
-   * Prefixes, with their dot, of keys that go to the client's own loader unseen; none by default.
+   * Returns the prefixes, with their dot, of keys that pass unchecked to the client; none by
+   * default.
    */
   protected List<String> passThroughPrefixes() {
     return List.of();
@@ -135,7 +137,7 @@ public abstract class BridgeSinkConnector extends SinkConnector {
         .orElseGet(() -> SettingsValidation.validate(props, config(), new Rules()));
   }
 
-  /** Refuses a replay that the broker would take for duplicates. */
+  /** Refuses a replay that the broker would drop as duplicates. */
   @Override
   public boolean alterOffsets(
       Map<String, String> props, Map<TopicPartition, @Nullable Long> offsets) {

@@ -21,32 +21,28 @@ import org.apache.kafka.connect.sink.SinkTask;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one sink task: its lifecycle is final, and a broker's task only says how to parse its
- * settings and which sender to use. Every method is called on the task's thread; what they do is
- * {@link SinkEngine}'s.
+ * The base of all brokers' sink tasks. Its lifecycle is final, and delegates to {@link SinkEngine};
+ * a subclass only parses the settings and supplies the sender. All methods run on the task thread.
  */
 public abstract class BridgeSinkTask extends SinkTask {
   private static final EscapingLogger LOG = EscapingLogger.of(BridgeSinkTask.class);
 
-  /** Null until {@code start}. */
+  /** The engine. Like the other objects here, it is null until {@code start}. */
   private SinkEngine engine;
 
-  /** Null until {@code start}, and when the connector writes nothing to Kafka itself. */
+  /** The producer, or null if the connector itself writes nothing to Kafka. */
   private @Nullable KafkaWriter kafka;
 
-  /** Null until {@code start}. */
   private SinkMetrics metrics;
 
-  /** Null until {@code start}. */
   private MetricsRegistration registration;
 
-  /** Null until {@code start}. */
+  /** Connect's count of record errors. */
   private ErrorCounter skipped;
 
-  /** The records that Connect has read; null without transforms, and once one has passed them. */
+  /** Connect's count of records read; null without transforms, or once a record has passed them. */
   private @Nullable ErrorCounter read;
 
-  /** Null until {@code start}. */
   private LossLog losses;
 
   private boolean tolerant;
@@ -142,7 +138,10 @@ public abstract class BridgeSinkTask extends SinkTask {
     }
   }
 
-  /** Older workers skip a record after a retriable error even without tolerance (KAFKA-18073). */
+  /**
+   * Fails the task if Connect skipped a record without error tolerance, as older workers do after a
+   * retriable error (KAFKA-18073).
+   */
   private void refuseSkips(long errors) {
     if (!tolerant && !engine.hasFailed() && errors > 0) {
       throw ConnectErrors.fatal(
@@ -163,8 +162,8 @@ public abstract class BridgeSinkTask extends SinkTask {
   }
 
   /**
-   * Ends within 2 s by itself, beside the sender: one after the other they could take longer than
-   * Connect waits for a stop.
+   * Closes the producer on another thread, which ends within 2 s. Closing it and the sender in
+   * sequence could take longer than Connect waits for a stop.
    */
   private void closeKafka() {
     if (kafka != null) {

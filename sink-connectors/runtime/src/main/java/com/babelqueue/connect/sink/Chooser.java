@@ -1,11 +1,11 @@
 package com.babelqueue.connect.sink;
 
-/** Who chooses the places that messages go to, and so is at fault when one takes none. */
+/** What determines a message's destination, and so is at fault if that refuses messages. */
 public enum Chooser {
-  /** The settings alone: all messages go there. */
+  /** The settings alone determine it, for all messages. */
   SETTING,
-  /** The settings and transforms, after the topics that records are read from. */
+  /** The settings and transforms derive it from the record's topic. */
   TOPIC,
-  /** Each record, by what it holds. */
+  /** Each record's content determines it. */
   RECORD
 }

@@ -9,8 +9,8 @@ import com.babelqueue.connect.sink.internal.ConsumedCluster;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
- * Stops a sink that would join one cluster's topic ids with another's offsets, so that its broker
- * takes new records for old ones (SINK-7). Owned by the task's thread.
+ * Stops a sink that would combine one cluster's topic ids with another's offsets, so that its
+ * broker would mistake new records for duplicates (SINK-7). Owned by the task thread.
  */
 final class ClusterGuard {
   private static final EscapingLogger LOG = EscapingLogger.of(ClusterGuard.class);
@@ -29,7 +29,7 @@ final class ClusterGuard {
    * Compares the cluster ids once, before the first send. Fails the task only if both are known and
    * differ.
    *
-   * @throws BrokerException while Kafka is unavailable or refuses the login; no topic id could be
+   * @throws BrokerException if Kafka is unavailable or authentication fails; no topic id could be
    *     read either
    */
   void check() throws BrokerException {

@@ -34,21 +34,21 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
   /** The reason for retrying a message that the broker has not seen. */
   public static final String FOLLOWS = "it follows a message that has to be sent again";
 
-  /** Those with a message that waits or a group that is claimed, by name. */
+  /** The destinations with a waiting message or a claimed group, by name. */
   private final Map<String, Destination> destinations = new HashMap<>();
 
-  /** Those with a group to claim, in the order in which their turn comes. */
+  /** The destinations with a group to claim, in round-robin order. */
   private final Set<Destination> turns = new LinkedHashSet<>();
 
-  /** What has failed since the last {@link #add}. */
+  /** The groups and destinations that have failed since the last {@link #add}. */
   private final Set<Fence> fences = new HashSet<>();
 
-  /** The messages of those failures. When one comes again, the engine knows of its failure. */
+  /** The messages of those failures. When one is added again, the engine has seen its failure. */
   private final Set<OutboundMessage> returned = Collections.newSetFromMap(new IdentityHashMap<>());
 
   /** Adds all sends of one call of {@link Sender#send}, each behind those of its group. */
   public synchronized void add(List<M> entries) {
-    // A fence may be lifted amid the call, but a group that it has stopped must stay behind.
+    // A fence may be lifted during the call, but a group that it has stopped must stay stopped.
     Set<Fence> stopped = new HashSet<>();
     for (M entry : entries) {
       if (isFenced(entry, stopped)) {
@@ -102,7 +102,7 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
         : known.claim();
   }
 
-  /** How many batches of this size wait for the destinations that have a group to claim. */
+  /** Returns how many batches of this size wait for the destinations that have a group to claim. */
   public synchronized int batches(int size) {
     int batches = 0;
     for (Destination destination : turns) {
@@ -171,7 +171,9 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
     }
   }
 
-  /** Removes all that waits for a destination. The caller reports the outcomes. */
+  /**
+   * Removes and returns all waiting messages of a destination. The caller reports their outcomes.
+   */
   public synchronized List<M> drain(String destination) {
     Destination known = destinations.get(destination);
     if (known == null) {
@@ -185,19 +187,19 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
     return drained;
   }
 
-  /** A send in the form in which its broker takes it. */
+  /** A send in its broker's form. */
   public interface Entry {
-    /** Where its outcome is reported. */
+    /** Returns the send, which takes the outcome. */
     Send send();
 
-    /** Names its queue or topic. */
+    /** Returns the name of the queue or topic. */
     String destination();
 
-    /** Messages of one destination with equal groups keep their order. */
+    /** Returns the group's key. Messages with the same destination and group keep their order. */
     Object group();
   }
 
-  /** The waiting messages of one group, oldest first. Only who has claimed it may change it. */
+  /** The waiting messages of one group, oldest first. Only its claimant may change it. */
   public final class Group {
     private final Destination destination;
     private final Object key;
@@ -208,19 +210,19 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
       this.key = key;
     }
 
-    /** See {@link Entry#destination}. */
+    /** Returns the name of the group's queue or topic. */
     public String destination() {
       return destination.name;
     }
 
-    /** How many messages wait. */
+    /** Returns the number of waiting messages. */
     public int size() {
       synchronized (GroupedSends.this) {
         return entries.size();
       }
     }
 
-    /** The oldest message; null if none waits. */
+    /** Returns the oldest message, or null if none waits. */
     public @Nullable M peek() {
       synchronized (GroupedSends.this) {
         return entries.peek();
@@ -291,7 +293,7 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
       waiting++;
     }
 
-    /** Its next turn comes after those of the others. */
+    /** Claims the next group, and moves this destination to the end of the rotation. */
     Group claim() {
       Group group = ready.remove();
       turns.remove(this);
@@ -312,7 +314,7 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
   }
 
   /**
-   * What the next call may not send to.
+   * A group or destination that the next call may not send to.
    *
    * @param group null for all groups of the destination
    */

@@ -4,11 +4,13 @@ import java.time.Duration;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
- * Tells Connect when to call again: it calls by itself when there are records, and otherwise after
- * the time that was set last. Owned by the task's thread.
+ * Tells Connect when to call {@code put} again. Connect calls when it has records, and otherwise
+ * after the last timeout set. Owned by the task thread.
  */
 final class NextCall {
-  /** While something is open, for outcomes to be applied and offsets to become committable. */
+  /**
+   * The timeout while work is pending, so that outcomes are applied and offsets become committable.
+   */
   static final Duration SOON = Duration.ofMillis(50);
 
   private final SinkTaskContext context;
@@ -26,9 +28,9 @@ final class NextCall {
   }
 
   /**
-   * Has Connect call when something may be tried again.
+   * Has Connect call when a retry is due.
    *
-   * @param wait until then; not positive when that is overdue
+   * @param wait the time until then; not positive if it is overdue
    */
   void after(Duration wait) {
     context.timeout(Math.max(1, wait.toMillis() + 1));

@@ -12,10 +12,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows, for each partition, which records were accepted and which of them are done, and from that
- * the offset that may be committed (SINK-1).
+ * Tracks which accepted records of each partition are done, and so which offset may be committed
+ * (SINK-1).
  *
- * <p>Owned by the task's thread. Every operation is O(1), amortised over the records.
+ * <p>Owned by the task thread. Every operation is O(1), amortised over the records.
  */
 public final class OffsetTracker {
   private static final EscapingLogger LOG = EscapingLogger.of(OffsetTracker.class);
@@ -25,7 +25,7 @@ public final class OffsetTracker {
   private final Map<TopicPartition, Partition> partitions = new HashMap<>();
   private final SinkMetrics metrics;
 
-  /** How many records were accepted; numbers them across partitions. */
+  /** The number of accepted records, which numbers them across partitions. */
   private long taken;
 
   OffsetTracker(SinkMetrics metrics) {
@@ -33,9 +33,9 @@ public final class OffsetTracker {
   }
 
   /**
-   * Accepts a record. An offset that is known already means that the consumer went back, because
-   * the log was truncated or the topic created anew, and to skip it would lose the record: Connect
-   * hands over nothing twice, since no put asks it to (CONNECT-7).
+   * Accepts a record. A known offset means that the consumer rewound, because the log was truncated
+   * or the topic recreated. Skipping it would lose the record: Connect repeats none, since no put
+   * asks it to (CONNECT-7).
    */
   Entry take(RecordOrigin origin) {
     Partition partition = partitions.computeIfAbsent(origin.partition(), name -> new Partition());
@@ -57,10 +57,10 @@ public final class OffsetTracker {
   }
 
   /**
-   * Forgets the records of a partition that is to be read again. No commit passes that offset, also
-   * while Connect still counts from the old position.
+   * Forgets the records of a partition that is to be reread. No commit passes that offset, even
+   * while Connect still reports the old position.
    *
-   * @return where to read from: the offset given, or an earlier record that is not done
+   * @return the offset to read from: the given one, or that of an earlier record that is not done
    */
   long rewind(TopicPartition name, long offset) {
     Partition before = partitions.get(name);
@@ -74,23 +74,23 @@ public final class OffsetTracker {
     return rewound.rewoundTo;
   }
 
-  /** No commit passes a record that was not accepted, and that Connect is to deliver again. */
+  /** Keeps commits from passing a record that was not accepted, and that Connect will redeliver. */
   void stopAt(RecordOrigin origin) {
     partitions.computeIfAbsent(origin.partition(), name -> new Partition()).rewoundTo =
         origin.offset();
   }
 
-  /** Begins partitions afresh, whatever was known of them. */
+  /** Discards the state of these partitions. */
   void forget(Collection<TopicPartition> closed) {
     partitions.keySet().removeAll(closed);
   }
 
   /**
-   * What may be committed: in each partition the first record that is not done, and nothing beyond
-   * what Connect counts as delivered. With the version, or Connect would not commit where it began
-   * (CONNECT-24).
+   * Returns the offsets to commit: each partition's first record that is not done, but never beyond
+   * Connect's position. Their metadata is the version, or Connect would not commit the initial
+   * offset (CONNECT-24).
    *
-   * @param current Connect's own position in each partition
+   * @param current Connect's position in each partition
    */
   Map<TopicPartition, OffsetAndMetadata> committable(
       Map<TopicPartition, OffsetAndMetadata> current) {
@@ -129,7 +129,7 @@ public final class OffsetTracker {
     return sum;
   }
 
-  /** Shows how many records are not done, and when the oldest of them came. */
+  /** Publishes to the metrics how many records are not done, and when the oldest arrived. */
   void showOpen() {
     long buffered = 0;
     @Nullable Long oldest = null;
@@ -145,8 +145,9 @@ public final class OffsetTracker {
   }
 
   /**
-   * The partitions whose first open record has been the same for so long, and for how long. Records
-   * are sent oldest first, so one that waits its turn does not stall while older ones get done.
+   * Returns the partitions whose first open record has not changed for at least this long, with the
+   * duration. Records are sent oldest first, so a queued one is not stalled while older ones
+   * complete.
    */
   Map<TopicPartition, Duration> stalled(Duration atLeast) {
     Map<TopicPartition, Duration> stalled = new HashMap<>();
@@ -176,9 +177,9 @@ public final class OffsetTracker {
     return oldest;
   }
 
-  /** One partition since it was opened. */
+  /** The state of one partition since it was assigned. */
   private static final class Partition {
-    /** In the order of their offsets; the first one is never done. */
+    /** The tracked records in offset order. The first one is never done. */
     private final ArrayDeque<Entry> open = new ArrayDeque<>();
 
     /** How many records the next commit would pass. */
@@ -193,13 +194,13 @@ public final class OffsetTracker {
     /** The highest offset accepted; -1 before the first. */
     private long highest = -1;
 
-    /** Where it is read again from, until a record comes; otherwise the largest value. */
+    /** The offset of a pending rewind until a record arrives; otherwise {@code Long.MAX_VALUE}. */
     private long rewoundTo = Long.MAX_VALUE;
 
-    /** The first open offset when {@link #stalled} last looked; -1 for none. */
+    /** The first open offset when {@link #stalled} last checked; -1 for none. */
     private long watched = -1;
 
-    /** Ticker value. */
+    /** The ticker's value when the partition last made progress. */
     private long watchedSince;
 
     /** How many done records have left {@link #open} early. */
@@ -208,7 +209,10 @@ public final class OffsetTracker {
     /** The size at which {@link #open} is next compacted. */
     private int compactAt = COMPACT_AFTER;
 
-    /** Any number of records may be done behind one whose destination is blocked. */
+    /**
+     * Removes done records from a large queue. Any number may pile up behind one whose destination
+     * is blocked.
+     */
     private void compact() {
       if (open.size() >= compactAt) {
         int before = open.size();
@@ -218,7 +222,7 @@ public final class OffsetTracker {
       }
     }
 
-    /** The first offset that is not done; the largest value where there is none. */
+    /** Returns the first offset that is not done, or else {@link #rewoundTo}. */
     private long firstOpen() {
       return open.isEmpty() ? rewoundTo : open.getFirst().offset;
     }
@@ -240,12 +244,12 @@ public final class OffsetTracker {
       this.takenAt = takenAt;
     }
 
-    /** The ticker's value when the record came. */
+    /** Returns the ticker's value when the record arrived. */
     public long takenAt() {
       return takenAt;
     }
 
-    /** Notes whether its message is queued for its first send. */
+    /** Sets whether the record's message is queued for its first send. */
     public void waitsItsTurn(boolean waits) {
       waitsItsTurn = waits;
     }
@@ -254,9 +258,7 @@ public final class OffsetTracker {
       return done;
     }
 
-    /**
-     * The record needs nothing more: the broker holds it, or it is in a retry or dead-letter topic.
-     */
+    /** Marks the record as done: the broker has it, or it is in a retry or dead-letter topic. */
     public void done() {
       if (done) {
         return;

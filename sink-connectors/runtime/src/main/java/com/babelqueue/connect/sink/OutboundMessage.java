@@ -17,8 +17,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a sender gets of a record: the body and all that a binding may project from it (CON-5).
- * Immutable, but for the arrays, which nobody changes; any thread may read it.
+ * The message that a sender gets for a record: the body and all that a binding may project from it
+ * (CON-5). Immutable, provided that nobody changes its arrays; any thread may read it.
  */
 public final class OutboundMessage {
   private final String destination;
@@ -58,79 +58,85 @@ public final class OutboundMessage {
   }
 
   /**
-   * Begins a message.
+   * Returns a builder.
    *
-   * @param destination where it goes, rendered from {@link SinkConfig#destination()}
+   * @param destination rendered from {@link SinkConfig#destination()}
    * @param body the bytes to send; not copied
-   * @param location whose text is topic, partition and offset of the record, for logs and errors
+   * @param location an object whose text is the record's topic, partition and offset, for logs and
+   *     errors
    */
   public static Builder to(String destination, byte[] body, Object location) {
     return new Builder(destination, body, location);
   }
 
-  /** Where it goes: {@link SinkConfig#destination()} rendered for this record. */
+  /** Returns {@link SinkConfig#destination()} rendered for this record. */
   public String destination() {
     return destination;
   }
 
-  /** What keeps its order, and is in trouble or not, by itself. */
+  /**
+   * Returns the destination together with its route: the unit that keeps its order and is blocked
+   * independently.
+   */
   public String queue() {
     return route == null ? destination : destination + " (" + route + ")";
   }
 
-  /** The native body (PRJ-1): the record's bytes, with another counter only if attempts differ. */
+  /**
+   * Returns the native body (PRJ-1): the record's bytes, changed only if the attempts counter
+   * differs.
+   */
   public byte[] body() {
     return body;
   }
 
   /**
-   * The scanned envelope to project from; its own counter may be older than {@link #attempts()}.
-   * Null when the body is sent raw, without any projection (PRJ-3).
+   * Returns the scanned envelope to project from, whose counter may be older than {@link
+   * #attempts()}. Null if the body is sent raw, without any projection (PRJ-3).
    */
   public @Nullable Envelope envelope() {
     return envelope;
   }
 
-  /** The reconciled counter (KFK-4), the same as in {@link #body()}; 0 for a raw body. */
+  /** Returns the reconciled attempts counter (KFK-4), as in {@link #body()}; 0 for a raw body. */
   public int attempts() {
     return attempts;
   }
 
   /**
-   * The headers to carry beside the contract's own, sorted by name, none blank, none a contract
-   * name of Kafka's (HDR-2, HDR-5, HDR-6). Values are Strings, or {@code byte[]} where the bytes
-   * are no UTF-8 text, or what {@code headers.types} makes of them. A header of a name that the
-   * target's binding projects itself loses (HDR-3).
+   * Returns the headers to carry besides the contract's, sorted by name. None is blank or has one
+   * of the contract's Kafka names (HDR-2, HDR-5, HDR-6). Values are Strings, {@code byte[]} if they
+   * are not UTF-8, or typed by {@code headers.types}. A header that the target's binding projects
+   * overrides one of the same name (HDR-3).
    *
    * <p>With {@code message.format} raw or auto, values are text or whatever {@link
    * SinkConfig#nativeFields} declares, and those of a {@linkplain #isRaw raw} message may be blank
-   * or have the names of the contract.
+   * or have the contract's names.
    */
   public List<NativeHeader> headers() {
     return headers;
   }
 
   /**
-   * Whether it is an ordinary message of {@code message.format} raw or auto, which gets no content
-   * type or other default. What {@code poison.policy=forward} sends in the format babelqueue is
-   * not.
+   * Whether this is an ordinary message of {@code message.format} raw or auto, which gets no
+   * content type or other default. False for what {@code poison.policy=forward} sends in the format
+   * babelqueue.
    */
   public boolean isRaw() {
     return raw;
   }
 
   /**
-   * What to write into the fields that {@link SinkConfig#nativeFields} declares, over anything that
-   * an envelope projects there. All other properties are among the {@link #headers}.
+   * Returns the values for the fields that {@link SinkConfig#nativeFields} declares, which override
+   * an envelope's projection. All other properties are among the {@link #headers}.
    */
   public MessageProperties properties() {
     return properties;
   }
 
   /**
-   * What {@code idempotency.store} knows it by: {@code meta.id}, or a raw message's id together
-   * with its destination, since producers need not choose ids that are unique across queues. Null
-   * for none.
+   * Returns the key for {@code idempotency.store}, or null for none. It is {@code meta.id}, or a
+   * raw message's id with its destination, since producers' ids need not be unique across queues.
    */
   public @Nullable String idempotencyKey() {
     return envelope == null
@@ -144,30 +150,30 @@ public final class OutboundMessage {
     return key;
   }
 
-  /** How long the message is to wait at the broker (DLY-3); null for no delay. */
+  /** Returns the delivery delay at the broker (DLY-3), or null for none. */
   public @Nullable Duration delay() {
     return delay;
   }
 
-  /** Topic, partition and offset of the record, for logs and errors. */
+  /** Returns the record's topic, partition and offset, for logs and errors. */
   public String location() {
     return location.toString();
   }
 
   /**
-   * Another template for the same record, such as a reply address.
+   * Renders a template, such as a reply address, for this record.
    *
-   * @return null when the record has no value for a variable
+   * @return null if a variable has no value
    */
   public @Nullable String render(NameTemplate template) {
     return template.render(variables);
   }
 
   /**
-   * The same for a group, session, partition key or routing key. The task warns of the first record
+   * Renders a group, session, partition key or routing key. The task warns of the first record
    * without a value.
    *
-   * @param template null if it is not set, which gives null
+   * @param template null if it is not set, which returns null
    */
   public @Nullable String renderGroup(@Nullable NameTemplate template) {
     if (template == null) {
@@ -180,27 +186,27 @@ public final class OutboundMessage {
     return group;
   }
 
-  /** The same for an id, in which topic, partition and offset name one record only (SINK-7). */
+  /** Renders an id, in which topic, partition and offset identify exactly one record (SINK-7). */
   public @Nullable String renderId(NameTemplate template) {
     return ids == null ? render(template) : ids.apply(template);
   }
 
-  /** The text of a record's header, also of one that is not carried; null when it has none. */
+  /** Returns the text of a record header, even one that is not carried; null if it is absent. */
   public @Nullable String header(String name) {
     return variables.apply(SinkConfig.VARIABLE_HEADER + name);
   }
 
   /**
-   * What a broker can know a second copy by: {@code meta.id}. A body without one gets a digest of
-   * itself and of where its record lies, the same however often it is sent. The place alone does
-   * not tell: topics of two clusters, or one that was made anew, have the same offsets.
+   * Returns the id by which a broker detects duplicates: {@code meta.id}, or else a stable digest
+   * of the body and the record's position. The position alone is ambiguous, since other clusters
+   * and recreated topics have the same offsets.
    */
   public String deduplicationId() {
     String id = envelope == null ? null : envelope.id();
     return id == null ? DigestedId.of(location() + ' ' + new String(body, ISO_8859_1)) : id;
   }
 
-  /** The bytes it takes in memory, about. */
+  /** Returns the approximate size in memory, in bytes. */
   public int size() {
     int size = body.length + (key == null ? 0 : key.length);
     for (NativeHeader header : headers) {
@@ -213,7 +219,7 @@ public final class OutboundMessage {
     return size;
   }
 
-  /** Collects what is optional. For one thread. */
+  /** Builds a message. Not thread-safe. */
   public static final class Builder {
     private final String destination;
     private final byte[] body;
@@ -264,15 +270,18 @@ public final class OutboundMessage {
     }
 
     /**
-     * Makes it an ordinary message.
+     * Marks the message as an ordinary one.
      *
-     * @param messageId its id, whether the broker has a field for it or not; null for none
+     * @param messageId its id, even if the broker has no field for it; null for none
      */
     public Builder raw(@Nullable String messageId) {
       return rawWithId(messageId);
     }
 
-    /** The same with an id in any type that {@link MessageProperties} allows. */
+    /**
+     * Marks the message as an ordinary one, with an id of any type that {@link MessageProperties}
+     * allows.
+     */
     public Builder rawWithId(@Nullable Object messageId) {
       this.raw = true;
       this.id = messageId;
@@ -291,7 +300,7 @@ public final class OutboundMessage {
       return this;
     }
 
-    /** Sets where templates find their values. */
+    /** Sets the source of the template variables' values. */
     public Builder variables(UnaryOperator<String> values) {
       this.variables = values;
       return this;
@@ -303,7 +312,7 @@ public final class OutboundMessage {
       return this;
     }
 
-    /** Sets the record's timestamp, where the id is its position; null for none. */
+    /** Sets the record's timestamp if the id is its position; null for none. */
     public Builder idTimestamp(@Nullable Long timestamp) {
       this.idTimestamp = timestamp;
       return this;
@@ -315,7 +324,6 @@ public final class OutboundMessage {
       return this;
     }
 
-    /** The message. */
     public OutboundMessage build() {
       return new OutboundMessage(this);
     }

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries what became of sends, and of writes to Kafka, from any thread to the task's thread, the
- * only one that acts on it. Any thread may add; the task's thread applies.
+ * Carries the outcomes of sends and Kafka writes from any thread to the task thread, which alone
+ * applies them.
  */
 public class OutcomeQueue {
   private final BlockingQueue<Outcome> reported = new LinkedBlockingQueue<>();
@@ -20,10 +20,9 @@ public class OutcomeQueue {
   }
 
   /**
-   * Applies all that has been reported.
+   * Applies all reported outcomes.
    *
-   * @throws BrokerException when one of them says that the connection is lost; the rest stays for
-   *     the next call
+   * @throws BrokerException if one reports a lost connection; the rest stay for the next call
    */
   final void applyAll() throws BrokerException {
     for (Outcome next = reported.poll(); next != null; next = reported.poll()) {
@@ -32,10 +31,10 @@ public class OutcomeQueue {
   }
 
   /**
-   * Waits for an outcome and applies all there are.
+   * Waits for an outcome, and applies all available ones.
    *
    * @param wait the longest wait
-   * @return false when the time was up, or the thread was interrupted, before anything came
+   * @return false on a timeout or an interrupt before any outcome
    */
   final boolean await(Duration wait) throws BrokerException {
     Outcome first;
@@ -53,18 +52,18 @@ public class OutcomeQueue {
     return true;
   }
 
-  /** The next outcome; null when none comes in time. A test lets its own time pass here. */
+  /** Returns the next outcome, or null on a timeout. Tests override this to advance their clock. */
   @Nullable Outcome poll(Duration wait) throws InterruptedException {
     return reported.poll(wait.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** What one report changes. */
+  /** The effect of one reported outcome. */
   @FunctionalInterface
   public interface Outcome {
     /**
-     * Runs on the task's thread.
+     * Applies the outcome on the task thread.
      *
-     * @throws BrokerException when the connection is lost
+     * @throws BrokerException if the connection is lost
      */
     void apply() throws BrokerException;
   }

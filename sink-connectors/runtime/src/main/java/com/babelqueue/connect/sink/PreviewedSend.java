@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes what a sender would send of one record in a {@code preview}, or why it cannot. For one
- * thread.
+ * Captures what a sender would send for one record in a {@code preview}, or why it cannot. Not
+ * thread-safe.
  */
 public final class PreviewedSend implements Send {
   private final OutboundMessage message;
@@ -38,9 +38,9 @@ public final class PreviewedSend implements Send {
   }
 
   /**
-   * Gives the message as a consumer would get it.
+   * Records the message as a consumer would get it.
    *
-   * @param properties those in the broker's own fields, the group or session among them
+   * @param properties those in the broker's own fields, including the group or session
    */
   public void as(MessageProperties properties, List<NativeHeader> headers, byte[] body) {
     Duration delay = message.delay();
@@ -74,7 +74,7 @@ public final class PreviewedSend implements Send {
     return outcome;
   }
 
-  /** Null unless the sender has refused the message. */
+  /** Returns why the sender refused the message, or null. */
   @Nullable RecordError error() {
     return error;
   }

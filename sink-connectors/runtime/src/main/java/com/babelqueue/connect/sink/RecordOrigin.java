@@ -4,8 +4,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * Where a record lies in Kafka, whatever a transform has made of its topic since: offsets are
- * committed under these names. Immutable.
+ * A record's position in Kafka, regardless of transforms that change its topic. Offsets are
+ * committed under it. Immutable.
  *
  * @param partition the consumed topic and partition
  * @param offset the record's offset in it
@@ -17,7 +17,7 @@ public record RecordOrigin(TopicPartition partition, long offset) {
         record.originalKafkaOffset());
   }
 
-  /** For logs and errors, in the words of the transforms' own messages. */
+  /** Formats the position as the transforms' messages do, for logs and errors. */
   @Override
   public String toString() {
     return "topic "

@@ -24,8 +24,8 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * Takes records over from Connect: each one is known to the offset tracker from here on, and is on
- * its way as a message, as an errant record, or passed over. Owned by the task's thread.
+ * Accepts records from Connect, and registers them with the offset tracker. Each becomes a message
+ * or an errant record, or is skipped. Owned by the task thread.
  */
 final class RecordProcessor {
   private static final EscapingLogger LOG = EscapingLogger.of(RecordProcessor.class);
@@ -38,10 +38,10 @@ final class RecordProcessor {
   private final ErrantRecords errant;
   private final SinkMetrics metrics;
 
-  /** The topics of {@link MessageMappingResult.Aside} that the log has named. */
+  /** The topics of {@link MessageMappingResult.Aside} that were already logged. */
   private final Set<String> aside = new HashSet<>();
 
-  /** Taken over, and not decided about yet. */
+  /** The accepted records that await {@link #admit}. */
   private final Deque<Arrival> arrived = new ArrayDeque<>();
 
   RecordProcessor(
@@ -61,7 +61,7 @@ final class RecordProcessor {
     this.metrics = metrics;
   }
 
-  /** Takes records over; no commit passes them until they are done. */
+  /** Accepts records. No commit passes them until they are done. */
   void take(Collection<SinkRecord> records, BackPressure backPressure) {
     boolean defers = backPressure.defers(pipeline.blocked());
     Set<TopicPartition> deferred = new HashSet<>();
@@ -89,12 +89,12 @@ final class RecordProcessor {
   }
 
   /**
-   * Passes on all records that were taken over. While the idempotency store is unavailable, they
-   * stay for the next call.
+   * Passes on all accepted records. While the idempotency store is unavailable, they wait for the
+   * next call.
    *
-   * @throws BrokerException when that store fails the task
-   * @throws ConnectException when a record fails the task. Those before it are on their way; it and
-   *     those behind it stay open
+   * @throws BrokerException if that store fails the task
+   * @throws ConnectException if a record fails the task; earlier ones are passed on, while it and
+   *     later ones stay open
    */
   void admit() throws BrokerException {
     if (duplicates.isEnabled() && !duplicates.lookUp(ids())) {
@@ -119,7 +119,7 @@ final class RecordProcessor {
     return ids;
   }
 
-  /** What waits until it can be decided about. */
+  /** Returns the backlog that awaits {@link #admit}. */
   Backlog waiting() {
     Backlog waiting = new Backlog(0, 0);
     for (Arrival arrival : arrived) {
@@ -136,7 +136,7 @@ final class RecordProcessor {
     return arrived.isEmpty();
   }
 
-  /** Drops what waits of partitions that are another task's now. */
+  /** Drops the waiting records of revoked partitions. */
   void forget(Collection<TopicPartition> closed) {
     arrived.removeIf(arrival -> closed.contains(arrival.origin().partition()));
   }
@@ -187,7 +187,10 @@ final class RecordProcessor {
     }
   }
 
-  /** A record that trips over a fault of ours must neither be lost nor stop the others. */
+  /**
+   * Maps a record. An unexpected exception makes it errant, so that it is neither lost nor stops
+   * the others.
+   */
   private MessageMappingResult map(SinkRecord record, RecordOrigin origin) {
     try {
       return mapper.map(record, origin);
@@ -200,7 +203,7 @@ final class RecordProcessor {
     }
   }
 
-  /** A record that was taken over, and what it becomes. */
+  /** An accepted record and its mapping. */
   private record Arrival(
       SinkRecord record,
       RecordOrigin origin,

@@ -7,12 +7,17 @@ import com.babelqueue.connect.broker.rules.Keys;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Checks the way by which a sink's retries and redrives come back to it (RTY-8). Stateless. */
+/**
+ * Checks the topics through which a sink's retries and redrives return to it (RTY-8). Stateless.
+ */
 final class ReturnTopics {
 
   private ReturnTopics() {}
 
-  /** Transforms run before the task, and could filter or misroute a record by its return topic. */
+  /**
+   * Refuses transforms that would see a return topic's name. They run before the task, and could
+   * filter or misroute the record.
+   */
   static void check(SinkConfig config, ConfigErrors problems) {
     if (config.hasTransforms()
         && config.topics().stream()

@@ -1,70 +1,73 @@
 package com.babelqueue.connect.sink;
 
 /**
- * One attempt to send a message, and the place to report its outcome. The first outcome counts,
+ * One attempt to send a message, and the callback for its outcome. The first outcome counts, and
  * later ones are ignored. Any thread may report.
  */
 public interface Send {
-  /** What to send. */
+  /** Returns the message to send. */
   OutboundMessage message();
 
-  /** Where the record lies in Kafka, for brokers that remember what they have of a partition. */
+  /** Returns the record's position in Kafka, for brokers that deduplicate by offset. */
   RecordOrigin origin();
 
   /**
-   * Whether messages behind this one may have been sent before it, so that nothing that is
-   * remembered of them says anything of this one.
+   * Whether later messages may have been sent before this one, so that their stored offsets do not
+   * prove that it was sent.
    */
   boolean isOvertaken();
 
-  /** The broker confirmed that it holds the message. */
+  /** Reports that the broker has confirmed the message. */
   void sent();
 
-  /** The broker has no subscriber for the message, and the settings let such messages go. */
+  /** Reports that the message has no subscriber, and that the settings allow dropping it. */
   default void unrouted() {
     sent();
   }
 
   /**
-   * The broker could not take it now, for a reason that passes by itself and says nothing about the
-   * message: throttling, a failed entry of a batch, a busy server. It is sent again, before
-   * anything else to the same destination, and no attempt is counted.
+   * Reports a transient failure that is not the message's fault: throttling, a failed entry of a
+   * batch, a busy server. The message is resent before anything else to its destination, and no
+   * attempt is counted.
    *
-   * @param reason for the log; the broker's word, without any payload
+   * @param reason the broker's response for the log, without any payload
    */
   void retry(String reason);
 
-  /** The message has not left the sender, and waits for a resume: {@link Sender#returnUnsent}. */
+  /**
+   * Reports that the message has not left the sender, and waits for a resume; see {@link
+   * Sender#returnUnsent}.
+   */
   default void unsent() {
     retry("paused");
   }
 
   /**
-   * The broker refused this delivery, and may take another one later: a negative confirm, a full
-   * queue. Counts as a failed attempt where retry tiers are configured (RTY-1). Otherwise it is
-   * sent again; where the record chose the place, for {@link SinkConfig#REFUSED_TIMEOUT}.
+   * Reports a refusal that may be temporary: a negative confirm, a full queue. With retry tiers it
+   * counts as a failed attempt (RTY-1). Otherwise the message is resent; if the record chose its
+   * destination, only for {@link SinkConfig#REFUSED_TIMEOUT}.
    *
    * @param reason a short stable code, such as {@code queue_full}
-   * @param detail for people, without any payload
+   * @param detail readable text, without any payload
    */
   void refused(String reason, String detail);
 
   /**
-   * There is no such place, or no right to it, and somebody may mend that: no route, a queue that a
-   * record names and the user may not write. Like {@link #refused}, but ends also where the record
-   * did not choose: where the settings fix one place for all, the task fails.
+   * Reports a missing destination, route or permission, which an operator may fix. It is handled
+   * like {@link #refused}, but the timeout also applies if the record did not choose its
+   * destination. With a fixed one, the task then fails.
    *
    * @param reason a short stable code, such as {@code no_route}
-   * @param detail for people, without any payload
+   * @param detail readable text, without any payload
    */
   void unroutable(String reason, String detail);
 
   /**
-   * The broker can never take this message: too large, illegal characters, a delay it cannot keep
-   * (DLY-2). A record fault.
+   * Reports that the broker can never accept this message: too large, illegal characters, an
+   * unsupported delay (DLY-2). The record is errant.
    *
    * @param reason a short stable code, such as {@code too_large}
-   * @param detail for people, without any payload
+   * @param detail readable text, without any payload
    */
   void rejected(String reason, String detail);
 }

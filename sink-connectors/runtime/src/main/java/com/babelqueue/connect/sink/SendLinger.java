@@ -8,29 +8,30 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Puts off reading the answers to a send ({@link Sender#readAnswers}) for as long as they are
- * probably on their way. Records are gathered for the next send meanwhile, so a round trip costs no
- * time. A single message after a pause is no load, and its answer is read at once. Owned by the
- * task's thread.
+ * Postpones reading a send's responses ({@link Sender#readAnswers}) while they are probably in
+ * transit. Records for the next send are gathered meanwhile, which hides the round trip. A single
+ * message after an idle period has its response read immediately. Owned by the task thread.
  */
 final class SendLinger {
 
   private static final long LONGEST = NextCall.SOON.toNanos();
 
-  /** Nobody sees how long an answer has been there, so each linger tries to be a little shorter. */
+  /**
+   * The factor that shortens each linger, since it is unknown how long a response has been waiting.
+   */
   private static final double SHORTER = 7.0 / 8;
 
-  /** Connect delivers the next records sooner than this if it has any. */
+  /** The gap in ns that counts as idle. Connect delivers available records sooner than this. */
   private static final long PAUSE = Duration.ofMillis(1).toNanos();
 
   private final SenderConnection connection;
   private final SendPipeline pipeline;
   private final LongSupplier ticker;
 
-  /** Ticker value. */
+  /** The ticker's value at the last send. */
   private long sentAt;
 
-  /** Ticker value at which the last answers were read. */
+  /** The ticker's value when the last responses were read. */
   private long readAt;
 
   private long nanos;
@@ -41,7 +42,7 @@ final class SendLinger {
     this.ticker = ticker;
   }
 
-  /** A send of so many messages has just returned. */
+  /** Records that a send of this many messages has just returned. */
   void sent(int messages) {
     sentAt = ticker.getAsLong();
     if (messages == 1 && sentAt - readAt > PAUSE) {
@@ -50,11 +51,11 @@ final class SendLinger {
   }
 
   /**
-   * Reads what is unread, unless the time is better spent on more records.
+   * Reads pending responses, unless the time is better spent gathering records.
    *
-   * @param gathers whether there is capacity for them; an empty list from Connect may be only the
-   *     gap between two fetches
-   * @return whether nothing is unread any more
+   * @param gathers whether there is capacity for more records; an empty list from Connect may be
+   *     only the gap between two fetches
+   * @return whether all responses are read
    */
   boolean readAnswers(BooleanSupplier gathers) throws BrokerException {
     if (connection.hasUnreadAnswers()) {

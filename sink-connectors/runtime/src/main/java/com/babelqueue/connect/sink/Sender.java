@@ -9,68 +9,66 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The narrow hook below which a sink connector knows its broker: it sends messages and reports, for
- * each of them, what became of it. Bounds, order after a failure, offsets, retries, dead letters
- * and reconnects are the engine's and are written once.
+ * The broker-specific part of a sink: it sends messages and reports the outcome of each. The engine
+ * handles limits, order after a failure, offsets, retries, dead letters and reconnects.
  *
- * <p><b>Threads.</b> Every method is called on the task's thread, but for the last {@link #close}.
- * Outcomes may be reported on any thread, also before {@link #send} returns. No call may block
- * longer than the client's own request timeout.
+ * <p><b>Threads.</b> All methods except the last {@link #close} run on the task thread. Outcomes
+ * may be reported on any thread, even before {@link #send} returns. No call may block longer than
+ * the client's own request timeout.
  *
- * <p><b>Failures.</b> A method throws {@link BrokerException}: a retriable one makes the engine
- * {@link #close()} the sender, {@link #open} it again with backoff and send again, in order, what
- * had not been confirmed; any other one fails the task. One message's fault is never an exception
- * but an outcome, so that its neighbours go on.
+ * <p><b>Failures.</b> After a retriable {@link BrokerException}, the engine calls {@link #close()},
+ * then {@link #open} with backoff, and resends the unconfirmed messages in order. Any other one
+ * fails the task. One message's failure is always an outcome and never an exception, so that the
+ * others continue.
  */
 public interface Sender extends AutoCloseable {
   /**
-   * Connects, and checks that every destination the settings fix exists.
+   * Connects, and checks that every fixed destination exists.
    *
-   * @param lost takes the failure of a connection that breaks outside of any call; any thread
-   * @throws BrokerException when the broker cannot be reached or refuses the settings
+   * @param lost receives a connection failure that occurs outside any call; any thread
+   * @throws BrokerException if the broker is unreachable or refuses the settings
    */
   void open(Consumer<BrokerException> lost) throws BrokerException;
 
   /**
-   * Sends messages in this order, as few calls to the broker as its limits of count and bytes
-   * allow, and without waiting for one message before the next. Nothing is kept back for a fuller
-   * batch.
+   * Sends messages in order, in as few broker calls as its count and byte limits allow, without
+   * waiting between messages. Nothing is held back for a fuller batch.
    *
-   * @param sends at most as many as may be in flight, of any destinations
+   * @param sends at most as many as may be in flight, to any destinations
    * @throws BrokerException on an outage or a misconfiguration; sends without an outcome are then
    *     repeated after the next {@link #open}
-   * @throws InterruptedException when the task is being torn down
+   * @throws InterruptedException if the task is being stopped
    */
   void send(List<Send> sends) throws BrokerException, InterruptedException;
 
   /**
-   * Whether the last {@link #send} has left its outcomes to {@link #readAnswers}, as a client does
-   * that has no thread to receive them. No other send follows until then. False while closed.
+   * Whether the last {@link #send} has left its outcomes to {@link #readAnswers}, as a client
+   * without a receiving thread does. No other send follows until then. False while closed.
    */
   default boolean hasUnreadAnswers() {
     return false;
   }
 
   /**
-   * Waits for the answers to the last send and reports its outcomes.
+   * Waits for the responses to the last send and reports its outcomes.
    *
    * @throws BrokerException as {@link #send} does
    */
   default void readAnswers() throws BrokerException {}
 
   /**
-   * Whether a message that fails keeps back those behind it that must not overtake it, by the
-   * broker's doing or the sender's, which then ask to be sent again. Otherwise messages go one by
-   * one after a failure. True for a sender that uses {@link GroupedSends}.
+   * Whether the broker or the sender holds back, and has retried, the messages that must not
+   * overtake a failed one. Otherwise the engine sends one at a time after a failure. True for a
+   * sender that uses {@link GroupedSends}.
    */
   default boolean holdsBack() {
     return false;
   }
 
   /**
-   * Whether the broker is known to be there although it does not confirm, such as by heartbeats.
-   * Its answers are waited for much longer then, since to send again over a new connection only
-   * makes copies.
+   * Whether the broker is known to be alive although it does not confirm, such as by heartbeats.
+   * The engine then waits much longer, since resending over a new connection only creates
+   * duplicates.
    */
   default boolean isAlive() {
     return false;
@@ -78,13 +76,13 @@ public interface Sender extends AutoCloseable {
 
   /**
    * Whether a message may have caused the failure that was just thrown. If not, as when the broker
-   * has said that it is no longer the master, none is singled out, and the order is kept.
+   * is no longer the master, no message is isolated, and the order is kept.
    */
   default boolean mayHaveFailedByMessage() {
     return true;
   }
 
-  /** Whether the broker gave what it was sent as the reason for ending the connection. */
+  /** Whether the broker named the sent data as its reason for closing the connection. */
   default boolean blamesMessage(BrokerException failure) {
     return false;
   }
@@ -94,16 +92,18 @@ public interface Sender extends AutoCloseable {
     return message.properties().get(MessageProperty.GROUP) != null;
   }
 
-  /** Null, by default, where the sender cannot tell what its broker has lost. Does not change. */
+  /**
+   * Returns the sender's loss detection, or by default null if it has none. The result never
+   * changes.
+   */
   default @Nullable LossDetection lossDetection() {
     return null;
   }
 
   /**
-   * Called before each {@link #open}.
+   * Sets the multiplier of the client's response timeout. Called before each {@link #open}.
    *
-   * @param times how many times longer than the settings say the client is to wait for an answer: 1
-   *     until a connection has ended without one
+   * @param times the multiplier, which is 1 until a connection has ended without a response
    */
   default void patience(int times) {}
 
@@ -114,15 +114,15 @@ public interface Sender extends AutoCloseable {
   default void returnUnsent() {}
 
   /**
-   * These partitions are another task's now, and what only one may hold for each has to be let go.
-   * Also called while closed; must not wait.
+   * Releases what the sender holds exclusively for revoked partitions. Also called while closed;
+   * must not wait.
    */
   default void revoked(Collection<TopicPartition> partitions) {}
 
   /**
-   * Closes the connection; never throws. Sends without an outcome may or may not have arrived. Also
-   * called without {@link #open} before it, and once at the very end on a thread of its own, while
-   * the task's waits for it no longer than 2 s, so that a broker that hangs cannot hold up a stop.
+   * Closes the connection; never throws. Sends without an outcome may or may not have arrived. It
+   * may be called without a preceding {@link #open}. The last call runs on a separate thread, for
+   * which the task waits at most 2 s, so that a hanging broker cannot delay a stop.
    */
   @Override
   void close();

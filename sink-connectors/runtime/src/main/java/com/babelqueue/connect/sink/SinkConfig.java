@@ -39,10 +39,10 @@ import org.jspecify.annotations.Nullable;
  * any thread may read it.
  */
 public abstract class SinkConfig extends BridgeConfig {
-  /** The record's topic after all transforms, as a template's variable. */
+  /** The template variable for the record's topic after all transforms. */
   public static final String VARIABLE_TOPIC = TemplateVariables.TOPIC;
 
-  /** What the dead-letter topic may name. */
+  /** The variables that the dead-letter topic's template may use. */
   static final Set<String> DEAD_LETTER_VARIABLES = Set.of(VARIABLE_TOPIC);
 
   public static final Setting<Integer> MAX_IN_FLIGHT_MESSAGES =
@@ -173,25 +173,28 @@ public abstract class SinkConfig extends BridgeConfig {
               + "headers.include. With mq_* a message gets no headers for properties and types that "
               + "its broker has no field for; native fields are still set.");
 
-  /** The envelope's logical queue, as a template's variable. */
+  /** The template variable for the envelope's logical queue. */
   public static final String VARIABLE_QUEUE = TemplateVariables.QUEUE;
 
-  /** The message URN, as a template's variable. */
+  /** The template variable for the message URN. */
   public static final String VARIABLE_URN = TemplateVariables.URN;
 
-  /** What begins the variable that names a record header. */
+  /** The prefix of the template variables for record headers. */
   public static final String VARIABLE_HEADER = TemplateVariables.HEADER;
 
-  /** The record's key as text, as a template's variable. */
+  /** The template variable for the record's key as text. */
   public static final String VARIABLE_KEY = TemplateVariables.KEY;
 
-  /** What a template of a sink's settings may name. */
+  /** All variables that a sink's templates may use. */
   public static final Set<String> VARIABLES = TemplateVariables.ALL;
 
-  /** Those of {@link #VARIABLES} that the connector's topics fill, and no record. */
+  /** The variables whose values come from the connector's topics, not from a record's content. */
   private static final Set<String> OWN_VARIABLES = Set.of(VARIABLE_TOPIC);
 
-  /** Several times as much is nothing to a heap, and a smaller part would hold few messages. */
+  /**
+   * The minimum of each part of the byte limit. A heap easily holds several, and a smaller part
+   * would hold few messages.
+   */
   private static final long UNDIVIDED_BYTES = 4L << 20;
 
   private final List<String> topics;
@@ -208,7 +211,7 @@ public abstract class SinkConfig extends BridgeConfig {
   }
 
   /**
-   * Adds the common keys behind a broker's own.
+   * Adds the common keys after a broker's own.
    *
    * @return the same definition, for chaining
    */
@@ -217,7 +220,8 @@ public abstract class SinkConfig extends BridgeConfig {
   }
 
   /**
-   * The same for a broker that is so fast that the usual bound would hold it back across a network.
+   * Adds the common keys, for a broker so fast that the usual in-flight limit would slow it across
+   * a network.
    *
    * @param inFlight the default of {@code max.in.flight.messages}
    */
@@ -234,7 +238,7 @@ public abstract class SinkConfig extends BridgeConfig {
     return IdempotencySettings.define(def);
   }
 
-  /** A record that returns to a retry or dead-letter topic would loop. */
+  /** Refuses illegal names, and retry or dead-letter topics, in which a record would loop. */
   private static void checkWorkTopics(String setting, List<String> topics) {
     for (String topic : topics) {
       if (!TopicTemplate.isLegal(topic) || RetryTopic.isParked(topic)) {
@@ -281,30 +285,35 @@ public abstract class SinkConfig extends BridgeConfig {
   }
 
   /**
-   * Where messages go; one destination's messages keep their order. Its variables are {@link
-   * #VARIABLES}.
+   * Returns the destination's template, which may use {@link #VARIABLES}. One destination's
+   * messages keep their order.
    */
   public abstract NameTemplate destination();
 
-  /** The key that {@link #destination()} comes from, for messages about it. */
+  /** Returns the key that {@link #destination()} comes from, for errors. */
   public abstract String destinationSetting();
 
   /**
-   * What decides beside {@link #destination()} whether the broker takes a message, such as a
-   * routing key, so that a refusal holds up no message with another one.
+   * Returns the template, such as a routing key, that decides with {@link #destination()} whether
+   * the broker accepts a message. A refusal delays no message with another route.
    *
-   * @return null when there is no such thing
+   * @return null if there is none
    */
   public @Nullable NameTemplate route() {
     return null;
   }
 
-  /** Names of the broker's own that no record may choose, or patterns of them; none by default. */
+  /**
+   * Returns the broker's internal names or patterns, which no record may choose; none by default.
+   */
   protected List<String> reservedNames() {
     return List.of();
   }
 
-  /** What the broker holds of an ordinary message; by default headers of text, and no field. */
+  /**
+   * Returns what the broker can store of an ordinary message; by default text headers and no
+   * fields.
+   */
   public NativeFields nativeFields() {
     return NativeFields.UNDECLARED;
   }
@@ -320,7 +329,7 @@ public abstract class SinkConfig extends BridgeConfig {
     return destination().takesMoreThan(OWN_VARIABLES);
   }
 
-  /** Who chooses the places that messages go to. */
+  /** Returns what determines the messages' destinations. */
   public final Chooser chooser() {
     NameTemplate route = route();
     if (recordsChoose() || (route != null && route.takesMoreThan(OWN_VARIABLES))) {
@@ -337,7 +346,10 @@ public abstract class SinkConfig extends BridgeConfig {
     return settings.toleratesErrors() && settings.has(Keys.ERRORS_TOPIC);
   }
 
-  /** Reports what would let a record choose any destination, or stop the task by choosing one. */
+  /**
+   * Reports settings that would let a record choose any destination, or stop the task by its
+   * choice.
+   */
   final void checkDestination(BiConsumer<String, String> problems) {
     if (!recordsChoose()) {
       return;
@@ -366,12 +378,12 @@ public abstract class SinkConfig extends BridgeConfig {
     return partOfBytes(8);
   }
 
-  /** How many may wait for their turn. */
+  /** Returns how many bytes may wait to be sent. */
   final long flowingBytes() {
     return partOfBytes(4);
   }
 
-  /** How many may wait for destinations that take nothing. */
+  /** Returns how many bytes may wait for blocked destinations. */
   final long blockedBytes() {
     return partOfBytes(2);
   }
@@ -385,9 +397,7 @@ public abstract class SinkConfig extends BridgeConfig {
     return DELIVERY.of(this);
   }
 
-  /**
-   * Whether the broker knows a duplicate by its message's id; else it is told the record's offset.
-   */
+  /** Whether the broker detects duplicates by message id, rather than by the record's offset. */
   protected boolean deduplicatesById() {
     return false;
   }
@@ -410,19 +420,19 @@ public abstract class SinkConfig extends BridgeConfig {
     return RetryTiers.parse(RETRY_TIERS.key(), RETRY_TIERS.of(this));
   }
 
-  /** The topics that are named one by one; none where {@code topics.regex} stands. */
+  /** Returns the topics that {@code topics} lists; none with {@code topics.regex}. */
   public final List<String> topics() {
     return topics;
   }
 
-  /** Where this sink's retries and redrives of a work topic go. */
+  /** Returns the address for this sink's retries and redrives of a work topic. */
   public final ReturnAddress returnAddress(String work) {
     return ReturnAddress.of(work, topics, group);
   }
 
-  /** Whether a record of a topic is another sink's. */
+  /** Whether a record of the consumed topic belongs to another sink. */
   public final boolean leavesTo(ReturnAddress owner, String consumed) {
-    // Whoever names a return topic has taken it over, as a renamed sink does.
+    // A sink that lists a return topic has taken it over, as after a rename.
     return owner.appliesTo(consumed)
         && !owner.group().equals(group)
         && !(consumed.contains(ReturnAddress.INFIX) && topics.contains(consumed));
@@ -433,13 +443,13 @@ public abstract class SinkConfig extends BridgeConfig {
         DEAD_LETTER_TOPIC.key(), DEAD_LETTER_TOPIC.of(this), DEAD_LETTER_VARIABLES);
   }
 
-  /** How often a record may arrive at the broker, the weakest promise first. */
+  /** The delivery guarantee, weakest first. */
   public enum Delivery {
-    /** Never lost; twice after a crash or a lost connection. */
+    /** A record is never lost, but may arrive twice after a crash or a lost connection. */
     AT_LEAST_ONCE,
-    /** Once, as long as the broker remembers what it has. */
+    /** A record arrives once, within the broker's deduplication window. */
     EFFECTIVELY_ONCE,
-    /** Once. */
+    /** A record arrives exactly once. */
     EXACTLY_ONCE
   }
 
@@ -451,7 +461,7 @@ public abstract class SinkConfig extends BridgeConfig {
     SEND
   }
 
-  /** What happens to a record that is no acceptable envelope. */
+  /** What happens to a record that is not an acceptable envelope. */
   public enum PoisonPolicy {
     DEAD_LETTER,
     FAIL,

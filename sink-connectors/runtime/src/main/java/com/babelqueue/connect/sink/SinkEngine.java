@@ -32,12 +32,11 @@ import org.apache.kafka.connect.sink.SinkTaskContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a sink task does when Connect calls it: takes records in, keeps the sender busy within its
- * bounds, and tells Connect what is confirmed (SINK-1 to SINK-5 in
- * docs/development/architecture.md).
+ * Runs a sink task: accepts records, keeps the sender busy within its limits, and tells Connect
+ * what is confirmed (SINK-1 to SINK-5 in docs/development/architecture.md).
  *
- * <p>It has no thread. Everything runs on the task's thread; what senders report on other threads
- * waits in {@link OutcomeQueue}. While anything is open, Connect is asked to call again soon.
+ * <p>Everything runs on the task thread; outcomes from other threads wait in {@link OutcomeQueue}.
+ * While work is pending, Connect is asked to call again soon.
  */
 final class SinkEngine {
 
@@ -47,7 +46,10 @@ final class SinkEngine {
   /** How long a commit, which may be the last one before a stop, waits for confirmations. */
   static final Duration COMMIT_WAIT = Duration.ofSeconds(3);
 
-  /** For all tasks together: a quarter of the ids that Artemis remembers by default (SINK-5). */
+  /**
+   * The records after which a commit is requested, for all tasks together. It is a quarter of the
+   * ids that Artemis remembers by default (SINK-5).
+   */
   static final int RECORDS_PER_COMMIT = 5_000;
 
   private static final EscapingLogger LOG = EscapingLogger.of(SinkEngine.class);
@@ -72,19 +74,19 @@ final class SinkEngine {
   private final LongSupplier ticker;
   private final int recordsPerCommit;
 
-  /** For the next put to throw. */
+  /** The failure that the next put throws. */
   private final TaskFailure failure;
 
   /**
-   * Wires an engine.
+   * Creates an engine.
    *
-   * @param context Connect's side
+   * @param context Connect's task context
    * @param sender not opened yet
-   * @param kafka takes retries and dead letters; null when the connector writes none itself
-   * @param deduplicator a new one, closed with this; null to send every message
-   * @param outcomes a new one
+   * @param kafka writes retries and dead letters; null if the connector writes none itself
+   * @param deduplicator a new one, closed with the engine; null to send every message
+   * @param outcomes a new queue
    * @param clock gives the time of dead-lettering
-   * @param ticker gives nanoseconds that only ever grow
+   * @param ticker a monotonic clock in nanoseconds
    * @param random yields values in [0, 1), for the jitter of backoffs
    */
   SinkEngine(
@@ -149,13 +151,12 @@ final class SinkEngine {
   }
 
   /**
-   * Takes records in and sends what may be sent. While the broker is away they wait, and once as
-   * much waits as may, the partitions are paused: an exception would only have Connect hand over
-   * the same records again, and log it each time (CONNECT-18). A paused connector sends nothing.
+   * Accepts records and sends what the limits allow. While the broker is unavailable they wait, and
+   * at the limit the partitions are paused: an exception would only have Connect repeat the
+   * records, and log it each time (CONNECT-18). A paused connector sends nothing.
    *
-   * @throws ConnectException when the task cannot go on; always what an earlier call found out.
-   *     Connect counts a list as delivered only after a put that returns, and would commit nothing
-   *     of it otherwise
+   * @throws ConnectException if an earlier call found that the task must fail. It is thrown one
+   *     call late, since Connect commits nothing of a list whose put threw
    */
   void put(Collection<SinkRecord> records) {
     failure.raise();
@@ -203,17 +204,16 @@ final class SinkEngine {
   }
 
   /**
-   * What may be committed, after a bounded wait for what is in flight: this may be the last call
-   * before the partitions go elsewhere. Never throws, since Connect would go back to its last
-   * commit and have everything since sent again.
+   * Returns the offsets to commit, after a bounded wait for messages in flight, since this may be
+   * the last call before a rebalance. Never throws, or Connect would rewind to its last commit and
+   * have everything since resent.
    */
   Map<TopicPartition, OffsetAndMetadata> preCommit(Map<TopicPartition, OffsetAndMetadata> current) {
     if (pause.isPaused()) {
       connection.returnUnsent();
     }
     long begin = ticker.getAsLong();
-    // Commits by count are frequent, and a destination that does not answer must not slow the
-    // others.
+    // Commits by count are frequent, and an unresponsive destination must not slow the others.
     Duration limit = offsets.uncommitted() >= recordsPerCommit ? PUT_WAIT : COMMIT_WAIT;
     boolean more = true;
     while (more) {
@@ -222,7 +222,7 @@ final class SinkEngine {
       } catch (BrokerException e) {
         disconnect(e);
       } catch (RuntimeException e) {
-        // What others have in flight is worth waiting for all the same.
+        // The other messages in flight are still worth waiting for.
         failure.add(e);
       }
     }
@@ -242,7 +242,7 @@ final class SinkEngine {
     for (Map.Entry<TopicPartition, OffsetAndMetadata> partition : committable.entrySet()) {
       String checkpoint = losses.checkpoint(partition.getKey());
       if (checkpoint == null) {
-        // Connect would commit a partition that is left out, too, and without metadata.
+        // Connect would also commit an omitted partition, and without metadata.
         return Map.of();
       }
       OffsetAndMetadata offset = partition.getValue();
@@ -292,7 +292,7 @@ final class SinkEngine {
     }
   }
 
-  /** Forgets partitions that are another task's now; what they have in flight is ignored. */
+  /** Forgets revoked partitions, and ignores their messages in flight. */
   void close(Collection<TopicPartition> partitions) {
     offsets.forget(partitions);
     dropRecords(partitions);
@@ -309,14 +309,17 @@ final class SinkEngine {
     writes.forget(partitions);
   }
 
-  /** Closes what is connected; whatever is unconfirmed is redelivered from its offset. */
+  /** Closes all connections. Unconfirmed records are redelivered from their offsets. */
   void stop() {
     connection.close();
     errant.close();
     duplicates.close();
   }
 
-  /** What cannot be decided about yet stays where it is. */
+  /**
+   * Passes accepted records on, and keeps a fatal failure for the next put. Undecided records keep
+   * waiting.
+   */
   private void admit() {
     try {
       processor.admit();
@@ -328,12 +331,12 @@ final class SinkEngine {
   }
 
   /**
-   * Sends until nothing may be sent, or the time for waiting is up.
+   * Sends until nothing may be sent, or the wait times out.
    *
-   * @param more whether Connect may have more to deliver. Then what waits is to be as much as may
-   *     be in flight before time is spent on waiting: brokers confirm in bursts, and what fills the
-   *     capacity after one must be there already
-   * @return whether the time ran out while it was sending. Connect can pause only between puts
+   * @param more whether Connect may have more records. If so, it waits for outcomes only once the
+   *     backlog is full: brokers confirm in bursts, and the messages that refill the window must be
+   *     ready
+   * @return whether the time ran out while sending. Connect can pause only between puts
    */
   private boolean send(boolean more) throws BrokerException {
     long begin = ticker.getAsLong();
@@ -353,7 +356,7 @@ final class SinkEngine {
     return false;
   }
 
-  /** What records wait for other than the broker; empty for nothing. */
+  /** Describes what records wait for other than the broker; empty if nothing. */
   private String obstacle() {
     return processor.isEmpty() || !duplicates.isEnabled()
         ? writes.failure()
@@ -366,7 +369,8 @@ final class SinkEngine {
   }
 
   /**
-   * A destination whose window is full, or does not answer, is not to keep new records for others.
+   * Returns how long a put may wait for an outcome. A full or unresponsive destination must not
+   * delay new records for others.
    */
   private Duration putWait() {
     if (pipeline.waitsForCapacity()) {
@@ -375,7 +379,10 @@ final class SinkEngine {
     return pipeline.waitsForConfirmations() ? NextCall.SOON : Duration.ZERO;
   }
 
-  /** Applies what there is or comes next; false when nothing is open or the time is up. */
+  /**
+   * Applies the available or next outcomes. Returns false if nothing is in flight or the time is
+   * up.
+   */
   private boolean awaitInFlight(long begin, Duration limit) throws BrokerException {
     linger.readAnswers(() -> false);
     outcomes.applyAll();
@@ -386,7 +393,7 @@ final class SinkEngine {
     return !errant.isEmpty() && errant.awaitFirst(left(begin, limit));
   }
 
-  /** What waits and has nothing against it. */
+  /** Returns the backlog without that of blocked destinations. */
   private Backlog flowing() {
     return pipeline
         .waiting()
@@ -395,7 +402,7 @@ final class SinkEngine {
         .plus(new Backlog(writes.records(), writes.bytes()));
   }
 
-  /** Whether an outcome came before the time was up. */
+  /** Waits for an outcome and applies it, or returns false on a timeout. */
   private boolean awaitOutcome(long begin, Duration limit) throws BrokerException {
     Duration left = left(begin, limit);
     return !left.isZero() && outcomes.await(left);
@@ -412,7 +419,7 @@ final class SinkEngine {
   }
 
   private void disconnect(BrokerException cause) {
-    // At least the one at fault, should there be no place for it.
+    // Count at least the message at fault, in case dead-lettering it throws.
     int unconfirmed = 1;
     try {
       unconfirmed = pipeline.connectionLost(cause);
@@ -423,11 +430,11 @@ final class SinkEngine {
   }
 
   /**
-   * Connect calls by itself only when it has records.
+   * Schedules the next put, since Connect calls unasked only when it has records.
    *
-   * @param gathering whether this call has not waited for confirmations, in case Connect has more
-   *     records. The next one does, so that a message behind an unconfirmed one is sent at once.
-   *     The same goes for a full window, for which each call waits only briefly
+   * @param gathering whether this call skipped waiting for confirmations, in case Connect has more
+   *     records. The next call then waits, so that a message behind an unconfirmed one is sent
+   *     promptly. The same applies to a full window, for which each call waits only briefly
    */
   private void callAgain(boolean gathering, boolean paused) {
     if (failure.isPresent()

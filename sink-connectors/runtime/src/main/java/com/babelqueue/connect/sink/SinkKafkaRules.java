@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What validation and the start check of a connector that writes retries and dead letters to Kafka
- * itself. Stateless.
+ * The checks, in validation and at the start, for a connector that writes retries and dead letters
+ * to Kafka itself. Stateless.
  */
 final class SinkKafkaRules {
   private static final EscapingLogger LOG = EscapingLogger.of(SinkKafkaRules.class);
@@ -52,7 +52,10 @@ final class SinkKafkaRules {
     }
   }
 
-  /** A decoded record cannot be written to Kafka again: the sink never sees its bytes. */
+  /**
+   * Refuses settings that write records to Kafka again, since the sink never sees a decoded
+   * record's bytes.
+   */
   private static void refuseWhatNeedsBytes(
       SinkConfig parsed, String converter, ConfigErrors problems) {
     List<String> needing = new ArrayList<>();
@@ -65,7 +68,7 @@ final class SinkKafkaRules {
           .equals(TopicTemplate.DEFAULT_DEAD_LETTER_TOPIC)) {
         needing.add(SinkConfig.DEAD_LETTER_TOPIC.key());
       }
-      // It is there for nothing but dead letters, or dynamic routing counts on them.
+      // The Kafka address then serves only dead letters, or dynamic routing relies on them.
       if (needing.isEmpty()
           && (parsed.delivery() == SinkConfig.Delivery.AT_LEAST_ONCE
               || parsed.chooser() == Chooser.RECORD)
@@ -103,10 +106,10 @@ final class SinkKafkaRules {
   }
 
   /**
-   * Reaches the cluster, if there is one to reach.
+   * Connects to Kafka and checks the topics, if an address is set.
    *
    * @throws BrokerException naming the setting at fault, which is never the sink broker's
-   * @throws InterruptedException when the time is up
+   * @throws InterruptedException at the timeout
    */
   static void tryConnection(SinkConfig parsed) throws BrokerException, InterruptedException {
     if (!parsed.kafka().isPresent()) {

@@ -15,7 +15,7 @@ import org.apache.kafka.connect.sink.SinkRecord;
  * The plugin's side of {@code preview}: maps a record as a task does, without any I/O. The command
  * line calls {@link #open} by reflection, so its signature must stay (see {@link Preview}). It
  * prefers a subclass that is named like the connector, with Preview in place of Connector. This
- * class is not part of the promised API. For one thread.
+ * class is not part of the promised API. Not thread-safe.
  */
 public class SinkPreview {
 
@@ -25,7 +25,7 @@ public class SinkPreview {
     send.as(message.properties(), message.headers(), message.body());
   }
 
-  /** A sentence on what only the broker knows. */
+  /** Returns a sentence that says what the preview cannot know without the broker. */
   protected String unknown() {
     return "This plugin does not say what its sender makes of a message, so the broker's own fields, an envelope's headers and the broker's limits are left out.";
   }

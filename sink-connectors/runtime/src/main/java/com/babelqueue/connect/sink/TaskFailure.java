@@ -4,11 +4,13 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.logging.ConnectErrors;
 import org.jspecify.annotations.Nullable;
 
-/** Why a task cannot go on, kept until Connect can be told. Owned by the task's thread. */
+/**
+ * Holds the failure that ends a task until it can be thrown to Connect. Owned by the task thread.
+ */
 final class TaskFailure {
   private final String task;
 
-  /** What came first, with everything after it; null while all is well. */
+  /** The first failure, with later ones suppressed; null if there is none. */
   private @Nullable RuntimeException cause;
 
   TaskFailure(String task) {
@@ -23,7 +25,7 @@ final class TaskFailure {
     }
   }
 
-  /** Adds what only a person can cure; an outage is none of it. */
+  /** Adds a failure unless it is retriable. */
   void addIfFatal(BrokerException failure) {
     if (!failure.isRetriable()) {
       add(ConnectErrors.fatal("Task " + task + " cannot go on: " + failure.getMessage(), failure));
@@ -35,7 +37,7 @@ final class TaskFailure {
   }
 
   /**
-   * Throws what there is.
+   * Throws the failure, if there is one.
    *
    * @throws RuntimeException which fails the task
    */

@@ -20,27 +20,26 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends to Artemis over AMQP 1.0, persistent and asynchronously: each message is confirmed by
- * itself, on the client's thread, when the broker has it.
+ * Sends messages to Artemis over AMQP 1.0, persistently and asynchronously. Each is confirmed
+ * separately, on the client's thread, once the broker has it.
  *
  * <p><b>Credit.</b> The broker grants credit for sends, a thousand at a time by default, and stops
- * when an address is full (policy BLOCK) or its disk is. A message without credit holds up {@link
- * #send} for at most {@code send.timeout.ms}; it and what follows to its destination are then to be
- * retried. Other destinations have credit of their own.
+ * when an address (policy BLOCK) or its disk is full. A message without credit blocks {@link #send}
+ * for at most {@code send.timeout.ms}; it and later messages to its destination are then retried.
+ * Other destinations have separate credit.
  *
- * <p><b>Failover.</b> An address of several nodes is tried in turn when connecting. A lost
- * connection is not mended by the client, which would repeat the one send that it has in hand ahead
- * of all those that were lost unconfirmed; it is an outage, and the engine opens the next one.
+ * <p><b>Failover.</b> The nodes of an address are tried in turn when connecting. The client does
+ * not reconnect, since it would resend its current message ahead of all unconfirmed ones. A lost
+ * connection is an outage, and the engine reconnects.
  *
- * <p>Threads as {@link Sender} says: all JMS calls are made on the task's thread, but for the last
- * close.
+ * <p>All JMS calls except the last close run on the task thread; see {@link Sender}.
  */
 final class ArtemisSender implements Sender {
   private static final EscapingLogger LOG = EscapingLogger.of(ArtemisSender.class);
 
   private static final int MOST_PATIENCE = 4;
 
-  /** Records may name any number of destinations. */
+  /** Limits the logged warnings, since records may name any number of destinations. */
   private static final int MOST_WARNINGS = 100;
 
   private final ArtemisSinkConfig config;
@@ -48,20 +47,21 @@ final class ArtemisSender implements Sender {
   private final LongSupplier ticker;
   private final OutboundHeaders headers = new OutboundHeaders();
 
-  /** How many times longer than usual the broker has to answer. */
+  /** The multiplier of the send timeout. */
   private int patience = 1;
 
   /**
-   * The present connection, null while closed; the task's thread's, and at last the closing one's.
+   * The current connection, or null while closed. Used by the task thread, and finally by the
+   * closing thread.
    */
   private @Nullable SendingConnection connection;
 
-  /** Null while closed; the owner is the connection's. */
+  /** The JMX registration, or null while closed. Used by the same threads as the connection. */
   private @Nullable MetricsRegistration registration;
 
   private boolean warnedOfClassic;
 
-  /** What was logged of destinations; the task's thread's. */
+  /** The logged findings about destinations. Task thread only. */
   private final Set<Finding> warned = new HashSet<>();
 
   ArtemisSender(ArtemisSinkConfig config) {
@@ -69,7 +69,7 @@ final class ArtemisSender implements Sender {
   }
 
   /**
-   * @param ticker nanoseconds that only grow
+   * @param ticker a monotonic clock in nanoseconds
    */
   ArtemisSender(ArtemisSinkConfig config, LongSupplier ticker) {
     this.ticker = ticker;
@@ -89,7 +89,7 @@ final class ArtemisSender implements Sender {
     }
     if (connection.isClassic() && !warnedOfClassic) {
       warnedOfClassic = true;
-      // The broker does not tell its transformer, and no message can choose another.
+      // The broker does not reveal its transformer, and a message cannot override it.
       LOG.warn(
           "The broker is ActiveMQ Classic, which by default gives OpenWire and STOMP consumers the"
               + " AMQP encoding of a message instead of its body. Unless all consumers use AMQP,"
@@ -113,7 +113,10 @@ final class ArtemisSender implements Sender {
     }
   }
 
-  /** A message without credit holds up the task as long, which must not leave its group. */
+  /**
+   * Caps the multiplier: a message without credit blocks the task for the whole timeout, and the
+   * task must not drop out of its consumer group.
+   */
   @Override
   public void patience(int times) {
     patience = Math.min(times, MOST_PATIENCE);
@@ -142,7 +145,7 @@ final class ArtemisSender implements Sender {
     }
   }
 
-  /** Counts what JMS had no place for. Any thread. */
+  /** Returns the counters of headers that JMS could not carry. Any thread. */
   OutboundHeadersMXBean headers() {
     return headers;
   }

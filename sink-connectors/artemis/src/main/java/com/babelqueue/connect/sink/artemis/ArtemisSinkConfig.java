@@ -76,7 +76,7 @@ public final class ArtemisSinkConfig extends SinkConfig {
                   + " need to see the same JMSMessageID. Set false if the consumers of such messages use"
                   + " AMQP: they see the same id only when it is sent as text.");
 
-  /** The client adds a time to live to the current time, which must not overflow. */
+  /** The maximum time to live. The client adds it to the current time, which must not overflow. */
   private static final long LONGEST_TIME_TO_LIVE = Long.MAX_VALUE / 2;
 
   /** All settings, for validation and for the generated reference. */
@@ -85,12 +85,11 @@ public final class ArtemisSinkConfig extends SinkConfig {
   private final ArtemisSettings broker;
   private final NameTemplate destination;
 
-  /** Null where each message has its own, as with the next. */
+  /** The configured priority. It and the time to live are null if each message keeps its own. */
   private final @Nullable Integer priority;
 
   private final @Nullable Long timeToLive;
 
-  /** Null when messages are in no group. */
   private final @Nullable NameTemplate group;
 
   /**
@@ -130,7 +129,7 @@ public final class ArtemisSinkConfig extends SinkConfig {
     return QUEUE.key();
   }
 
-  /** Messages to the first are commands to the broker. */
+  /** Returns the broker's internal addresses. Messages to the management address are commands. */
   @Override
   protected List<String> reservedNames() {
     return List.of("activemq.management*", "activemq.notifications*", "$*");
@@ -147,7 +146,7 @@ public final class ArtemisSinkConfig extends SinkConfig {
         : priority;
   }
 
-  /** In ms; 0 for none. */
+  /** Returns a message's time to live in ms, or 0 for none. */
   long timeToLive(MessageProperties own) {
     return timeToLive == null ? Objects.requireNonNullElse(own.ttlMillis(), 0L) : timeToLive;
   }
@@ -156,17 +155,17 @@ public final class ArtemisSinkConfig extends SinkConfig {
     return broker;
   }
 
-  /** Null when messages are in no group. */
+  /** Returns the message group's template, or null if none is set. */
   @Nullable NameTemplate group() {
     return group;
   }
 
-  /** For names that have no prefix. */
+  /** Returns the routing type for names without a prefix. */
   RoutingType routingType() {
     return ROUTING_TYPE.of(this);
   }
 
-  /** Whether a name is the broker's own, and comes from a template. */
+  /** Whether a template has produced one of the broker's internal names. */
   boolean isReserved(String name) {
     return !destination.isFixed() && !AllowedNames.allBut(reservedNames()).allow(name);
   }

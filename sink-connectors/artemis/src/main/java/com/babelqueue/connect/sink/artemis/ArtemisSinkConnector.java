@@ -55,7 +55,7 @@ public final class ArtemisSinkConnector extends BridgeSinkConnector {
         new ArtemisConnections(config.broker(), config.connectorName() + "-validation");
     Consumer<Finding> findings =
         finding -> {
-          // The task logs them itself.
+          // Outside a check, the task logs the findings.
           if (PluginFindings.areWanted(config)) {
             PluginFindings.report(config, finding);
           }
@@ -68,7 +68,7 @@ public final class ArtemisSinkConnector extends BridgeSinkConnector {
         trial.checkLookups();
       }
     } catch (BrokerException e) {
-      // A task waits for a queue that is disabled, so a worker has to start it.
+      // A task waits for a disabled queue, so validation must not refuse it.
       if (!e.isRetriable() || !e.isOfPlace() || e.getCause() != null) {
         throw e;
       }

@@ -20,10 +20,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.qpid.jms.JmsConnection;
 
 /**
- * The producer of one destination, in a session of its own: the client matches confirmations to
- * sends by a number that is unique within a producer only, and looks for it in the whole session.
+ * The JMS producer of one destination. It has a session to itself, because the client matches
+ * confirmations to sends across a session, by a number that is unique only within a producer.
  *
- * <p>Owned by the task's thread. Confirmations come on the session's thread, which makes no JMS
+ * <p>Owned by the task thread. Confirmations arrive on the session's thread, which makes no JMS
  * call.
  */
 final class DestinationProducer {
@@ -40,7 +40,10 @@ final class DestinationProducer {
 
   private Routes.Found found;
 
-  /** Sends without an answer; counted up by the task's thread, down by the session's. */
+  /**
+   * The number of unconfirmed sends. The task thread increments it, and the session's thread
+   * decrements it.
+   */
   private final AtomicInteger pending = new AtomicInteger();
 
   private DestinationProducer(
@@ -77,7 +80,7 @@ final class DestinationProducer {
   /**
    * Attaches to a destination.
    *
-   * @throws JMSException such as that there is none, which {@link ArtemisFailures} judges
+   * @throws JMSException for example if it does not exist; {@link ArtemisFailures} classifies it
    */
   static DestinationProducer open(
       JmsConnection connection,
@@ -106,11 +109,11 @@ final class DestinationProducer {
   }
 
   /**
-   * Sees to it that an address has a queue. Where it is a topic's, and has subscriptions, Artemis
-   * accepts what is sent to a queue of that name, and throws it away.
+   * Checks that an address has a queue. If it is a topic with subscriptions, Artemis accepts and
+   * discards messages sent to a queue of that name.
    *
-   * @throws JMSException when there is none; all else is left to the producer to find out, such as
-   *     that the user may not look
+   * @throws JMSException if there is no queue; other failures, such as a missing browse permission,
+   *     are left to the producer
    */
   private static void findQueue(Session session, String name) throws JMSException {
     try (QueueBrowser browser = session.createBrowser(session.createQueue(name))) {
@@ -123,17 +126,17 @@ final class DestinationProducer {
     }
   }
 
-  /** What makes messages for {@link #send}. */
+  /** Returns the session that creates messages for {@link #send}. */
   Session session() {
     return session;
   }
 
-  /** Whether its route was looked up lately. */
+  /** Whether the route's lookup has not expired. */
   boolean isCurrent(long now) {
     return found.isCurrent(now);
   }
 
-  /** Takes a newer lookup; false if that needs another producer. */
+  /** Adopts a newer lookup, or returns false if that needs another producer. */
   boolean renew(Routes.Found newer) {
     boolean same = found.route().leadsTo(newer.route());
     if (same) {
@@ -147,10 +150,10 @@ final class DestinationProducer {
   }
 
   /**
-   * Hands a message to the client, which writes it with its batch when there is credit.
+   * Passes a message to the client, which writes it with its batch once there is credit.
    *
-   * @return false when there was none in time; the send has been told to be retried then
-   * @throws JMSException when the connection is over
+   * @return false if no credit came in time; the send is then marked for retry
+   * @throws JMSException if the connection has failed
    */
   boolean send(Message message, Send send) throws JMSException {
     Duration delay = send.message().delay();
@@ -167,13 +170,14 @@ final class DestinationProducer {
               ? DeliveryMode.NON_PERSISTENT
               : DeliveryMode.PERSISTENT,
           config.priority(own),
-          // JMS counts it from the send, so the message could expire before it is due.
+          // JMS counts the time to live from the send, so the message could expire before it is
+          // due.
           timeToLive == 0 ? 0 : timeToLive + delayMs,
           new Completion(send));
       handedOver = true;
       return true;
     } catch (JMSException e) {
-      // Thrown, and not told to the listener, means that it never left.
+      // A failure that is thrown, rather than passed to the listener, means that nothing was sent.
       if (ArtemisFailures.undelivered(e) == Undelivered.TIMED_OUT) {
         send.retry(NO_CREDIT);
         return false;
@@ -186,7 +190,7 @@ final class DestinationProducer {
     }
   }
 
-  /** Detaches; never throws. */
+  /** Closes the session. Never throws. */
   void close() {
     closeQuietly(session);
   }
@@ -230,7 +234,7 @@ final class DestinationProducer {
       }
     }
 
-    /** Gone, or closed to the user, since it was opened. */
+    /** Handles a destination that was deleted or forbidden after the producer attached. */
     private void destinationFailed(Exception failure) {
       if (config.destination().isFixed()) {
         losses.report(failures.queue(name, ArtemisSinkConfig.QUEUE.key(), failure));

@@ -6,9 +6,7 @@ import com.babelqueue.connect.broker.artemis.ConnectionLoss;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reports the first failure of a connection, whoever of the client's threads tells. Thread-safe.
- */
+/** Reports the first failure of a connection, from any of the client's threads. Thread-safe. */
 final class Losses extends ConnectionLoss {
   private final ArtemisFailures failures;
   private final Consumer<BrokerException> lost;
@@ -32,7 +30,7 @@ final class Losses extends ConnectionLoss {
     report(failures.inUse("the connection was lost", cause));
   }
 
-  /** Takes note of a failure, and passes on the first. Any thread. */
+  /** Records and reports a failure if it is the first. Any thread. */
   void report(BrokerException failure) {
     synchronized (this) {
       if (ignoring || first != null) {
@@ -44,20 +42,16 @@ final class Losses extends ConnectionLoss {
   }
 
   /**
-   * Nothing is reported any more. Closing thread.
+   * Suppresses further reports. Called by the closing thread.
    *
-   * @return whether the connection was over before
+   * @return whether the connection had already failed
    */
   synchronized boolean ignore() {
     ignoring = true;
     return first != null;
   }
 
-  /**
-   * Throws when the connection is over. Task's thread.
-   *
-   * @throws BrokerException the first failure
-   */
+  /** Throws the first failure, if there is one. Called by the task thread. */
   synchronized void check() throws BrokerException {
     if (first != null) {
       throw first;

@@ -4,7 +4,7 @@ import com.babelqueue.connect.broker.artemis.RoutingType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a producer reaches what the user has named.
+ * The address and routing type by which a producer reaches a destination.
  *
  * @param name what the producer attaches to
  * @param unchecked whether it is unknown if the address has a queue of that type
@@ -18,7 +18,7 @@ record Route(
     this(name, type, unchecked, creates, null);
   }
 
-  /** Whether a producer of one serves the other. */
+  /** Whether both routes can use the same producer. */
   boolean leadsTo(Route other) {
     return name.equals(other.name) && type == other.type;
   }

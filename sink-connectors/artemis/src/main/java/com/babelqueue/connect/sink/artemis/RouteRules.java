@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the route to a name from what the broker has. A producer sends to an address with a routing
- * type, and Artemis confirms a message even if that address has no queue of that type. Whatever may
- * deliver is kept as it is written. For the lookup's thread.
+ * Chooses the route to a destination from the broker's addresses and queues. A producer sends to an
+ * address with a routing type, and Artemis confirms a message even if that address has no queue of
+ * that type. A name that may deliver as written is kept. Used on the lookup's thread.
  */
 final class RouteRules {
   private static final String SETTING = ArtemisSinkConfig.QUEUE.key();
@@ -35,9 +35,9 @@ final class RouteRules {
   }
 
   /**
-   * The route to a name as the settings or a record have it.
+   * Returns the route to a name from the settings or a record.
    *
-   * @throws BrokerException when no message would arrive; retriable if that may pass
+   * @throws BrokerException if no message would arrive; retriable if that may be temporary
    */
   Route route(String written) throws JMSException, BrokerException {
     DestinationName name = lookup.resolve(written);
@@ -86,7 +86,7 @@ final class RouteRules {
             .formatted(queue.name(), queue.address(), queue.qualifiedName()));
   }
 
-  /** The address of this name has no anycast queue. */
+  /** Returns the route to a name whose address has no anycast queue. */
   private Route toQueueWithoutAddress(DestinationName name, @Nullable QueueDescription named)
       throws JMSException, BrokerException {
     if (named != null && named.routingType() == ANYCAST) {
@@ -128,7 +128,10 @@ final class RouteRules {
     return new Route(name.name(), type, false, creates);
   }
 
-  /** Subscribers come and go, so a topic without any is refused only where a queue was meant. */
+  /**
+   * Returns the route to a topic without subscriptions. Subscribers come and go, so it is refused
+   * only if a queue was meant.
+   */
   private Route toEmptyTopic(DestinationName name, @Nullable QueueDescription named)
       throws JMSException, BrokerException {
     boolean isTopic = lookup.routingTypes(name.address()).contains(MULTICAST);
@@ -149,7 +152,7 @@ final class RouteRules {
       if (!isTopic) {
         throw refusal(name.name() + " is a queue and no topic; " + remedy);
       }
-      // A sink that had this mistake has made it a topic too.
+      // An earlier sink with this mistake has turned the address into a topic too.
       findings.accept(
           Finding.problem(SETTING, cause, "for the queue of that name, " + remedy)
               .warningIf(name.type() != null));
@@ -158,9 +161,7 @@ final class RouteRules {
         name.name(), MULTICAST, false, !isTopic && lookup.createsAddress(name.address()));
   }
 
-  /**
-   * @param queues of one address and one routing type
-   */
+  /** Returns the route to existing queues, which share one address and routing type. */
   private Route toQueues(String name, List<QueueDescription> queues)
       throws JMSException, BrokerException {
     QueueDescription first = queues.get(0);
@@ -170,7 +171,7 @@ final class RouteRules {
       throw BrokerException.unavailable(
           "queue " + first.name() + " is disabled and would get no message; enable it", null);
     }
-    // That a subscription chooses its messages is the ordinary thing.
+    // A filter on a topic's subscription is normal, and needs no warning.
     boolean chosen = type == ANYCAST || name.equals(first.qualifiedName());
     if (chosen && queues.stream().allMatch(QueueDescription::hasFilter)) {
       warnOfDiscards(first, "has a filter", "that do not match");

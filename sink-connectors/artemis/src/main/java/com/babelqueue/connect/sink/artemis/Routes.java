@@ -20,13 +20,16 @@ import java.util.stream.Stream;
 import org.apache.qpid.jms.JmsConnection;
 import org.jspecify.annotations.Nullable;
 
-/** Looks up and remembers the routes of one connection. Owned by the task's thread. */
+/** Looks up and caches the routes of one connection. Owned by the task thread. */
 final class Routes {
   private static final EscapingLogger LOG = EscapingLogger.of(Routes.class);
 
   private static final String SETTING = ArtemisSinkConfig.QUEUE.key();
 
-  /** The broker tells no producer that its queue has moved to another address. */
+  /**
+   * How long a route is cached, in ns. Producers are not notified when their queue moves to another
+   * address.
+   */
   private static final long LIFE = Duration.ofSeconds(30).toNanos();
 
   private static final int MOST_REMEMBERED = 10_000;
@@ -35,7 +38,7 @@ final class Routes {
   private final JmsConnection connection;
   private final Consumer<Finding> findings;
 
-  /** By name as it is written, the oldest first. */
+  /** The cached routes by name as written, oldest first. */
   private final Map<String, Found> known = new LinkedHashMap<>();
 
   private boolean mayAsk;
@@ -43,7 +46,7 @@ final class Routes {
   /** The ticker's value at the last {@link #renewAll}; null before the first. */
   private @Nullable Long renewedAt;
 
-  /** Null unless something was looked up since {@link #endLookups}. */
+  /** The open lookup, or null if none was needed since {@link #endLookups}. */
   private @Nullable QueueLookup lookup;
 
   Routes(ArtemisSinkConfig config, JmsConnection connection, Consumer<Finding> findings) {
@@ -54,11 +57,11 @@ final class Routes {
   }
 
   /**
-   * The route to a name. Call {@link #endLookups} afterwards.
+   * Returns the route to a name. Call {@link #endLookups} afterwards.
    *
-   * @param now a ticker's value
-   * @throws BrokerException when no message would arrive; retriable if that may pass
-   * @throws JMSException when the connection has failed
+   * @param now the ticker's value
+   * @throws BrokerException if no message would arrive; retriable if that may be temporary
+   * @throws JMSException if the connection has failed
    */
   Found find(String written, long now) throws JMSException, BrokerException {
     Found before = known.get(written);
@@ -76,7 +79,7 @@ final class Routes {
     if (route == null) {
       route = before == null ? guess(written) : before.route();
     }
-    // The runtime has seen only the name as it is written.
+    // The runtime has checked only the name as written, not the resolved one.
     if (!route.name().equals(written) && config.isReserved(route.name())) {
       throw BrokerException.unusable(SETTING, route.name() + " is the broker's own", null);
     }
@@ -89,9 +92,9 @@ final class Routes {
   }
 
   /**
-   * Renews the routes that the broker still confirms. Opening a lookup takes some ten round trips
-   * in which nothing is sent, so one serves all destinations. The others are looked up singly when
-   * they are used.
+   * Renews all cached routes that are still valid. One lookup serves them all, since opening it
+   * takes some ten round trips in which nothing is sent. The other routes are looked up when they
+   * are next used.
    */
   private void renewAll(long now) throws JMSException {
     renewedAt = now;
@@ -120,17 +123,17 @@ final class Routes {
     try {
       return Optional.ofNullable(lookUp(written)).filter(old::leadsTo);
     } catch (BrokerException e) {
-      // Its own lookup says so, if it is used again.
+      // The route's next use looks it up again, and reports the failure.
       return Optional.empty();
     }
   }
 
-  /** Has the next {@link #find} look again, since the broker has refused the route. */
+  /** Evicts a route that the broker has refused, so that {@link #find} looks it up again. */
   void forget(String written) {
     known.remove(written);
   }
 
-  /** Reports a user who may not look routes up. Call {@link #endLookups} afterwards. */
+  /** Warns if the user may not look up routes. Call {@link #endLookups} afterwards. */
   void checkPermission() throws JMSException {
     try {
       if (mayAsk) {
@@ -141,7 +144,7 @@ final class Routes {
     }
   }
 
-  /** Null where the broker does not tell. */
+  /** Looks up a route, or returns null if the broker does not permit lookups. */
   private @Nullable Route lookUp(String written) throws JMSException, BrokerException {
     try {
       return mayAsk
@@ -160,9 +163,7 @@ final class Routes {
     return lookup;
   }
 
-  /**
-   * @throws JMSException the failure, unless it is a refusal
-   */
+  /** Disables lookups and warns if the broker refused one. Rethrows any other failure. */
   private void stopAsking(JMSException failure) throws JMSException {
     if (!ManagementClient.isRefusal(failure)) {
       throw failure;
@@ -179,8 +180,8 @@ final class Routes {
   }
 
   /**
-   * On Artemis, a prefix that agrees with the routing type stays, since a queue of that whole name
-   * may be in use.
+   * Derives a route from the name alone. On Artemis, a prefix that matches the routing type stays,
+   * since a queue of that whole name may be in use.
    */
   private Route guess(String written) {
     DestinationName name = DestinationName.parse(written);
@@ -198,7 +199,7 @@ final class Routes {
     return new Route(written, type, true, false);
   }
 
-  /** Gives the broker back what the lookups have taken. Never throws. */
+  /** Releases the lookup's resources on the broker. Never throws. */
   void endLookups() {
     if (lookup != null) {
       lookup.close();

@@ -37,20 +37,20 @@ import org.apache.qpid.jms.policy.JmsDefaultPrefetchPolicy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection, from its opening to its loss, with a producer for each destination in use. Owned
- * by the task's thread.
+ * One connection to the broker, with a producer for each destination in use. Owned by the task
+ * thread.
  */
 final class SendingConnection {
-  /** More are kept open only while they wait for confirmations. */
+  /** The limit of open producers, exceeded only by those that await confirmations. */
   private static final int MOST_PRODUCERS = 50;
 
-  /** AMQP gives delivery times as a signed 64-bit number of ms. */
+  /** The maximum delay. AMQP gives delivery times as a signed 64-bit number of ms. */
   private static final Duration LONGEST_DELAY = Duration.ofDays(100 * 365L);
 
-  /** Artemis keeps the second of two messages with the same one to itself. */
+  /** The duplicate-detection property. Artemis drops a message whose id it has already seen. */
   private static final String DUPLICATE_ID = "_AMQ_DUPL_ID";
 
-  /** In ms; the client takes zero for no limit. */
+  /** The shortest timeout in ms; zero would mean no limit. */
   private static final long NO_TIME = 1;
 
   private final ArtemisSinkConfig config;
@@ -60,10 +60,10 @@ final class SendingConnection {
   private final JmsConnection connection;
   private final Routes routes;
 
-  /** Null where records may arrive more than once. */
+  /** The partition ids for duplicate detection, or null with at-least-once delivery. */
   private final @Nullable PartitionIds partitions;
 
-  /** By name, the one used last at the end. */
+  /** The producers by destination, least recently used first. */
   private final Map<String, DestinationProducer> producers = new LinkedHashMap<>(16, 0.75f, true);
 
   private SendingConnection(
@@ -86,9 +86,9 @@ final class SendingConnection {
   /**
    * Connects.
    *
-   * @param findings takes what the user should know of a destination, on the task's thread
-   * @param lost takes the first failure outside of any call
-   * @param patience how many times longer than usual the broker has to answer
+   * @param findings receives findings about destinations, on the task thread
+   * @param lost receives the first asynchronous failure
+   * @param patience the multiplier of the send timeout
    */
   static SendingConnection open(
       ArtemisSinkConfig config,
@@ -103,7 +103,7 @@ final class SendingConnection {
         connections.open(
             factory -> {
               factory.setSendTimeout(patience * SinkConfig.SEND_TIMEOUT.of(config).toMillis());
-              // Queues are looked for, and nothing is read from them.
+              // Browsers only check that a queue exists, and must not fetch messages.
               JmsDefaultPrefetchPolicy nothing = new JmsDefaultPrefetchPolicy();
               nothing.setQueueBrowserPrefetch(0);
               factory.setPrefetchPolicy(nothing);
@@ -132,10 +132,10 @@ final class SendingConnection {
   }
 
   /**
-   * Attaches to the destination where the settings fix one.
+   * Attaches to the destination if it is fixed.
    *
-   * @param mayCreate false for a validation, which then leaves out a destination that is missing
-   * @param now a ticker's value
+   * @param mayCreate false for a validation, which then skips a missing destination
+   * @param now the ticker's value
    */
   void attachFixed(boolean mayCreate, long now) throws BrokerException {
     if (!config.destination().isFixed()) {
@@ -154,7 +154,7 @@ final class SendingConnection {
     }
   }
 
-  /** Reports a user who may not look up the queues that a template will name. */
+  /** Warns if the user may not look up the queues that a template will name. */
   void checkLookups() throws BrokerException {
     try {
       routes.checkPermission();
@@ -166,23 +166,23 @@ final class SendingConnection {
   }
 
   /**
-   * See {@link com.babelqueue.connect.sink.Sender#send}.
+   * Implements {@link com.babelqueue.connect.sink.Sender#send}.
    *
-   * @param now a ticker's value
+   * @param now the ticker's value
    */
   void send(List<Send> sends, long now) throws BrokerException, InterruptedException {
     WriteBatch batch = WriteBatch.open();
     try {
       sendEach(sends, now);
     } finally {
-      // First, since it also holds the acknowledgements of the lookups' answers.
+      // Close the batch first, since it also holds the acknowledgements of the lookups' responses.
       batch.close();
       routes.endLookups();
     }
   }
 
   private void sendEach(List<Send> sends, long now) throws BrokerException, InterruptedException {
-    // What follows a message that got no credit must not overtake it.
+    // Later messages must not overtake one that got no credit.
     Set<String> withoutCredit = new HashSet<>();
     Map<String, String> refusals = new HashMap<>();
     for (Send send : sends) {
@@ -204,7 +204,7 @@ final class SendingConnection {
     }
   }
 
-  /** Rejects a message that the broker never takes. */
+  /** Whether the broker can accept a message. If not, this rejects it. */
   static boolean isTakable(ArtemisSinkConfig config, boolean classic, Send send) {
     OutboundMessage message = send.message();
     if (message.destination().isBlank()) {
@@ -237,15 +237,14 @@ final class SendingConnection {
     return AmqpValues.isWellFormed(header.name()) && AmqpValues.isWellFormed(header.value());
   }
 
-  /** Whether the broker is ActiveMQ Classic. */
   boolean isClassic() {
     return ArtemisConnections.isClassic(connection);
   }
 
   /**
-   * Null when there is none, which has been reported then.
+   * Returns the producer for a send, or null after reporting the send as failed.
    *
-   * @param refusals receives the broker's reason where it refuses the destination for now
+   * @param refusals receives the broker's reason if it refuses the destination temporarily
    */
   private @Nullable DestinationProducer producer(Send send, Map<String, String> refusals, long now)
       throws BrokerException, InterruptedException {
@@ -321,7 +320,7 @@ final class SendingConnection {
     }
   }
 
-  /** Whether there was credit. */
+  /** Sends a message, and returns whether there was credit. */
   private boolean transmit(DestinationProducer producer, Send send)
       throws BrokerException, InterruptedException {
     OutboundMessage message = send.message();
@@ -363,14 +362,17 @@ final class SendingConnection {
     if (ArtemisSinkConfig.CORE_IDS.of(config)) {
       head = ArtemisProperties.withCoreId(head);
     }
-    // Only a message that was sent over AMQP 1.0 has a kind, and its consumers know all of AMQP's
+    // Only a message that came over AMQP 1.0 has a body kind, and its consumers know all AMQP
     // types.
     return message.header(MessageProperty.BODY_KIND.header()) == null
         ? ArtemisProperties.forCore(head)
         : head;
   }
 
-  /** Another connector may send the same record to the same queue. */
+  /**
+   * Returns the duplicate-detection id. It includes the connector's name, since another connector
+   * may send the same record to the same queue.
+   */
   private String id(PartitionIds ids, RecordOrigin origin)
       throws BrokerException, InterruptedException {
     return config.connectorName()
@@ -380,7 +382,7 @@ final class SendingConnection {
         + origin.offset();
   }
 
-  /** The client clears the flag and wraps the exception. */
+  /** Rethrows an interrupt, since the client clears the flag and wraps the exception. */
   private static void throwIfInterrupted(Throwable failure) throws InterruptedException {
     if (Causes.find(failure, InterruptedException.class).isPresent()) {
       InterruptedException interrupted = new InterruptedException("while sending to Artemis");
@@ -389,13 +391,10 @@ final class SendingConnection {
     }
   }
 
-  /**
-   * Ends the connection, after a moment for confirmations in flight unless it is lost. Never
-   * throws.
-   */
+  /** Closes the connection, waiting briefly for confirmations unless it is lost. Never throws. */
   void close() {
     if (losses.ignore()) {
-      // Each session would wait for what cannot come.
+      // Each session would wait for confirmations that cannot arrive.
       connection.setCloseTimeout(NO_TIME);
     }
     ArtemisConnections.close(connection);

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.sink.pulsar;
 
-/** Tells where the client may begin another batch, rather too early than too late. */
+/** Predicts where the client starts a new batch, erring on the early side. */
 final class BatchBounds {
-  /** The client counts more than bodies, keys and properties. */
+  /** Half the client's batch size, since it counts more than bodies, keys and properties. */
   private static final int BYTES = PulsarSinkConfig.BATCH_BYTES / 2;
 
   private int messages;
@@ -11,8 +11,8 @@ final class BatchBounds {
   /**
    * Counts the next message.
    *
-   * @param alone whether it shares no batch
-   * @return whether the batch before it is over
+   * @param alone whether it needs a batch to itself
+   * @return whether it starts a new batch
    */
   boolean isOverWith(int size, boolean alone) {
     boolean over = alone || messages >= PulsarSinkConfig.BATCH_MESSAGES || bytes + size > BYTES;
@@ -20,7 +20,7 @@ final class BatchBounds {
       messages = 0;
       bytes = 0;
     }
-    // One that travels alone leaves no room beside it.
+    // An unbatched message counts as a full batch.
     messages = alone ? PulsarSinkConfig.BATCH_MESSAGES : messages + 1;
     bytes += size;
     return over;

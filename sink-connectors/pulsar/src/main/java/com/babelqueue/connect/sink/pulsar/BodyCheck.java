@@ -4,14 +4,14 @@ import com.babelqueue.connect.broker.pulsar.internal.AvroBodies;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.common.schema.SchemaInfo;
 
-/** What {@code pulsar.schema.validation} asks of a body. For one thread. */
+/** Checks a body for {@code pulsar.schema.validation}. Not thread-safe. */
 @FunctionalInterface
 interface BodyCheck {
   BodyCheck NONE = body -> true;
 
   boolean accepts(byte[] body);
 
-  /** The check for a schema that a topic has. Only Avro and JSON have one. */
+  /** Returns the check for a topic's schema. Only Avro and JSON are checked. */
   static BodyCheck of(SchemaInfo info) {
     try {
       return switch (info.getType()) {
@@ -20,7 +20,7 @@ interface BodyCheck {
         default -> NONE;
       };
     } catch (RuntimeException e) {
-      // A definition that the broker parses and this client does not.
+      // The broker accepts this schema definition, but the client cannot parse it.
       return body -> false;
     }
   }

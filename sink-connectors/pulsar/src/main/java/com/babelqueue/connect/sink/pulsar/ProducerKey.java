@@ -4,16 +4,16 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who sends to a topic. Pulsar remembers of each named producer the last sequence number that it
- * has stored, and a name belongs to one connection at a time.
+ * Identifies a producer. Pulsar remembers the last stored sequence id of each named producer, and
+ * only one connection at a time may use a name.
  *
- * @param topic its full name
- * @param name null for a producer whose messages may arrive more than once
- * @param from where its records come from, which all go to one partition of the topic; null without
- *     a name
+ * @param topic the topic's full name
+ * @param name null for a producer without deduplication
+ * @param from the Kafka partition of its records, which all go to one partition of the topic; null
+ *     without a name
  */
 record ProducerKey(String topic, @Nullable String name, @Nullable TopicPartition from) {
-  /** A producer that nobody remembers. */
+  /** Returns the key of an unnamed producer, without deduplication. */
   static ProducerKey anyone(String topic) {
     return new ProducerKey(topic, null, null);
   }

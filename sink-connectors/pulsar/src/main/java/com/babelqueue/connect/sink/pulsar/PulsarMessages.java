@@ -16,7 +16,7 @@ import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.SchemaSerializationException;
 import org.apache.pulsar.client.api.TypedMessageBuilder;
 
-/** Hands messages to Pulsar's client with their projection (PRJ-5). Stateless. */
+/** Passes messages to Pulsar's client with their projection (PRJ-5). Stateless. */
 final class PulsarMessages {
   static final String MALFORMED =
       "a property holds half a surrogate pair, which UTF-8 cannot encode";
@@ -24,10 +24,10 @@ final class PulsarMessages {
   private PulsarMessages() {}
 
   /**
-   * Sends without waiting. A body that the producer's schema refuses fails by itself, before it is
-   * in any batch.
+   * Sends a message asynchronously. A body that the producer's schema refuses fails alone, before
+   * it joins a batch.
    *
-   * @param numbered whether the record's offset is the sequence id, by which Pulsar knows
+   * @param numbered whether the record's offset is the sequence id, by which Pulsar detects
    *     duplicates
    */
   static CompletableFuture<MessageId> send(
@@ -37,7 +37,7 @@ final class PulsarMessages {
     TypedMessageBuilder<byte[]> message =
         schema == null ? producer.newMessage() : producer.newMessage(schema);
     message.properties(properties(from, schema != null));
-    // A consumer would decode the record's key as the key of a pair that had none.
+    // If a KeyValue pair has no key, a consumer would decode the record's key in its place.
     PulsarProperties.write(
         message, from.body(), from.properties(), choice.isKeyInMessageKey() ? null : from.key());
     PulsarProjection.delay(message, from.delay());
@@ -52,10 +52,12 @@ final class PulsarMessages {
   }
 
   /**
+   * Returns a message's Pulsar properties.
+   *
    * @param hasSchema whether it is sent under the schema that its header describes
    */
   static Map<String, String> properties(OutboundMessage from, boolean hasSchema) {
-    // Where the header does not describe the body as it is, it stays for whoever decodes that.
+    // A schema header that does not describe the current body stays, for whoever decodes the body.
     List<NativeHeader> headers =
         !hasSchema && NativeHeader.valueOf(from.headers(), SchemaHeader.HEADER.name()) != null
             ? from.headers()
@@ -65,7 +67,10 @@ final class PulsarMessages {
         : PulsarProjection.properties(from.envelope(), from.attempts(), headers, from.delay());
   }
 
-  /** Whether UTF-8 holds its properties; the client would write a question mark otherwise. */
+  /**
+   * Whether UTF-8 can encode a message's properties. Otherwise the client would write question
+   * marks.
+   */
   static boolean isWellFormed(OutboundMessage message) {
     for (NativeHeader header : message.headers()) {
       if (!ExactText.isWellFormed(header.name())

@@ -12,20 +12,19 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends to Pulsar, asynchronously and in batches that never wait: each call ends with a flush, and
- * each message is confirmed by itself, on the client's thread, when the cluster has stored it.
+ * Sends messages to Pulsar asynchronously. Each call ends with a flush, so batches never linger.
+ * Each message is confirmed separately, on the client's thread, once the cluster has stored it.
  *
- * <p><b>Order.</b> There is one producer for each topic, and Pulsar stores what it sends in the
- * order of its sequence numbers. A dropped connection is mended by the client, which repeats what
- * was not confirmed in that order. After any failure that a message does not bear alone, nothing
- * more goes to its producer in that call, and the engine begins again behind what was confirmed.
+ * <p><b>Order.</b> Each topic has one producer, whose messages Pulsar stores in sequence order. The
+ * client restores a dropped connection and resends unconfirmed messages in that order. After a
+ * failure that affects more than one message, the call sends nothing more to that producer, and the
+ * engine resumes after the confirmed messages.
  *
- * <p><b>Failures.</b> What the failure table calls a {@link
- * com.babelqueue.connect.broker.pulsar.SendRefusal} concerns one message or topic; everything else,
- * a message that is not confirmed within three quarters of {@code send.timeout.ms} among it, is an
- * outage or a misconfiguration of the whole sender.
+ * <p><b>Failures.</b> A {@link com.babelqueue.connect.broker.pulsar.SendRefusal} concerns one
+ * message or topic. Anything else is an outage or a misconfiguration of the whole sender, including
+ * no confirmation within three quarters of {@code send.timeout.ms}.
  *
- * <p>Threads as {@link Sender} says.
+ * <p>See {@link Sender} for threads.
  */
 final class PulsarSender implements Sender {
   private final PulsarSinkConfig config;
@@ -33,10 +32,13 @@ final class PulsarSender implements Sender {
 
   private int patience = 1;
 
-  /** Null while closed; the task's thread's, and at last the closing one's. */
+  /**
+   * The current session, or null while closed. Used by the task thread, and finally by the closing
+   * thread.
+   */
   private @Nullable SendingSession session;
 
-  /** Does not connect. */
+  /** Creates the sender without connecting. */
   PulsarSender(PulsarSinkConfig config, Clock clock) {
     this.config = config;
     this.clock = clock;
@@ -58,13 +60,13 @@ final class PulsarSender implements Sender {
     patience = times;
   }
 
-  /** What comes behind a failure is given back, see {@link TopicProducer#send}. */
+  /** Returns true: messages that follow a failure are retried; see {@link TopicProducer#send}. */
   @Override
   public boolean holdsBack() {
     return true;
   }
 
-  /** Frees the names of their producers, which the next task needs. */
+  /** Closes the partitions' producers, whose names the next task needs. */
   @Override
   public void revoked(Collection<TopicPartition> partitions) {
     if (session != null) {

@@ -76,24 +76,27 @@ public final class PulsarSinkConfig extends SinkConfig {
                   + PassThrough.PRODUCER.prefix()
                   + "compressionType.");
 
-  /** The client begins another batch where this many bytes of bodies would be exceeded. */
+  /** The maximum bytes of bodies in one batch. */
   static final int BATCH_BYTES = 128 * 1024;
 
-  /** The client begins another batch after so many messages. */
+  /** The maximum messages in one batch. */
   static final int BATCH_MESSAGES = 1_000;
 
-  /** In ms; long enough that only a flush ends a batch. */
+  /** A publish delay in ms so long that only a flush ends a batch. */
   private static final int NEVER = 60_000;
 
-  /** Hides 20 ms for all that a task can read from Kafka. */
+  /**
+   * The default of {@code max.in.flight.messages}. It covers a latency of 20 ms at the rate at
+   * which a task can read from Kafka.
+   */
   private static final int IN_FLIGHT = 10_000;
 
   private static final String ROUTING_MODE = "messageRoutingMode";
 
-  /** Every key of the connector. */
+  /** All settings of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
-  /** What begins a template whose tenant and namespace are the same for every record. */
+  /** Matches a template whose tenant and namespace are the same for every record. */
   private static final Pattern NAMESPACE =
       Pattern.compile("(?:persistent://)?[^/$]+/[^/$]+/.*|[^/]*");
 
@@ -149,7 +152,7 @@ public final class PulsarSinkConfig extends SinkConfig {
     PassThrough.PRODUCER.check(this, problems);
   }
 
-  /** The client would refuse to create any producer. */
+  /** Reports a routing mode with which the client would refuse to create any producer. */
   private void checkRouting(BiConsumer<String, String> problems) {
     Object mode = PassThrough.PRODUCER.of(this).get(ROUTING_MODE);
     boolean ownRouter = delivery() == Delivery.EXACTLY_ONCE;
@@ -179,16 +182,16 @@ public final class PulsarSinkConfig extends SinkConfig {
     return TOPIC.key();
   }
 
-  /** The cluster's own namespace, and topics that keep nothing. */
+  /** Returns the cluster's system namespace and non-persistent topics. */
   @Override
   protected List<String> reservedNames() {
     return List.of("pulsar/system/*", "persistent://pulsar/system/*", "non-persistent:*");
   }
 
   /**
-   * The topic that every record goes to.
+   * Returns the full name of the fixed topic.
    *
-   * @throws ConfigException when it is no persistent topic
+   * @throws ConfigException if it is not a persistent topic
    */
   String fixedTopic() {
     String name = TOPIC.of(this);
@@ -204,16 +207,16 @@ public final class PulsarSinkConfig extends SinkConfig {
     return keys;
   }
 
-  /** Clients for these settings, with a failure table that has not seen them work. */
+  /** Returns a new client factory, whose failure table has not yet seen these settings work. */
   PulsarClients clients() {
     return new PulsarClients(settings, TOPIC.key(), null);
   }
 
   /**
-   * Asks the cluster about the namespace of the topics.
+   * Probes the topics' namespace.
    *
-   * @return false where records name that too, so that nothing was asked
-   * @throws BrokerException when the cluster cannot be reached or refuses the login
+   * @return false, without a probe, if the namespace depends on the record
+   * @throws BrokerException if the cluster is unreachable or authentication fails
    */
   boolean reach(PulsarClients clients, PulsarClient client, Duration limit) throws BrokerException {
     String text = TOPIC.of(this).strip();
@@ -226,12 +229,11 @@ public final class PulsarSinkConfig extends SinkConfig {
   }
 
   /**
-   * A producer's settings. Nothing of the client's may block or refuse for want of room, since the
-   * engine bounds what is in flight; and the client gives up before the engine does, so that it
-   * says what happened.
+   * Returns a configured producer builder. The client's queue is unlimited, since the engine limits
+   * what is in flight. The client times out before the engine does, so that it reports the cause.
    *
    * @param batched whether messages may share batches
-   * @param patience how many times longer than usual the cluster has to answer
+   * @param patience the multiplier of the send timeout
    */
   ProducerBuilder<byte[]> producer(
       PulsarClient client, ProducerKey key, Schema<byte[]> schema, boolean batched, int patience) {
@@ -252,7 +254,7 @@ public final class PulsarSinkConfig extends SinkConfig {
       builder.batcherBuilder(BatcherBuilder.KEY_BASED);
     }
     if (key.from() != null) {
-      // Pulsar counts for each partition of a topic by itself.
+      // Pulsar tracks sequence ids separately for each partition of a topic.
       builder
           .producerName(key.name())
           .messageRouter(new OnePartition(key.from().partition()))

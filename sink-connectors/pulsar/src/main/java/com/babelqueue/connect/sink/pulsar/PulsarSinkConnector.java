@@ -51,7 +51,7 @@ public final class PulsarSinkConnector extends BridgeSinkConnector {
     ((PulsarSinkConfig) parsed).check(problems::add);
   }
 
-  /** Makes nothing at the cluster, as a producer might. */
+  /** Checks the connection without a producer, which might create a topic. */
   @Override
   protected void tryConnection(SinkConfig parsed) throws BrokerException {
     PulsarSinkConfig config = (PulsarSinkConfig) parsed;
@@ -66,7 +66,7 @@ public final class PulsarSinkConnector extends BridgeSinkConnector {
         config.reach(clients, client, limit);
       }
     } finally {
-      // Waiting for its threads would use up the time that validation has.
+      // Waiting for the client's threads would exceed the validation's time limit.
       PulsarClients.abandon(client);
     }
   }

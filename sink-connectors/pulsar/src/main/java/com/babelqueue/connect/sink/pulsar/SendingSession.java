@@ -31,30 +31,30 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client and its producers, from an open to a close. Owned by the task's thread, but for the last
- * close and for {@link #lost}, which any thread may call.
+ * One Pulsar client and its producers. Owned by the task thread, except for the last close and
+ * {@link #lost}, which any thread may call.
  */
 final class SendingSession {
   private static final EscapingLogger LOG = EscapingLogger.of(SendingSession.class);
 
-  /** Longer than the client itself goes on trying. */
+  /** The timeout for opening, which is longer than the client's own retries. */
   private static final Duration OPEN_LIMIT = Duration.ofSeconds(8);
 
   private final PulsarSinkConfig config;
   private final PulsarClients clients;
   private final PulsarClient client;
 
-  /** Null where records may arrive more than once. */
+  /** The partition ids for deduplication, or null if it is off. */
   private final @Nullable PartitionIds partitions;
 
   private final TopicProducers producers;
   private final Consumer<BrokerException> lost;
   private final int patience;
 
-  /** Null until the first loss; set by the thread that reports it. */
+  /** The failure that ended the session, or null. Set by the reporting thread. */
   private final AtomicReference<BrokerException> loss = new AtomicReference<>();
 
-  /** Set by the thread that closes. */
+  /** Whether the session is closed. Set by the closing thread. */
   private volatile boolean closed;
 
   private SendingSession(
@@ -75,10 +75,10 @@ final class SendingSession {
   }
 
   /**
-   * Connects, and looks for the topic where it is fixed.
+   * Connects, and opens the topic's producer if the topic is fixed.
    *
-   * @param patience see {@link #patience()}
-   * @throws BrokerException when the cluster cannot be reached or refuses the settings
+   * @param patience the multiplier of the send timeout
+   * @throws BrokerException if the cluster is unreachable or refuses the settings
    */
   static SendingSession open(
       PulsarSinkConfig config, Clock clock, Consumer<BrokerException> lost, int patience)
@@ -114,10 +114,10 @@ final class SendingSession {
   }
 
   /**
-   * Sends in this order for each topic; topics whose producers are still to be made come last.
+   * Sends messages, in order for each topic. Topics whose producers are not ready come last.
    *
-   * @throws BrokerException on an outage or a misconfiguration; at once after a loss that the
-   *     engine has not heard of yet, since nothing may overtake what was lost
+   * @throws BrokerException on an outage or a misconfiguration; immediately after a connection loss
+   *     that the engine has not yet seen, since nothing may overtake the lost messages
    */
   void send(List<Send> sends) throws BrokerException, InterruptedException {
     BrokerException known = loss.get();
@@ -147,8 +147,8 @@ final class SendingSession {
   }
 
   /**
-   * Who sends it. Where each record is to arrive once, a partition's records have a producer of
-   * their own, of which Pulsar remembers the last offset.
+   * Returns the key of a message's producer. With exactly-once, each Kafka partition has a named
+   * producer, whose last offset Pulsar remembers.
    */
   private ProducerKey producer(String topic, Send send)
       throws BrokerException, InterruptedException {
@@ -176,7 +176,7 @@ final class SendingSession {
     producer.send(sends);
   }
 
-  /** Null when the record names what is no topic, which is reported here. */
+  /** Returns the topic's full name, or rejects the send and returns null if the name is invalid. */
   static @Nullable String topic(Send send) {
     try {
       return PulsarTopic.parse(PulsarSinkConfig.TOPIC.key(), send.message().destination())
@@ -188,9 +188,9 @@ final class SendingSession {
   }
 
   /**
-   * Waits until all of a topic's messages have their outcomes, which they report for themselves.
+   * Waits until all of a topic's messages have reported their outcomes.
    *
-   * @throws BrokerException when the cluster does not answer
+   * @throws BrokerException if the cluster does not respond
    */
   void awaitAnswers(CompletableFuture<Void> answers, String topic)
       throws BrokerException, InterruptedException {
@@ -203,7 +203,7 @@ final class SendingSession {
     }
   }
 
-  /** How many times longer than usual the cluster has to answer. */
+  /** Returns the multiplier of the send timeout. */
   int patience() {
     return patience;
   }
@@ -220,19 +220,19 @@ final class SendingSession {
     return client;
   }
 
-  /** Whether every message goes to one topic, so that its faults are those of the settings. */
+  /** Whether all messages go to one topic, so that a failure of the topic is a misconfiguration. */
   boolean isFixed() {
     return config.destination().isFixed();
   }
 
-  /** Tells the engine, once, that this session is no good any more. Any thread. */
+  /** Reports to the engine, once, that this session has failed. Any thread. */
   void lost(BrokerException cause) {
     if (!closed && loss.compareAndSet(null, cause)) {
       lost.accept(cause);
     }
   }
 
-  /** Never throws. What is not confirmed fails, which nobody hears of. */
+  /** Closes the session. Unconfirmed sends fail without a report. Never throws. */
   void close() {
     closed = true;
     PulsarClients.close(client);

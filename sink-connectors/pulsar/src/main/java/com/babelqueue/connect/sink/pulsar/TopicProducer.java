@@ -18,16 +18,16 @@ import org.apache.pulsar.client.api.SchemaSerializationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends to one topic and tells the engine what became of each message.
+ * Sends to one topic and reports each message's outcome.
  *
- * <p>The cluster, and the client, refuse a batch as a whole. A message that may have had company in
- * one is therefore tried again, and from then on no message of the topic shares a batch, so that
- * only the one at fault is rejected in the end.
+ * <p>The cluster and the client refuse a batch as a whole. A refused message that may have shared a
+ * batch is therefore retried, and batching is turned off for the topic, so that only the faulty
+ * message is rejected.
  *
- * <p>Owned by the task's thread; outcomes are reported on the client's.
+ * <p>Owned by the task thread; outcomes are reported on the client's threads.
  */
 final class TopicProducer {
-  /** The reason's code for a topic that a record names in vain; the engine's own word too. */
+  /** The reason code for a record that names an unusable topic. The engine uses the same code. */
   static final String DESTINATION = "destination";
 
   private static final String SCHEMA = "schema";
@@ -41,33 +41,33 @@ final class TopicProducer {
   private final TopicSchemas schemas;
   private final CompletableFuture<Producer<byte[]>> making;
 
-  /** Null until {@link #awaitReady} has seen it. */
+  /** The client's producer, or null until {@link #open} has succeeded. */
   private @Nullable Producer<byte[]> producer;
 
-  /** The last offset that the topic had from its namesakes; nothing up to it is sent again. */
+  /** The last offset that earlier producers of this name stored. Records up to it are skipped. */
   private long stored = -1;
 
   private final BatchBounds batch = new BatchBounds();
 
-  /** Of the last message, where offsets are sequence ids; null for the producer's own. */
+  /** The last message's schema, tracked for named producers; null for the producer's own. */
   private @Nullable EncodedSchema lastSchema;
 
-  /** Done when every send so far has its outcome. */
+  /** Completes when every send so far has its outcome. */
   private CompletableFuture<Void> answered = CompletableFuture.completedFuture(null);
 
-  /** Null until it is retired. */
+  /** The pending close, or null until the producer is retired. */
   private @Nullable CompletableFuture<Void> closing;
 
-  /** In ms. */
+  /** The time of the last use, in ms. */
   private long lastUsed;
 
-  /** Whether it must not be used any more; set by any thread. */
+  /** Whether this producer must be replaced. Set by any thread. */
   private volatile boolean worn;
 
-  /** Whether a batch was refused that a message at fault may share with others; any thread. */
+  /** Whether a batch was refused, possibly for just one of its messages. Any thread. */
   private volatile boolean batchRefused;
 
-  /** Whether it was closed on purpose; set by the task's thread before the client hears of it. */
+  /** Whether the producer was closed on purpose. The task thread sets it before closing. */
   private volatile boolean retired;
 
   private TopicProducer(
@@ -85,10 +85,10 @@ final class TopicProducer {
   }
 
   /**
-   * Begins to make a producer. A missing topic is looked for first, unless it may be made, since
-   * the cluster may make topics for whoever wants to produce.
+   * Starts creating a producer. Unless topics may be created, it first checks that the topic
+   * exists, since the cluster may create topics for any producer.
    *
-   * @param free done when nobody uses its name any more
+   * @param free completes when the producer's name is no longer in use
    */
   static TopicProducer begin(
       SendingSession session, ProducerKey key, boolean batched, CompletableFuture<Void> free) {
@@ -114,7 +114,7 @@ final class TopicProducer {
     return new TopicProducer(session, key, batched, schemas, making);
   }
 
-  /** Whether waiting for it takes no time. */
+  /** Whether the producer's creation has succeeded or failed. */
   boolean isReady() {
     return making.isDone();
   }
@@ -123,7 +123,7 @@ final class TopicProducer {
     return worn;
   }
 
-  /** Whether its successor may put several messages into one batch. */
+  /** Whether this producer's replacement may batch messages. */
   boolean mayBatch() {
     return batched && !batchRefused;
   }
@@ -132,7 +132,7 @@ final class TopicProducer {
     return answered.isDone();
   }
 
-  /** In ms. */
+  /** Returns the time of the last use, in ms. */
   long lastUsed() {
     return lastUsed;
   }
@@ -144,7 +144,7 @@ final class TopicProducer {
   /**
    * Waits until messages can be sent.
    *
-   * @throws BrokerException as the failure table says
+   * @throws BrokerException as the failure table classifies it
    */
   void open(Duration limit) throws BrokerException {
     if (producer == null) {
@@ -157,8 +157,8 @@ final class TopicProducer {
   /**
    * Waits until messages can be sent.
    *
-   * @return why this topic takes none, where that is no matter of the settings
-   * @throws BrokerException for whatever else keeps it from being ready
+   * @return why the topic refuses messages, unless that is a misconfiguration
+   * @throws BrokerException on any other failure
    */
   Optional<SendRefusal> awaitReady(Duration limit) throws BrokerException {
     schemas.forgetRefusals();
@@ -175,7 +175,7 @@ final class TopicProducer {
     }
   }
 
-  /** Reports a message that was not sent, because its topic takes none. */
+  /** Reports a message as failed because its topic refuses all messages. */
   void refuse(Send send, SendRefusal refusal) {
     if (refusal == SendRefusal.QUOTA) {
       overQuota(send);
@@ -187,7 +187,7 @@ final class TopicProducer {
     }
   }
 
-  /** Sends in this order, except what the topic has from an earlier producer of this name. */
+  /** Sends messages in order, skipping those that an earlier producer of this name has stored. */
   void send(List<Send> sends) throws BrokerException, InterruptedException {
     int skipped = 0;
     for (Send send : sends) {
@@ -204,7 +204,7 @@ final class TopicProducer {
     flush();
   }
 
-  /** Sends without waiting; what comes behind a failure is to be tried again behind it. */
+  /** Sends a message asynchronously, or has it retried if an earlier one failed. */
   private void sendOne(Send send) throws BrokerException, InterruptedException {
     if (!PulsarMessages.isWellFormed(send.message())) {
       reject(send, "illegal_characters", PulsarMessages.MALFORMED);
@@ -222,7 +222,7 @@ final class TopicProducer {
       send.retry("an earlier message of topic " + topic + " failed");
       return;
     }
-    // The client ends batches by their bodies alone, so it would let large headers share one.
+    // The client sizes batches by bodies alone, so it would batch messages with large headers.
     boolean alone = batched && isLarge(send.message());
     if (alone) {
       flush();
@@ -244,9 +244,8 @@ final class TopicProducer {
   }
 
   /**
-   * Waits where the message begins another batch. Pulsar takes everything for an old message that
-   * is not behind the last one it stored, and says that it has it: so a batch that is refused must
-   * have nothing behind it that is not.
+   * Waits for all outcomes if the message starts a new batch. Pulsar confirms as a duplicate any
+   * sequence id up to the last stored one, so no later batch may be stored after a refused one.
    */
   private void keepInStep(OutboundMessage next, @Nullable EncodedSchema schema)
       throws BrokerException, InterruptedException {
@@ -259,7 +258,7 @@ final class TopicProducer {
     }
   }
 
-  /** Sends the batch that is not full. Its messages report for themselves. */
+  /** Sends the incomplete batch. Its messages report their outcomes separately. */
   private void flush() {
     CompletableFuture<Void> flushed = Objects.requireNonNull(producer).flushAsync();
     if (flushed.isCompletedExceptionally()) {
@@ -267,14 +266,17 @@ final class TopicProducer {
     }
   }
 
-  /** The client's thread, or the task's where the client fails at once. */
+  /**
+   * Reports a failed send. Runs on the client's thread, or on the task thread if the client fails
+   * immediately.
+   */
   private void failed(Send send, Throwable failure) {
     if (retired) {
       send.retry("the producer of topic " + topic + " was closed");
       return;
     }
     if (failure instanceof SchemaSerializationException) {
-      // Its own text quotes the body.
+      // The exception's message quotes the body, so it is not used.
       reject(send, SCHEMA, "the body does not fit the schema of topic " + topic);
       return;
     }
@@ -333,7 +335,10 @@ final class TopicProducer {
     }
   }
 
-  /** What follows comes back: stored first, it would make the next task skip this one. */
+  /**
+   * Rejects a message. A named producer retries later ones: if they were stored first, the next
+   * task would skip this one.
+   */
   private void reject(Send send, String reason, String detail) {
     if (key.isNamed()) {
       worn = true;
@@ -352,9 +357,9 @@ final class TopicProducer {
   }
 
   /**
-   * Closes it; whatever is in flight is to be tried again.
+   * Closes the producer. Messages in flight are retried.
    *
-   * @return done when it is closed, or failed
+   * @return a future that completes when the close has succeeded or failed
    */
   CompletableFuture<Void> retire() {
     if (closing == null) {

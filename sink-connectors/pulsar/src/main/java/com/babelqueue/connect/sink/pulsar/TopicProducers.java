@@ -9,11 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * The producers of a session, one for each topic. Those that have had nothing to do for long are
- * closed, and so are the least recently used beyond a number. Owned by the task's thread.
+ * A session's cache of producers, one for each topic. It closes those that are idle for long, and
+ * the least recently used beyond a limit. Owned by the task thread.
  */
 final class TopicProducers {
-  /** Beyond these, only producers stay that have something in flight. */
+  /** The limit of open producers, exceeded only by those with messages in flight. */
   static final int MOST_IDLE = 100;
 
   static final Duration IDLE_LIMIT = Duration.ofMinutes(5);
@@ -21,7 +21,7 @@ final class TopicProducers {
   private final SendingSession session;
   private final Clock clock;
 
-  /** The least recently used first. */
+  /** The producers, least recently used first. */
   private final Map<ProducerKey, TopicProducer> producers = new LinkedHashMap<>(16, 0.75f, true);
 
   TopicProducers(SendingSession session, Clock clock) {
@@ -29,14 +29,14 @@ final class TopicProducers {
     this.clock = clock;
   }
 
-  /** A producer, which may have just begun to be made; a worn one is replaced. */
+  /** Returns a producer, which may not be ready yet. An unusable one is replaced. */
   TopicProducer of(ProducerKey key) {
     TopicProducer producer = producers.get(key);
     if (producer == null || producer.isWorn()) {
       boolean batched =
           PulsarSinkConfig.BATCHING.of(session.config()) != BatchingMode.NONE
               && (producer == null || producer.mayBatch());
-      // A name is free once its last owner is gone.
+      // A name is free once its previous producer has closed.
       CompletableFuture<Void> free =
           producer == null ? CompletableFuture.completedFuture(null) : producer.retire();
       producer = TopicProducer.begin(session, key, batched, free);
@@ -46,7 +46,7 @@ final class TopicProducers {
     return producer;
   }
 
-  /** Closes what has been idle for too long, or is one of too many. */
+  /** Closes idle producers that have expired or exceed the limit. */
   void trim() {
     long longAgo = clock.millis() - IDLE_LIMIT.toMillis();
     Iterator<TopicProducer> eldest = producers.values().iterator();
@@ -63,7 +63,7 @@ final class TopicProducers {
     }
   }
 
-  /** Closes some, whatever they have in flight. */
+  /** Closes the matching producers, even if they have messages in flight. */
   void retire(Predicate<ProducerKey> which) {
     producers.forEach(
         (key, producer) -> {

@@ -21,19 +21,22 @@ import org.apache.pulsar.common.schema.SchemaType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides under which schema each message goes to one topic. A record's schema is registered before
- * the client sees its message, since the client would hold up or fail other messages over a
- * refusal. Owned by the task's thread.
+ * Chooses the schema of each message to one topic. A record's schema is registered before the
+ * client sees its message, since a refusal there would delay or fail other messages. Owned by the
+ * task thread.
  */
 final class TopicSchemas {
   private static final Duration REGISTER_LIMIT = Duration.ofSeconds(8);
 
-  /** The bytes of all schemas that are remembered; beyond them they are forgotten. */
+  /** The size of the schema cache in bytes. A full cache is cleared. */
   private static final int CAPACITY = 1024 * 1024;
 
   private static final String PAIR_ENCODING = "kv.encoding.type";
 
-  /** These change what the bytes mean, but the broker compares schemas without their properties. */
+  /**
+   * The schema properties that change what the bytes mean. The broker ignores properties when it
+   * compares schemas.
+   */
   private static final List<String> DECISIVE =
       List.of(PAIR_ENCODING, "key.schema.type", "value.schema.type");
 
@@ -42,12 +45,12 @@ final class TopicSchemas {
   private final boolean validates;
   private final Schema<byte[]> ofProducer;
 
-  /** By the value of the header. */
+  /** The cached choices by the schema header's value. */
   private final Map<String, Choice> known = new HashMap<>();
 
   private long size;
 
-  /** For records without a schema; null until the first. */
+  /** The choice for records without a schema; null until the first such record. */
   private @Nullable Choice plain;
 
   TopicSchemas(SendingSession session, String topic) {
@@ -57,21 +60,21 @@ final class TopicSchemas {
     this.ofProducer = validates ? Schema.AUTO_PRODUCE_BYTES() : Schema.BYTES;
   }
 
-  /** What to create the producer with. */
+  /** Returns the schema to create the producer with. */
   Schema<byte[]> ofProducer() {
     return ofProducer;
   }
 
-  /** Has the topic asked again, whose policies somebody may have changed. */
+  /** Evicts cached refusals, since the topic's policies may have changed. */
   void forgetRefusals() {
     known.values().removeIf(choice -> choice.refusal() != null);
   }
 
   /**
-   * Chooses for a message, once the producer exists. The first one of a schema waits for the
+   * Chooses a message's schema, once the producer exists. The first use of a schema waits for the
    * broker.
    *
-   * @throws BrokerException when the broker neither takes nor refuses the schema
+   * @throws BrokerException if the broker neither accepts nor refuses the schema
    */
   Choice choose(OutboundMessage message) throws BrokerException {
     String header = SchemaHeader.describing(message.headers());

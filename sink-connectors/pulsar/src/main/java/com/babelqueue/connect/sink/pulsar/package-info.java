@@ -1,9 +1,9 @@
 /**
  * The sink connector for Apache Pulsar topics. Begin with {@link
- * com.babelqueue.connect.sink.pulsar.PulsarSinkConnector}, the class a connector JSON names; {@link
- * com.babelqueue.connect.sink.pulsar.PulsarSinkConfig} holds its keys. {@code PulsarSender} is what
- * the engine drives, {@code SendingSession} one connection of it, and {@code TopicProducer} sends
- * to one topic and says what became of each message.
+ * com.babelqueue.connect.sink.pulsar.PulsarSinkConnector}; {@link
+ * com.babelqueue.connect.sink.pulsar.PulsarSinkConfig} holds its settings. The engine calls {@code
+ * PulsarSender}, {@code SendingSession} is one of its connections, and {@code TopicProducer} sends
+ * to one topic and reports each message's outcome.
  */
 @NullMarked
 package com.babelqueue.connect.sink.pulsar;

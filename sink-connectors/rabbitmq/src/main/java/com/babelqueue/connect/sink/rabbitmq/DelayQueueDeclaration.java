@@ -49,9 +49,9 @@ final class DelayQueueDeclaration {
     this.delayMs = delayMs;
   }
 
-  /** Declares the queue of {@code rabbitmq.delay=quorum}. */
+  /** Declares a delay queue for {@code rabbitmq.delay=quorum}. */
   void declareQuorum(String name) throws BrokerException {
-    // No x-expires: it would delete the messages that wait for room in their queue.
+    // No x-expires: it would delete the messages that wait for capacity in their queue.
     declare(
         name,
         Map.of(
@@ -68,7 +68,10 @@ final class DelayQueueDeclaration {
     declareExpiring(name, CLASSIC);
   }
 
-  /** Declares the queue of {@code rabbitmq.delay=queue} or its substitute, and returns which. */
+  /**
+   * Declares a delay queue for {@code rabbitmq.delay=queue} or its substitute, and returns the one
+   * to use.
+   */
   Target chooseAndDeclare(String name) throws BrokerException {
     // With quorum_relaxed_checks_on_redeclaration, as on Amazon MQ, a quorum queue accepts both
     // types. So only the refusal of the second one proves that the queue is classic.
@@ -80,7 +83,8 @@ final class DelayQueueDeclaration {
     if (RabbitMqProjection.isTooLong(substitute)) {
       return keepQuorumQueue(name, false, "the name " + substitute + " is too long");
     }
-    // One renewal outlasts all waiting messages. The substitute tells later tasks that it was made.
+    // One renewal outlasts all waiting messages. The substitute's existence shows later tasks that
+    // it was done.
     boolean isFirstTask = !exists(substitute);
     if (isFirstTask) {
       renewByFetch(name);
@@ -101,12 +105,15 @@ final class DelayQueueDeclaration {
     if (acceptsType(name, QUORUM)) {
       return keepQuorumQueue(name, false, "the broker has disabled classic queues");
     }
-    // The queue is older than the broker's setting.
+    // The queue was created before classic queues were disabled.
     declareClassic(name);
     return new Target(name, true);
   }
 
-  /** A set-up that allows no substitute keeps working as it did, with a fetch at each renewal. */
+  /**
+   * Keeps using the quorum queue when no substitute is possible. Each renewal then fetches a
+   * message.
+   */
   private Target keepQuorumQueue(String name, boolean renewed, String reason)
       throws BrokerException {
     if (!renewed) {
@@ -120,7 +127,7 @@ final class DelayQueueDeclaration {
     return new Target(name, false);
   }
 
-  /** Declares the queue, unless it exists with another type. */
+  /** Declares the queue, or returns false if it exists with another type. */
   private boolean acceptsType(String name, String type) throws BrokerException {
     try {
       declareExpiring(name, type);
@@ -145,7 +152,10 @@ final class DelayQueueDeclaration {
     }
   }
 
-  /** False also without the permission; an outage shows in the renewal that follows. */
+  /**
+   * Whether a queue exists. Any failure counts as false; an outage shows in the renewal that
+   * follows.
+   */
   private boolean exists(String name) throws BrokerException {
     try (Channel channel = channels.open()) {
       channel.queueDeclarePassive(name);

@@ -6,19 +6,18 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Remembers which delay queues a task has declared. Records ask for delays, so without a bound
- * whoever writes them could fill the broker with queues: a delay queue that nobody declares again
- * deletes itself, except with {@code rabbitmq.delay=quorum}, and there are never more than the
- * settings allow.
+ * Tracks and limits the delay queues that a task has declared. Records choose their delays, so
+ * without a limit producers could fill the broker with queues. A delay queue that is not redeclared
+ * deletes itself, except with {@code rabbitmq.delay=quorum}.
  *
  * <p>RabbitMQ does not count a publish as a use. So {@link Topology} renews each queue while it is
- * in use, long before it would expire with its messages. Owned by the task's thread.
+ * in use, long before it would expire with its messages. Owned by the task thread.
  */
 final class DelayQueues {
-  /** How long a queue outlives its last declaration, beside the delay it keeps. */
+  /** How long a queue outlives its last declaration, in addition to its delay. */
   private static final long KEPT_MS = Duration.ofHours(2).toMillis();
 
-  /** After this time a queue is declared again before the next message. */
+  /** The time after which a queue is redeclared before the next message. */
   private static final long DECLARED_FOR_MS = Duration.ofHours(1).toMillis();
 
   private final int most;
@@ -30,9 +29,9 @@ final class DelayQueues {
   boolean isClassicDisabled;
 
   /**
-   * @param most how many may exist at the same time
-   * @param expire whether unused ones delete themselves
-   * @param millis a clock that only grows, in ms
+   * @param most the maximum number of delay queues at a time
+   * @param expire whether unused queues delete themselves
+   * @param millis a monotonic clock in ms
    */
   DelayQueues(int most, boolean expire, LongSupplier millis) {
     this.most = most;
@@ -40,12 +39,12 @@ final class DelayQueues {
     this.millis = millis;
   }
 
-  /** The broker's {@code x-expires} for a queue that keeps this delay. */
+  /** Returns the {@code x-expires} of the queue for this delay. */
   static long expiresAfter(long delayMs) {
     return delayMs + KEPT_MS;
   }
 
-  /** Whether a queue is there for as long as a message needs it. */
+  /** Whether a queue was declared recently enough to outlive another message. */
   boolean isReady(String name) {
     Declared last = declared.get(name);
     return last != null && !last.stale && millis.getAsLong() - last.at < DECLARED_FOR_MS;
@@ -60,14 +59,14 @@ final class DelayQueues {
     return last != null && !last.stale && last.target.isClassic();
   }
 
-  /** Whether this queue may exist beside those that do. */
+  /** Whether this queue is already known, or fits within the limit. */
   boolean hasRoomFor(String name) {
     long now = millis.getAsLong();
     declared.values().removeIf(queue -> expire && now - queue.at > expiresAfter(queue.delayMs));
     return declared.containsKey(name) || declared.size() < most;
   }
 
-  /** The queue that takes this one's messages: itself, unless it has a substitute. */
+  /** Returns the queue to publish to: the named one, or its substitute. */
   Target target(String name) {
     Declared last = declared.get(name);
     return last == null ? new Target(name, false) : last.target;
@@ -77,7 +76,7 @@ final class DelayQueues {
     declared.put(name, new Declared(target, millis.getAsLong(), delayMs, false));
   }
 
-  /** Has every queue declared again, since somebody may have deleted it meanwhile. */
+  /** Marks all queues for redeclaration, since they may have been deleted during the outage. */
   void reconnected() {
     declared.replaceAll((name, queue) -> new Declared(queue.target, queue.at, queue.delayMs, true));
   }

@@ -12,22 +12,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What records chose and the user may not publish to. RabbitMQ says so by closing the channel, and
- * everything that is unconfirmed there has to be sent again. So from the second attempt on such
- * messages have a channel of their own, where they harm nobody until somebody gives the right.
+ * The routes, chosen by records, that the user may not publish to. RabbitMQ refuses such a message
+ * by closing the channel, and all unconfirmed messages must be resent. So retries use a separate
+ * channel, where they disturb no others until the permission is granted.
  *
- * <p>Publishing is the task's thread's; refusals come on any.
+ * <p>The task thread publishes; refusals arrive on any thread.
  */
 final class ForbiddenRoutes {
-  /** More refusals than anybody gives rights for; beyond them all begin anew. */
+  /** The maximum number of remembered refusals. When it is reached, all are forgotten. */
   private static final int MOST = 100;
 
   private final RabbitMqFailures failures;
 
-  /** The broker's words, which name the exchange and perhaps the routing key. */
+  /** The broker's error texts, which name the exchange and perhaps the routing key. */
   private final Set<String> refusals = ConcurrentHashMap.newKeySet();
 
-  /** Null until it is needed, and after the connection has ended. */
+  /** The separate channel; null until it is needed on the current connection. */
   private @Nullable PublishChannel channel;
 
   ForbiddenRoutes(RabbitMqFailures failures) {
@@ -45,12 +45,12 @@ final class ForbiddenRoutes {
     return !refusals.isEmpty() && refusals.stream().anyMatch(route::isNamedIn);
   }
 
-  /** Has the next message open a channel on the connection that is then in use. */
+  /** Drops the channel, so that the next message opens one on the new connection. */
   void reconnected() {
     channel = null;
   }
 
-  /** Publishes a message to a place that was forbidden, and may be so still. */
+  /** Publishes a message to a route that was forbidden, and may still be. */
   void publish(Connection connection, Send send, Route route, AMQP.BasicProperties properties)
       throws BrokerException {
     if (channel == null || !channel.isOpen()) {
@@ -61,7 +61,7 @@ final class ForbiddenRoutes {
     try {
       channel.publish(send, route, properties);
     } catch (IOException | ShutdownSignalException e) {
-      // It ended over a message before this one.
+      // An earlier message has closed the channel.
       send.retry("the channel was closed");
     }
   }

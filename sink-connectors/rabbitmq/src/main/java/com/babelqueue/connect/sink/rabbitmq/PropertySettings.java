@@ -14,18 +14,16 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The basic properties of AMQP that settings give to each message, beside those of the contract:
- * {@code rabbitmq.property.<name>}, under the names that the source gives their headers. Immutable;
- * for any thread.
+ * The AMQP basic properties that {@code rabbitmq.property.<name>} sets on each message, besides the
+ * contract's. Their names match the source's headers. Immutable.
  */
 final class PropertySettings {
-  /** The prefix of the settings. */
   static final String PREFIX = "rabbitmq.property.";
 
-  /** Ends a message that waits, too. */
+  /** The time-to-live property, which would also expire a message in a delay queue. */
   static final String EXPIRATION = "expiration";
 
-  /** What may be set, and how; the rest is the contract's or the broker's. */
+  /** The setters of the configurable properties. The contract or the broker sets the others. */
   private static final Map<String, Property> KNOWN =
       new TreeMap<>(
           Map.of(
@@ -43,7 +41,7 @@ final class PropertySettings {
 
   private final Map<String, NameTemplate> templates = new TreeMap<>();
 
-  /** What is wrong with those that are no templates, by name. */
+  /** The parse errors of invalid templates, by property name. */
   private final Map<String, String> faults = new TreeMap<>();
 
   PropertySettings(AbstractConfig config) {
@@ -60,20 +58,20 @@ final class PropertySettings {
     }
   }
 
-  /** Whether messages get a property of this name. */
+  /** Whether this property is configured. */
   boolean has(String name) {
     return templates.containsKey(name);
   }
 
-  /** What may be set, for documentation and messages. */
+  /** Returns the names of the configurable properties, for documentation and errors. */
   static String names() {
     return String.join(", ", KNOWN.keySet());
   }
 
   /**
-   * Reports properties that nobody may set, and values that no message can have.
+   * Reports unknown properties and invalid values.
    *
-   * @param problems takes the key at fault and a message
+   * @param problems receives the setting's key and a message
    */
   void check(BiConsumer<String, String> problems) {
     faults.forEach((name, fault) -> problems.accept(PREFIX + name, fault));
@@ -93,10 +91,10 @@ final class PropertySettings {
   }
 
   /**
-   * Adds them to a message. One whose template has a variable that the message lacks stays as it
-   * is.
+   * Adds the configured properties to a message. A property stays unchanged if its template has a
+   * variable without a value.
    *
-   * @throws UnfitMessageException for a value that the property cannot have
+   * @throws UnfitMessageException if a value is invalid
    */
   BasicProperties addTo(BasicProperties properties, OutboundMessage message)
       throws UnfitMessageException {
@@ -139,7 +137,7 @@ final class PropertySettings {
   /** Sets one property from text. */
   @FunctionalInterface
   private interface Property {
-    /** Throws {@link NumberFormatException} for a text that is no such number. */
+    /** Sets the property, or throws {@link NumberFormatException} for an invalid number. */
     void set(BasicProperties.Builder properties, String value);
   }
 }

@@ -12,8 +12,8 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /**
- * A channel with publisher confirms, and what is unconfirmed on it. The task's thread publishes;
- * the client's brings confirms, returns and the end.
+ * A channel with publisher confirms, and its unconfirmed publishes. The task thread publishes; the
+ * client's thread delivers confirms, returns and the shutdown.
  */
 final class PublishChannel {
   private final Channel channel;
@@ -23,7 +23,7 @@ final class PublishChannel {
     this.channel = channel;
   }
 
-  /** Opens one; nothing is heard of it before {@link #listen}. */
+  /** Opens a channel, which reports nothing until {@link #listen}. */
   static PublishChannel open(Connection connection, RabbitMqFailures failures)
       throws BrokerException {
     try {
@@ -36,11 +36,11 @@ final class PublishChannel {
   }
 
   /**
-   * Begins to listen; before the first publish.
+   * Registers the listeners. Call this before the first publish.
    *
-   * @param gone told of a queue that a message was published to and that is not there
-   * @param astray told of a returned message that is none that was published
-   * @param ended told of the channel's end, at once if it is over, unless it was asked for
+   * @param gone receives the name of a queue that a publish found missing
+   * @param astray runs if a returned message matches no publish
+   * @param ended receives an unrequested shutdown, immediately if it has already happened
    */
   void listen(Consumer<String> gone, Runnable astray, Consumer<ShutdownSignalException> ended) {
     channel.addConfirmListener(unconfirmed::confirmed, unconfirmed::refused);

@@ -22,11 +22,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One channel with publisher confirms, from its opening to its end, which is also the life of its
- * publish sequence numbers.
+ * The lifetime of one channel with publisher confirms, and so of its publish sequence numbers.
  *
- * <p>The task's thread opens it, publishes and closes it. The client's thread brings confirms,
- * returns, the broker's alarms and the end.
+ * <p>The task thread opens it, publishes and closes it. The client's thread delivers confirms,
+ * returns, resource alarms and the shutdown.
  */
 final class PublishSession {
   private static final EscapingLogger LOG = EscapingLogger.of(PublishSession.class);
@@ -43,20 +42,21 @@ final class PublishSession {
   private final Topology topology;
   private final Routing routing;
 
-  /** Whether the channel ended for messages that may not be published; any thread. */
+  /** Whether the channel was closed because of forbidden messages. Any thread. */
   private volatile boolean isOfMessages;
 
-  /** Why the broker has stopped reading; null while it reads. Written by the client's thread. */
+  /** Why the broker has blocked the connection, or null. Written by the client's thread. */
   private volatile @Nullable String blocked;
 
   /**
-   * Opens a channel on a connection and looks for what the settings fix.
+   * Opens a channel, and checks the fixed queue and exchanges.
    *
-   * @param sizes takes the broker's limit should it close the channel for it
-   * @param delayQueues those of the task
-   * @param forbidden what the user may not publish to, of the task too
-   * @param lost takes what ends the channel outside of any call
-   * @throws BrokerException as the failure table says; the connection is the caller's to close
+   * @param sizes learns the broker's size limit if a message exceeds it
+   * @param delayQueues the task's delay queues
+   * @param forbidden the task's forbidden routes
+   * @param lost receives asynchronous failures of the channel
+   * @throws BrokerException as the failure table classifies it; the caller must close the
+   *     connection
    */
   PublishSession(
       RabbitMqSinkConfig config,
@@ -79,26 +79,26 @@ final class PublishSession {
     this.channel = PublishChannel.open(connection, failures);
   }
 
-  /** Begins to listen; before the first publish. */
+  /** Registers the listeners. Call this before the first publish. */
   void listen() {
     channel.listen(
         topology::isGone,
-        // Taking its confirm for a success would lose it.
+        // Treating the returned message's confirm as a success would lose it.
         () -> lost.accept(failures.inUse("a returned message is none that was published", null)),
         signal -> lost.accept(judged(signal)));
     connection.addBlockedListener(new Alarms());
   }
 
   /**
-   * Publishes messages in this order, without waiting for any confirm. Once the broker has stopped
-   * reading, the rest is to be tried again later, since what is written then only fills buffers and
-   * arrives twice when the connection breaks.
+   * Publishes messages in order, without waiting for confirms. Once the broker blocks the
+   * connection, the rest are retried later: they would only fill buffers, and arrive twice if the
+   * connection breaks.
    */
   void publish(List<Send> sends) throws BrokerException {
     String reason = null;
     Map<String, String> unavailable = new HashMap<>();
     for (Send send : sends) {
-      // Once for all that follow: a later message must not overtake one that has to wait.
+      // The block applies to the rest of the batch, so that no message overtakes a waiting one.
       reason = reason == null ? blocked : reason;
       if (reason == null) {
         publishOrRefuse(send, unavailable);
@@ -109,9 +109,11 @@ final class PublishSession {
   }
 
   /**
-   * Keeps the outage of a queue that a record chose from holding up the other destinations.
+   * Publishes a message, or refuses it if its dynamic destination is unavailable, so that other
+   * destinations continue.
    *
-   * @param unavailable why, by destination; later messages must not overtake the first
+   * @param unavailable the causes by destination; later messages must not overtake the first
+   *     refused one
    */
   private void publishOrRefuse(Send send, Map<String, String> unavailable) throws BrokerException {
     String destination = send.message().destination();
@@ -126,7 +128,7 @@ final class PublishSession {
         unavailable.put(destination, e.getMessage());
       }
     }
-    // The code of a publish to that queue, had it not been declared first.
+    // A publish without the preceding declaration would have got the same reason code.
     send.refused("nacked", Objects.requireNonNull(unavailable.get(destination)));
   }
 
@@ -140,7 +142,7 @@ final class PublishSession {
       sizes.check(message.body(), properties, connection.getFrameMax());
     } catch (UnfitMessageException e) {
       if (e.reason().equals(Topology.NO_EXCHANGE)) {
-        // Somebody may declare it.
+        // The exchange may still be declared.
         send.unroutable(e.reason(), String.valueOf(e.getMessage()));
       } else {
         send.rejected(e.reason(), String.valueOf(e.getMessage()));
@@ -158,7 +160,9 @@ final class PublishSession {
     }
   }
 
-  /** Whether the broker is there: it beats even while an alarm keeps it from confirming. */
+  /**
+   * Whether heartbeats show the broker to be alive. They continue while an alarm blocks confirms.
+   */
   boolean isAlive() {
     return channel.isOpen() && connection.getHeartbeat() > 0;
   }
@@ -175,7 +179,7 @@ final class PublishSession {
             .propertySettings()
             .addTo(RabbitMqProperties.write(projected, message.properties()), message);
     if (message.delay() != null && config.delayMode().usesQueues()) {
-      // It would end the wait in the delay queue early, and RabbitMQ removes it there anyway.
+      // An expiration would end the delay early, and RabbitMQ removes it in the delay queue anyway.
       return properties.builder().expiration(null).build();
     }
     if (route.delayMs() == null) {
@@ -193,7 +197,7 @@ final class PublishSession {
     sizes.learn(failure);
     Optional<String> refusal = failures.forbidden(failure).filter(this::isChosenByRecords);
     refusal.ifPresent(forbidden::add);
-    // The task's thread and the client's may both see the end, and only one finds the messages.
+    // The task thread and the client's may both see the shutdown, but only one finds the messages.
     isOfMessages |= refusal.isPresent() && channel.unconfirmed().forbidden(refusal.get());
     if (isOfMessages) {
       return failures.inUse("the broker closed the channel over messages that it forbids", failure);
@@ -202,7 +206,7 @@ final class PublishSession {
         config.destinationSetting(), config.destination().isFixed(), failure);
   }
 
-  /** Whether records chose what the broker refuses: the exchange, or the routing key. */
+  /** Whether the refused exchange or routing key came from a record. */
   private boolean isChosenByRecords(String refusal) {
     return !config.destination().isFixed()
         || (config.routingKey() != null
@@ -210,7 +214,7 @@ final class PublishSession {
             && Route.isKeyNamedIn(refusal));
   }
 
-  /** The broker's alarms about memory and disk. */
+  /** Tracks the broker's memory and disk alarms. */
   private final class Alarms implements BlockedListener {
     @Override
     public void handleBlocked(String reason) {

@@ -16,14 +16,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes with confirms on one channel of one connection, so that the broker keeps the order of
- * each destination. AMQP 0-9-1 has no batches: every message is a publish, and confirms come when
- * they come.
+ * Publishes with confirms on one channel, so that the broker keeps each destination's order. AMQP
+ * 0-9-1 has no batches: each message is one publish, and is confirmed asynchronously.
  *
- * <p>Owned by the task's thread; the last {@link #close} comes on a thread that it has started.
+ * <p>Owned by the task thread, which starts another thread for the last {@link #close}.
  */
 final class RabbitMqSender implements Sender {
-  /** Bounds the farewell. */
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
 
   private final RabbitMqSinkConfig config;
@@ -32,7 +30,7 @@ final class RabbitMqSender implements Sender {
   private final DelayQueues delayQueues;
   private final ForbiddenRoutes forbidden;
 
-  /** The present one; null while closed. */
+  /** The current connection, or null while closed. */
   private @Nullable Connection connection;
 
   private @Nullable PublishSession session;

@@ -6,7 +6,7 @@ import com.babelqueue.connect.sink.SinkConfig;
 import java.time.Clock;
 import java.util.Map;
 
-/** Writes to RabbitMQ; everything but the broker is {@link BridgeSinkTask}'s. */
+/** The task of {@link RabbitMqSinkConnector}. */
 public final class RabbitMqSinkTask extends BridgeSinkTask {
   @Override
   protected SinkConfig configure(Map<String, String> props) {

@@ -3,12 +3,12 @@ package com.babelqueue.connect.sink.rabbitmq;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where one message is published.
+ * The exchange and routing key of one publish.
  *
  * @param exchange empty for the default exchange
  * @param routingKey the queue's name for the default exchange
- * @param mandatory whether the broker is to return a message that has no route
- * @param delayMs for the header {@code x-delay}; null leaves it out
+ * @param mandatory whether the broker must return an unroutable message
+ * @param delayMs the value of the header {@code x-delay}; null omits it
  */
 record Route(
     String exchange,
@@ -16,10 +16,10 @@ record Route(
     boolean mandatory,
     @Nullable Long delayMs,
     boolean mayBeDropped) {
-  /** Stands before a routing key that the user may not publish with. */
+  /** The text that precedes a forbidden routing key in the broker's error. */
   private static final String TOPIC = "topic '";
 
-  /** One that has to end in a queue. */
+  /** Creates a route whose messages must reach a queue. */
   Route(String exchange, String routingKey, boolean mandatory, @Nullable Long delayMs) {
     this(exchange, routingKey, mandatory, delayMs, false);
   }
@@ -30,12 +30,12 @@ record Route(
         && (!isKeyNamedIn(refusal) || refusal.contains(TOPIC + routingKey + "'"));
   }
 
-  /** Whether the broker refuses a routing key, while others may be published with. */
+  /** Whether a refusal concerns only one routing key. */
   static boolean isKeyNamedIn(String refusal) {
     return refusal.contains(TOPIC);
   }
 
-  /** For people. */
+  /** Describes the route for error messages. */
   String describe() {
     return exchange.isEmpty()
         ? "queue " + routingKey

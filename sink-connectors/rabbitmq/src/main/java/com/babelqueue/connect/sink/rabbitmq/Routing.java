@@ -11,29 +11,29 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says where a message goes: over the default exchange to a queue (RMQ-1), to an exchange with a
- * routing key, or to what keeps its delay. Owned by the task's thread.
+ * Chooses a message's route: through the default exchange to a queue (RMQ-1), to an exchange with a
+ * routing key, or to a delay queue or exchange. Owned by the task thread.
  */
 final class Routing {
-  /** The code for a delay that is not kept (DLY-2). */
+  /** The reason code for a delay that cannot be honoured (DLY-2). */
   static final String DELAY = "delay";
 
-  /** The code for a routing key that the settings do not allow. */
+  /** The reason code for a routing key that the settings do not allow. */
   private static final String NOT_ALLOWED = "destination_not_allowed";
 
   private static final String DEFAULT_EXCHANGE = "";
 
-  /** RabbitMQ's timers, in the broker and in the plugin, hold so many ms: about 49 days. */
+  /** The limit of the broker's and the plugin's timers: about 49 days. */
   static final long MAX_DELAY_MS = 0xFFFF_FFFFL;
 
   private final RabbitMqSinkConfig config;
 
-  /** Null in a preview, which declares nothing. */
+  /** The topology, or null in a preview, which declares nothing. */
   private final @Nullable Topology topology;
 
   private final boolean drops;
 
-  /** Null when a record may choose any. */
+  /** The allowed routing keys, or null if all are allowed. */
   private final @Nullable AllowedNames routingKeys;
 
   Routing(RabbitMqSinkConfig config, @Nullable Topology topology) {
@@ -44,10 +44,10 @@ final class Routing {
   }
 
   /**
-   * Finds the route of a message, and sees that its parts exist where a missing one would do harm.
+   * Returns a message's route, after checking or declaring the queues and exchanges that it needs.
    *
-   * @throws UnfitMessageException when there can be none
-   * @throws BrokerException when the broker is away or refuses the settings
+   * @throws UnfitMessageException if the message can have no route
+   * @throws BrokerException if the broker is unavailable or refuses the settings
    */
   Route of(OutboundMessage message) throws BrokerException, UnfitMessageException {
     String destination = name("the destination", message.destination());
@@ -57,7 +57,7 @@ final class Routing {
     }
     String routingKey = config.toExchange() ? routingKey(message) : destination;
     Duration delay = message.delay();
-    // A delay of nothing, or less, is none (DLY-1).
+    // A zero or negative delay means no delay (DLY-1).
     if (delay != null && delay.toMillis() > 0) {
       return delayed(delay, routingKey);
     }
@@ -73,7 +73,10 @@ final class Routing {
     return new Route(DEFAULT_EXCHANGE, destination, true, null);
   }
 
-  /** Empty for a record that has no value for a variable: whether that has a route is told. */
+  /**
+   * Returns the routing key, which is empty if a variable has no value. The broker reports whether
+   * that has a route.
+   */
   private String routingKey(OutboundMessage message) throws UnfitMessageException {
     NameTemplate template = config.routingKey();
     String rendered = message.renderGroup(template);

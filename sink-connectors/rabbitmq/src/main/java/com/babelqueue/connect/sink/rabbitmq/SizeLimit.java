@@ -6,35 +6,34 @@ import com.babelqueue.connect.broker.rabbitmq.UnfitMessageException;
 import com.rabbitmq.client.BasicProperties;
 
 /**
- * Keeps messages back that the broker would close the channel for, and with it everything
- * unconfirmed. It outlives channels, since the broker's own limit is learned from one that was
- * closed for it.
+ * Rejects oversized messages, for which the broker would close the channel with all its unconfirmed
+ * publishes. It outlives channels, since it learns the broker's limit from such a closure.
  *
  * <p>Thread-safe.
  */
 final class SizeLimit {
   private static final String TOO_LARGE = "too_large";
 
-  /** In bytes of the body; written by the client's threads, one connection at a time. */
+  /** The largest body in bytes. Written by the client's threads, one connection at a time. */
   private volatile long largest;
 
   /**
-   * @param largest the largest body by setting
+   * @param largest the configured limit of a body
    */
   SizeLimit(long largest) {
     this.largest = largest;
   }
 
-  /** Takes the broker's own limit from the failure of a channel, if that was what closed it. */
+  /** Lowers the limit to the broker's, if a channel was closed for an oversized message. */
   void learn(Throwable failure) {
     RabbitMqFailures.largestMessage(failure).ifPresent(limit -> largest = Math.min(largest, limit));
   }
 
   /**
-   * Checks a message.
+   * Checks a message's size.
    *
-   * @param frameMax the frame size agreed with the broker; 0 for none
-   * @throws UnfitMessageException when the broker would not take it
+   * @param frameMax the negotiated frame size; 0 for no limit
+   * @throws UnfitMessageException if the broker would refuse the message
    */
   void check(byte[] body, BasicProperties properties, int frameMax) throws UnfitMessageException {
     if (body.length > largest) {

@@ -20,19 +20,19 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for, and by setting declares, what messages are sent to: each thing once in a connection's
- * life, when a message first needs it. It has channels of its own, since a refusal closes the
- * channel it comes on, and with it every unconfirmed publish there.
+ * Checks, and if configured declares, queues and exchanges: each once per connection, when a
+ * message first needs it. It uses separate channels, since a refusal closes its channel and fails
+ * every unconfirmed publish there.
  *
- * <p>Owned by the task's thread, or by the one that validates.
+ * <p>Owned by the task thread, or by the validating thread.
  */
 final class Topology {
   private static final EscapingLogger LOG = EscapingLogger.of(Topology.class);
 
-  /** Names remembered; more than any one broker has, and little memory. */
+  /** The maximum number of remembered names: more than a broker has, yet little memory. */
   private static final int MAX_KNOWN = 10_000;
 
-  /** The code for an exchange that a record names and nobody has declared. */
+  /** The reason code for a record that names a missing exchange. */
   static final String NO_EXCHANGE = "no_exchange";
 
   private static final String DELAYED_TYPE = "x-delayed-message";
@@ -42,7 +42,7 @@ final class Topology {
   private final Connection connection;
   private final Set<String> known = new HashSet<>();
 
-  /** Queues that the broker had no route to, to be declared again; any thread adds. */
+  /** The queues that the broker reported missing, to be redeclared. Any thread may add one. */
   private final Set<String> gone = ConcurrentHashMap.newKeySet();
 
   private final @Nullable DelayQueues delayQueues;
@@ -59,7 +59,7 @@ final class Topology {
   }
 
   /**
-   * Looks for all that the settings fix, or declares it.
+   * Checks or declares the fixed queue and exchanges.
    *
    * @throws BrokerException naming the setting at fault, or an outage
    */
@@ -72,9 +72,9 @@ final class Topology {
   }
 
   /**
-   * Looks for what {@link #prepare} would meet, and creates nothing.
+   * Makes the checks of {@link #prepare}, without creating anything.
    *
-   * @throws BrokerException when {@link #prepare} would throw it
+   * @throws BrokerException if {@link #prepare} would throw it
    */
   void probe() throws BrokerException {
     config.declaration().probeExchanges(connection, failures);
@@ -103,7 +103,7 @@ final class Topology {
     }
   }
 
-  /** Takes note that a queue was deleted, or has expired. Any thread. */
+  /** Records that a queue was deleted or has expired. Any thread. */
   void isGone(String queue) {
     if (gone.size() < MAX_KNOWN) {
       gone.add(queue);
@@ -111,9 +111,9 @@ final class Topology {
   }
 
   /**
-   * Declares a queue that a record names, or that has gone since, if queues are declared.
+   * Declares a queue that a record names, or that has disappeared, if declaring is enabled.
    *
-   * @throws UnfitMessageException when no queue may have this name
+   * @throws UnfitMessageException if the broker refuses the queue that the record names
    */
   void needQueue(String queue) throws BrokerException, UnfitMessageException {
     boolean fixed = config.destination().isFixed();
@@ -133,10 +133,10 @@ final class Topology {
   }
 
   /**
-   * Makes sure of an exchange that a record names, since a publish to one that is missing would
-   * close the channel.
+   * Checks an exchange that a record names, since a publish to a missing one would close the
+   * channel.
    *
-   * @throws UnfitMessageException when it is missing
+   * @throws UnfitMessageException if it is missing
    */
   void needExchange(String exchange) throws BrokerException, UnfitMessageException {
     if (config.destination().isFixed() || !isNew("exchange " + exchange)) {
@@ -151,16 +151,15 @@ final class Topology {
   }
 
   /**
-   * Declares the queue in which a message waits for a queue: durable, and its messages expire into
-   * that queue (DLY-3).
+   * Declares a durable delay queue, whose messages expire into {@code queue} (DLY-3).
    *
-   * @param name the waiting queue's
+   * @param name the delay queue's name
    * @return the queue to publish to
-   * @throws UnfitMessageException when the broker cannot keep the delay
+   * @throws UnfitMessageException if the broker cannot provide the delay
    */
   String needDelayQueue(String name, String queue, long delayMs)
       throws BrokerException, UnfitMessageException {
-    // Only a probe has none, and it sends nothing.
+    // Only a probe has no delay queues, and it sends nothing.
     DelayQueues queues = Objects.requireNonNull(delayQueues);
     Target target = queues.target(name);
     boolean wasDeleted = gone.remove(target.queue());
@@ -173,7 +172,7 @@ final class Topology {
           "queue " + name + " would be one more than " + RabbitMqSinkConfig.DELAY_QUEUES_MAX);
     }
     try {
-      // What expires into a queue that is missing is lost.
+      // A message that expires into a missing queue is lost.
       applyDeclaration(queue);
       target =
           declareDelayQueue(
@@ -217,10 +216,10 @@ final class Topology {
   }
 
   /**
-   * Binds a queue to the exchange that delays, which drops what it has no queue for in the end and
-   * cannot say so before.
+   * Binds a queue to the delayed-message exchange, which silently drops a due message that has no
+   * route.
    *
-   * @throws UnfitMessageException when there is no such queue
+   * @throws UnfitMessageException if the queue does not exist
    */
   void needBinding(String queue) throws BrokerException, UnfitMessageException {
     if (!isNew("binding " + queue)) {
@@ -246,11 +245,11 @@ final class Topology {
   }
 
   /**
-   * Takes a refusal that comes of what a record asks for out of the settings' way.
+   * Blames the record instead of a setting for a failure.
    *
-   * @param setting the key that such a refusal blames
-   * @return any other refusal
-   * @throws UnfitMessageException for a refusal that comes of the record
+   * @param setting the key that such a failure names
+   * @return the failure, if it names another setting or none
+   * @throws UnfitMessageException if it names this setting
    */
   private static BrokerException ofRecord(BrokerException failure, String setting, String reason)
       throws UnfitMessageException {
@@ -260,7 +259,10 @@ final class Topology {
     return failure;
   }
 
-  /** The same for a place that the record chose, which the user may have no right to either. */
+  /**
+   * Works like {@link #ofRecord}, and also blames the record for a lasting failure of its
+   * destination, such as a missing permission.
+   */
   private static BrokerException ofChoice(BrokerException failure, String setting, String reason)
       throws UnfitMessageException {
     if (failure.isOfPlace() && !failure.isRetriable()) {
@@ -286,9 +288,9 @@ final class Topology {
   }
 
   /**
-   * Makes sure that an exchange that is there delays, since any other type would deliver at once
-   * and drop the delay (DLY-2). Only a declaration tells the type: it is compared first, so that
-   * any other difference means that the type is right.
+   * Checks that an existing exchange delays messages, since any other type would deliver
+   * immediately (DLY-2). Only a declaration reveals the type. The broker compares the type first,
+   * so any other difference means that it is right.
    */
   private void requireDelayed(String exchange) throws BrokerException {
     try (Channel channel = failures.channelOf(connection)) {

@@ -19,19 +19,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was published on one channel and not yet confirmed, by publish sequence number, and what the
- * broker says of it.
+ * The unconfirmed publishes of one channel, by sequence number, to which it matches confirms and
+ * returns.
  *
- * <p>A return names no sequence number, and nothing may be added to the message to carry one. But a
- * channel handles publishes in their order: returns come in it too, and each before its confirm. So
- * a return belongs to the first publish behind the last returned one that has the same exchange,
- * routing key and body, and of several such to the one with the nearest properties, since a headers
- * exchange routes by these. Where two are the same in all of that, either stands for the other.
- * What was returned has no route, whether the broker then confirms it positively (RabbitMQ) or
- * negatively (Qpid).
+ * <p>A return has no sequence number, and none may be added to the message. But returns arrive in
+ * publishing order, each before its confirm. So a return belongs to the first publish after the
+ * last returned one with the same exchange, routing key and body. Among several, the closest
+ * properties decide, since a headers exchange routes by them; fully equal publishes are
+ * interchangeable. A returned message is unroutable, whether the broker then confirms it positively
+ * (RabbitMQ) or negatively (Qpid).
  *
- * <p>Thread-safe: the task's thread adds, the client's thread brings what the broker says, one at a
- * time and in the order of the wire. Outcomes are reported without any lock held.
+ * <p>Thread-safe: the task thread adds, and the client's thread delivers responses one at a time in
+ * wire order. Outcomes are reported outside the lock.
  */
 final class UnconfirmedPublishes {
   private final Object lock = new Object();
@@ -39,7 +38,7 @@ final class UnconfirmedPublishes {
   /** Guarded by {@link #lock}. */
   private final NavigableMap<Long, Publish> publishes = new TreeMap<>();
 
-  /** The last publish that came back; guarded by {@link #lock}. */
+  /** The sequence number of the last returned publish. Guarded by {@link #lock}. */
   private long lastReturned;
 
   /** Adds a publish that is about to be made. */
@@ -50,16 +49,16 @@ final class UnconfirmedPublishes {
   }
 
   /**
-   * Takes a message that had no route.
+   * Marks the publish that matches an unroutable message.
    *
-   * @return false when it is none of those unconfirmed
+   * @return false if no unconfirmed publish matches
    */
   boolean returned(Return message) {
     synchronized (lock) {
       Map.Entry<Long, Publish> nearest = null;
       int fewest = Integer.MAX_VALUE;
       for (Map.Entry<Long, Publish> entry : publishes.tailMap(lastReturned, false).entrySet()) {
-        // A plugin may have added a header, so the nearest one counts and not only an equal one.
+        // A plugin may have added a header, so the closest match counts, even if it is not equal.
         int differences =
             entry.getValue().is(message)
                 ? entry.getValue().differences(message.getProperties())
@@ -82,9 +81,9 @@ final class UnconfirmedPublishes {
   }
 
   /**
-   * Takes a positive confirm.
+   * Handles a positive confirm.
    *
-   * @param multiple whether it is for all up to this one
+   * @param multiple whether it also covers all earlier publishes
    */
   void confirmed(long sequence, boolean multiple) {
     for (Publish publish : remove(sequence, multiple)) {
@@ -95,9 +94,9 @@ final class UnconfirmedPublishes {
   }
 
   /**
-   * Takes a negative confirm: a queue that was full or could not store it.
+   * Handles a negative confirm, from a queue that was full or could not store the message.
    *
-   * @param multiple whether it is for all up to this one
+   * @param multiple whether it also covers all earlier publishes
    */
   void refused(long sequence, boolean multiple) {
     for (Publish publish : remove(sequence, multiple)) {
@@ -111,10 +110,9 @@ final class UnconfirmedPublishes {
   }
 
   /**
-   * Gives back the messages for which the broker has closed the channel, since the user may not
-   * publish them now.
+   * Reports as unroutable the messages whose missing permission closed the channel.
    *
-   * @param said the broker's words, see {@link
+   * @param said the broker's error text; see {@link
    *     com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures#forbidden}
    * @return whether there were any
    */
@@ -132,7 +130,7 @@ final class UnconfirmedPublishes {
     return !found.isEmpty();
   }
 
-  /** Gives back whatever is left on a channel that has ended, while the connection goes on. */
+  /** Retries all remaining messages of a channel that closed while the connection stayed open. */
   void retry(String reason) {
     remove(Long.MAX_VALUE, true).forEach(publish -> publish.send.retry(reason));
   }
@@ -155,7 +153,10 @@ final class UnconfirmedPublishes {
     private final Route route;
     private final BasicProperties properties;
 
-    /** Why it came back; null as long as it did not. Guarded by the lock, then the client's. */
+    /**
+     * Why the message was returned, or null. Guarded by the lock, and after removal read by the
+     * client's thread.
+     */
     private @Nullable String returned;
 
     Publish(Send send, Route route, BasicProperties properties) {
@@ -177,7 +178,7 @@ final class UnconfirmedPublishes {
       return own.size() + others.size() - 2 * shared;
     }
 
-    /** Each property and header with its name, in a form that can be compared. */
+    /** Returns each property and header as a comparable name and value. */
     private static Set<List<Object>> values(BasicProperties properties) {
       Set<List<Object>> values = new HashSet<>();
       RabbitMqProperties.read(properties)

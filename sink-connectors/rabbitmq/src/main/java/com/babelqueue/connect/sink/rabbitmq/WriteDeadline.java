@@ -13,49 +13,51 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends writes that a peer no longer reads: a broker in memory alarm stops reading, and a write into
- * a full socket can be neither timed out nor interrupted. Closing the socket makes it fail.
+ * Aborts a blocked write by closing the socket. A broker with a memory alarm stops reading, and a
+ * write to a full socket can be neither timed out nor interrupted.
  *
- * <p>Used by the task's thread; it has one daemon thread of its own.
+ * <p>Used by the task thread; it has one daemon thread.
  */
 final class WriteDeadline implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(WriteDeadline.class);
 
-  /** How much later than asked for a write may be ended. */
+  /** How long after its deadline a write may be aborted. */
   private static final Duration PRECISION = Duration.ofMillis(250);
 
   private static final long NONE = Long.MIN_VALUE;
 
   private final ScheduledExecutorService timer;
 
-  /** The last one is the connection's; written before it is used, read by the timer. */
+  /**
+   * The connection's socket, which is the last one opened. Set before its use, and read by the
+   * timer.
+   */
   private volatile @Nullable Socket socket;
 
   /**
-   * Nanosecond clock when the write is to be ended; {@link #NONE} while nothing writes and once the
-   * write was ended. Set by the task's thread, taken away by whoever is first.
+   * The current write's deadline on the nanosecond clock, or {@link #NONE} if there is no write or
+   * it was aborted. Set by the task thread, and cleared by that or the timer.
    */
   private final AtomicLong end = new AtomicLong(NONE);
 
   /**
-   * @param name of the thread
+   * @param name the timer thread's name
    */
   WriteDeadline(String name) {
     timer = Executors.newSingleThreadScheduledExecutor(work -> LogContext.thread(work, name));
-    // One look now and then costs less than a timer for each write, of which there are many.
+    // A periodic check costs less than a timer for each of the many writes.
     ScheduledFuture<?> unused =
         timer.scheduleWithFixedDelay(
             this::look, PRECISION.toMillis(), PRECISION.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Takes the socket to watch. */
   void watch(Socket opened) {
     socket = opened;
   }
 
   /**
-   * Runs what writes. When the time is up the socket is closed, and the write fails as when the
-   * broker goes away.
+   * Runs a write. At the deadline the socket is closed, and the write fails as on a lost
+   * connection.
    *
    * @throws X what {@code work} throws
    */
@@ -82,7 +84,7 @@ final class WriteDeadline implements AutoCloseable {
     }
     LOG.warn("RabbitMQ has stopped reading from the connection; reconnecting");
     try {
-      // Without it closing a TLS socket would wait for the very write that is to be ended.
+      // Otherwise, closing a TLS socket would wait for the blocked write.
       watched.setSoLinger(true, 0);
       watched.close();
     } catch (IOException e) {
@@ -96,7 +98,7 @@ final class WriteDeadline implements AutoCloseable {
   }
 
   /**
-   * What writes to the socket.
+   * An action that writes to the socket.
    *
    * @param <X> what it throws
    */

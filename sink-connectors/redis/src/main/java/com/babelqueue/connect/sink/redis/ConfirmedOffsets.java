@@ -15,35 +15,42 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Redis has confirmed of one partition, for each queue. If the offset stored beside a queue is
- * lower, Redis has lost messages. Owned by the task's thread.
+ * The offsets of one partition that Redis has confirmed, for each queue. If the offset stored
+ * beside a queue is lower, Redis has lost messages. Owned by the task thread.
  *
- * <p>Two cases leave no stored offset to go back to: Redis has none for the queue, or the queue is
- * one too many to be remembered. Then only the <i>recent</i> records are sent again, those of the
- * last one or two {@link #WINDOW}s. A replica lags less; a server without older offsets was emptied
- * or replaced, and must not get the whole topic again.
+ * <p>There is no stored offset to rewind to if Redis has none for the queue, or if the queue was
+ * evicted here. Then only the <i>recent</i> records are resent, those of the last one or two {@link
+ * #WINDOW}s. A replica lags less; a server without older offsets was emptied or replaced, and must
+ * not get the whole topic again.
  *
  * <p>A checkpoint is {@code redis/1 <partition id> <recent from> <forgotten up to>}, then {@code
- * <queue>:<first>:<last>} for the queues written last, the latest first, their names URL-encoded.
+ * <queue>:<first>:<last>} for the most recently written queues, newest first, with URL-encoded
+ * names.
  */
 final class ConfirmedOffsets {
   static final Duration WINDOW = Duration.ofMinutes(10);
 
-  /** Begins a checkpoint, before its version. */
+  /** A checkpoint's prefix, which its version follows. */
   static final String FORMAT = "redis/";
 
   private static final String VERSION = FORMAT + 1;
   private static final int MOST_QUEUES = 1_000;
 
-  /** A quarter of what Kafka allows by default ({@code offset.metadata.max.bytes}). */
+  /**
+   * The length limit of the queue list: a quarter of Kafka's default {@code
+   * offset.metadata.max.bytes}.
+   */
   private static final int MOST_CHARACTERS = 1_000;
 
-  /** For id and queues. Event Hubs allows 1,024 in all, and a stall report needs its share. */
+  /**
+   * The length limit of id and queues on Event Hubs, which allows 1,024 in all, a stall report
+   * included.
+   */
   private static final int MOST_ON_EVENT_HUBS = 300;
 
   private static final long NONE = -1;
 
-  /** The queue written last is last. */
+  /** The confirmed range of each queue, least recently written first. */
   private final Map<String, Range> queues = new LinkedHashMap<>();
 
   /** The partition's field in the hashes; empty before the first confirmation. */
@@ -60,11 +67,11 @@ final class ConfirmedOffsets {
   private long windowBegan;
 
   /**
-   * Reads what the partition's previous owner committed. Anything from the committed offset on is
-   * sent again anyway.
+   * Parses the checkpoint of the partition's previous owner. It ignores records from the committed
+   * offset on, which are resent anyway.
    *
    * @param inUse whether the connector still writes to a queue
-   * @throws IllegalArgumentException for a checkpoint of another version, or a damaged one
+   * @throws IllegalArgumentException if the checkpoint is damaged or of another version
    */
   static ConfirmedOffsets read(String metadata, long committed, Predicate<String> inUse) {
     ConfirmedOffsets read = new ConfirmedOffsets();
@@ -93,12 +100,12 @@ final class ConfirmedOffsets {
     return read;
   }
 
-  /** Empty before the first confirmation. */
+  /** Returns the checkpoint, which is empty before the first confirmation. */
   String checkpoint() {
     return checkpoint(MOST_CHARACTERS);
   }
 
-  /** The same with fewer queues. */
+  /** Returns a checkpoint with fewer queues, to fit the limit of Event Hubs. */
   String checkpointForEventHubs() {
     return checkpoint(MOST_ON_EVENT_HUBS - id.length());
   }
@@ -131,7 +138,7 @@ final class ConfirmedOffsets {
   /** Notes that Redis has stored the offset {@code last}, or a higher one, beside a queue. */
   void confirm(String partitionId, String queue, long first, long last, long now) {
     if (!partitionId.equals(id)) {
-      // Another topic of the same name.
+      // A new id means that the topic was recreated under the same name.
       id = partitionId;
       queues.clear();
       recentFrom = first;
@@ -161,22 +168,22 @@ final class ConfirmedOffsets {
     return id;
   }
 
-  /** A copy. */
+  /** Returns a copy of the queue names. */
   Set<String> queues() {
     return Set.copyOf(queues.keySet());
   }
 
-  /** The least that Redis must have stored beside a queue; -1 where nothing is known. */
+  /** Returns the lowest offset that Redis must have stored beside a queue, or -1 if unknown. */
   long expected(String partitionId, String queue) {
     Range range = queues.get(queue);
     return range == null || !partitionId.equals(id) ? NONE : range.last;
   }
 
   /**
-   * Accepts that Redis has less than expected.
+   * Records that Redis has lost messages of a queue.
    *
-   * @param stored the offset beside the queue; null where there is none
-   * @return where to read again from; empty when that would be more than the recent records
+   * @param stored the offset beside the queue, or null if there is none
+   * @return the offset to rewind to; empty if that would resend more than the recent records
    */
   OptionalLong lost(String queue, @Nullable Long stored) {
     Range range = queues.remove(queue);

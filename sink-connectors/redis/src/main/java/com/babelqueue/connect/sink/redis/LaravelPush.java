@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Connection;
 
-/** Adds jobs to a queue of Laravel's, at once or when their delay is over (RED-9). */
+/** Adds jobs to a Laravel queue, immediately or after their delay (RED-9). */
 final class LaravelPush extends ListPush {
 
   private static final EnvelopeScanner SCANNER = new EnvelopeScanner();
@@ -30,7 +30,7 @@ final class LaravelPush extends ListPush {
     super(queue, ListEnd.RIGHT.push());
   }
 
-  /** Warns where the settings name a key that no worker of Laravel's reads. */
+  /** Warns if the settings name a key that no Laravel worker reads. */
   static void warnOfKey(RedisSinkConfig config) {
     if (config.isLaravel() && config.destination().isFixed()) {
       JobIdLists.warningOfLaravelKey(RedisSinkConfig.QUEUE.key(), RedisSinkConfig.QUEUE.of(config))
@@ -38,7 +38,7 @@ final class LaravelPush extends ListPush {
     }
   }
 
-  /** Refuses a queue whose keys a sharded server keeps apart. */
+  /** Refuses a queue whose keys a sharded server puts into different slots. */
   static void requireOneSlot(Connection connection, String queue) throws BrokerException {
     Optional<String> problem = LaravelQueue.problemOnServer(connection, queue);
     if (problem.isPresent()) {
@@ -47,11 +47,11 @@ final class LaravelPush extends ListPush {
   }
 
   /**
-   * A message as the job to push: one of Laravel's own, or an envelope. A worker removes a job from
-   * the list before it parses it and adds to its {@code attempts}, so it loses one without that
-   * number, such as a job of Laravel's SQS driver. It is added here.
+   * Returns the job to push: a Laravel job or an envelope. It adds {@code attempts} if that is
+   * missing, as in jobs of Laravel's SQS driver. A worker pops a job before it increments that
+   * number, so it would lose such a job.
    *
-   * @return null for a body that is no JSON object with the name of a job
+   * @return null if the body is not a JSON object with a job name
    */
   static byte @Nullable [] job(OutboundMessage message) {
     Envelope envelope = message.envelope();

@@ -5,15 +5,16 @@ import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.OutboundMessage;
 
 /**
- * Decides whether a message is pushed in a frame. Consumers of envelopes know frames. Those of
- * ordinary messages do not, so these are framed only on request. Owned by the task's thread.
+ * Decides whether a message is pushed in a frame. Consumers of envelopes understand frames.
+ * Ordinary consumers do not, so their messages are framed only on request. Owned by the task
+ * thread.
  */
 final class ListElements {
   private static final EscapingLogger LOG = EscapingLogger.of(ListElements.class);
 
   private final boolean framed;
 
-  /** Whether the user has decided, one way or the other. */
+  /** Whether framing was explicitly enabled or disabled. */
   private final boolean chosen;
 
   private boolean warned;

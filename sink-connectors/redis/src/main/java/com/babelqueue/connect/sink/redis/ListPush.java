@@ -19,12 +19,11 @@ import redis.clients.jedis.exceptions.JedisAskDataException;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
- * What one round trip pushes to one list: a single command for all its elements, which the server
- * runs whole or not at all, so that no failure can leave a later element before an earlier one.
- * Used by the task's thread.
+ * The elements that one round trip pushes to one list. They share a single atomic command, so that
+ * no failure can reorder them. Used by the task thread.
  */
 class ListPush {
-  /** States of a server that pass by themselves while the connection stays good. */
+  /** The error codes of transient server states that leave the connection usable. */
   private static final Set<String> PASSING =
       Set.of("OOM", "MISCONF", "NOREPLICAS", "BUSY", "TRYAGAIN");
 
@@ -35,7 +34,7 @@ class ListPush {
   private final List<Send> sends = new ArrayList<>();
   private final List<byte[]> elements = new ArrayList<>();
 
-  /** Null until it was written. */
+  /** The connection that awaits the reply, or null until the command is written. */
   private @Nullable Connection connection;
 
   private boolean accepted;
@@ -48,7 +47,7 @@ class ListPush {
     this.push = push;
   }
 
-  /** The command that adds an element. */
+  /** Returns the command that adds an element. */
   Command push() {
     return push;
   }
@@ -62,24 +61,24 @@ class ListPush {
     elements.add(element);
   }
 
-  /** How many of the command's arguments are for the messages so far. */
+  /** Returns how many of the command's arguments the messages take so far. */
   int arguments() {
     return elements.size();
   }
 
-  /** How many one more message would add. */
+  /** Returns how many arguments another message would add. */
   int argumentsOf(Send send, byte[] element) {
     return 1;
   }
 
-  /** Has another push to the same list follow once this one is accepted. */
+  /** Schedules another push to the same list for when this one is accepted. */
   void followWith(ListPush following) {
     next = following;
   }
 
   /**
-   * What to write after this one's reply. If it was refused that is nothing, and the messages
-   * behind it are sent again too.
+   * Returns the push to write after this one's reply. After a refusal there is none, and the later
+   * pushes' messages are retried.
    */
   Optional<ListPush> following() {
     if (accepted) {
@@ -108,17 +107,17 @@ class ListPush {
     to.sendCommand(command());
   }
 
-  /** The most arguments for messages in one of the commands that were written. */
+  /** Returns the highest number of message arguments in any written command. */
   int largestCommand() {
     return arguments();
   }
 
-  /** The command for all that was added. */
+  /** Returns the command that pushes all added elements. */
   CommandArguments command() {
     return UncopiedArgument.addAll(new CommandArguments(push).add(list.getBytes(UTF_8)), elements);
   }
 
-  /** What it pushes to. */
+  /** Returns the Redis type of the destination. */
   String type() {
     return "list";
   }
@@ -128,14 +127,15 @@ class ListPush {
   }
 
   /**
-   * Waits for the reply and reports the sends if they were refused; else see {@link #confirm}.
+   * Waits for the reply, and reports the sends if they were refused; otherwise see {@link
+   * #confirm}.
    *
-   * @param fixed whether every message goes to this list, so that a wrong one is a mistake in the
-   *     settings and no fault of the record that names it
-   * @throws BrokerException a refusal that is no record's fault; nothing is reported then
-   * @throws JedisAskDataException when the list's slot is on its way to another node, which takes
-   *     the elements; nothing is reported then
-   * @throws redis.clients.jedis.exceptions.JedisException when the connection is lost
+   * @param fixed whether the list is fixed, so that a wrong one is a misconfiguration and not the
+   *     record's fault
+   * @throws BrokerException on a refusal that is no record's fault; nothing is reported
+   * @throws JedisAskDataException if the list's slot is migrating to another node, which accepts
+   *     the elements; nothing is reported
+   * @throws redis.clients.jedis.exceptions.JedisException if the connection is lost
    */
   void settle(boolean fixed, RedisFailures failures) throws BrokerException {
     try {
@@ -153,8 +153,8 @@ class ListPush {
   /**
    * Reads the reply.
    *
-   * @return false if the server has done nothing, and this is to be written again in another form
-   * @throws JedisDataException the server's refusal
+   * @return false if the server did nothing, and this push must be rewritten in another form
+   * @throws JedisDataException if the server refuses it
    */
   boolean read(Connection from) {
     from.getOne();

@@ -39,7 +39,7 @@ import redis.clients.jedis.exceptions.JedisException;
 final class OffsetAudit implements LossDetection {
   private static final EscapingLogger LOG = EscapingLogger.of(OffsetAudit.class);
 
-  /** So many offsets are read in each {@link #INTERVAL}, on average. */
+  /** The average number of offsets read per {@link #INTERVAL}. */
   private static final int OFFSETS_PER_INTERVAL = 100;
 
   private final RedisSinkConfig config;
@@ -47,13 +47,13 @@ final class OffsetAudit implements LossDetection {
   private final LongSupplier ticker;
   private final Map<TopicPartition, ConfirmedOffsets> partitions = new HashMap<>();
 
-  /** Assigned, and the previous owner's checkpoint not read yet. */
+  /** The assigned partitions whose previous owner's checkpoint is not yet read. */
   private final Set<TopicPartition> unread = new HashSet<>();
 
-  /** Null until the sender is opened. */
+  /** The connections, or null until the sender is opened. */
   private @Nullable NodeConnections nodes;
 
-  /** Ticker value. */
+  /** The ticker's value at which the next audit is due. */
   private long dueAt;
 
   private boolean warnedOfPermission;
@@ -64,7 +64,7 @@ final class OffsetAudit implements LossDetection {
     this.ticker = ticker;
   }
 
-  /** New connections may lead to another server. */
+  /** Schedules an immediate audit, since new connections may lead to another server. */
   void connected(NodeConnections opened) {
     nodes = opened;
     dueAt = ticker.getAsLong();
@@ -88,7 +88,10 @@ final class OffsetAudit implements LossDetection {
     unread.removeAll(revoked);
   }
 
-  /** Comes before a send, which would move the stored offsets past a gap that is not known yet. */
+  /**
+   * Reads the checkpoints of new partitions. This must precede a send, which would move the stored
+   * offsets past an undetected gap.
+   */
   void readCheckpoints() throws BrokerException, InterruptedException {
     if (unread.isEmpty()) {
       return;
@@ -135,7 +138,7 @@ final class OffsetAudit implements LossDetection {
     }
   }
 
-  /** Null for a partition that is not this task's. */
+  /** Returns a partition's confirmed offsets, or null if this task does not own it. */
   @Nullable ConfirmedOffsets of(TopicPartition partition) {
     return partitions.get(partition);
   }

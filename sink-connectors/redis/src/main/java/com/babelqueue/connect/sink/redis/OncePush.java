@@ -19,20 +19,20 @@ import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 
 /**
- * Pushes all elements in one step of the server, and each record once, whatever crashed or was
- * repeated, if it is given the partitions: beside the list stands the offset of the last element of
- * each partition, and one step of the server pushes what lies behind it and moves it on. An earlier
- * task that still runs somewhere finds its elements pushed already. Used by the task's thread.
+ * Pushes all elements in one atomic script, optionally exactly once. For that, a hash beside the
+ * list holds each partition's last pushed offset, and the script pushes only later records and
+ * advances it. So neither a crash, a retry nor a zombie task duplicates an element. Used by the
+ * task thread.
  */
 class OncePush extends ListPush {
   private static final EscapingLogger LOG = EscapingLogger.of(OncePush.class);
 
   /**
-   * The command that pushes; the offsets that the server has confirmed, without which it pushes
-   * nothing, since that would hide the gap from {@link OffsetAudit}; then for each element its
-   * partition, its offset, and how many of the arguments that follow are for the command. Without
-   * exactly-once the partition is empty. It returns how many elements it skipped. Errors are
-   * returned as they are, since a thrown one would be told in other words by each version.
+   * The Lua script. Its arguments are the push command, the confirmed offsets, and for each element
+   * its partition (empty without exactly-once), offset, argument count and arguments. If the server
+   * lacks a confirmed offset it pushes nothing, since that would hide the gap from {@link
+   * OffsetAudit}. It returns the number of skipped elements. Errors are returned rather than
+   * thrown, since each server version words a thrown one differently.
    */
   private static final byte[] SCRIPT =
       """
@@ -68,15 +68,17 @@ class OncePush extends ListPush {
   private final String offsets;
   private final @Nullable Once once;
 
-  /** By partition id. */
+  /** The offset spans by partition id. */
   private final Map<String, Span> spans = new HashMap<>();
 
   private final List<Element> added = new ArrayList<>();
   private int arguments;
 
   /**
-   * @param offsets the key of the hash with the offsets, in the list's own hash slot
-   * @param once null where records may arrive more than once
+   * Creates an empty push.
+   *
+   * @param offsets the key of the offsets hash, in the list's hash slot
+   * @param once null without deduplication
    */
   OncePush(String list, Command push, String offsets, @Nullable Once once) {
     super(list, push);
@@ -100,7 +102,7 @@ class OncePush extends ListPush {
     arguments += 3 + pushed.size();
   }
 
-  /** What {@link #pushed} gave for each element. */
+  /** Returns the result of {@link #pushed} for each element. */
   List<List<byte[]>> allPushed() {
     return added.stream().map(Element::pushed).toList();
   }
@@ -115,7 +117,7 @@ class OncePush extends ListPush {
     return 3 + pushed(send, element).size();
   }
 
-  /** What stands behind the key in the command for one element. */
+  /** Returns the arguments that follow the key in one element's command. */
   List<byte[]> pushed(Send send, byte[] element) {
     return List.of(element);
   }
@@ -152,7 +154,8 @@ class OncePush extends ListPush {
 
   @Override
   boolean read(Connection from) {
-    // Such as QUEUED, where a proxy has refused an EXEC and left the transaction open.
+    // The reply is QUEUED, for example, if a proxy has refused an EXEC and left the transaction
+    // open.
     if (!(from.getOne() instanceof Long skipped)) {
       throw new JedisConnectionException("the server did not run the script");
     }
@@ -171,7 +174,7 @@ class OncePush extends ListPush {
     super.confirm();
   }
 
-  /** What it takes to push each record once. */
+  /** The state that exactly-once pushes need. */
   record Once(PartitionIds partitions, OffsetAudit audit) {}
 
   private record Element(String partition, long offset, List<byte[]> pushed) {}

@@ -41,7 +41,7 @@ public final class RedisSinkConfig extends SinkConfig {
                   + " the bare body. Leaving it out is not the same as true: envelopes are then framed, and"
                   + " ordinary messages (message.format raw or auto) are not.");
 
-  /** The server's own default, {@code proto-max-bulk-len}. */
+  /** The largest element. The default is that of the server's {@code proto-max-bulk-len}. */
   static final Setting<Integer> MAX_ELEMENT_BYTES =
       Setting.integer("redis.max.element.bytes", 512 * 1024 * 1024, Range.atLeast(1024))
           .low(
@@ -66,10 +66,13 @@ public final class RedisSinkConfig extends SinkConfig {
                   + " as laravel_database_queues:default. Set message.format to raw or auto for Laravel's own"
                   + " jobs. Records may be delayed; headers are dropped.");
 
-  /** One push at a time of so many hides 20 ms for all that a task can read from Kafka. */
+  /**
+   * The default of {@code max.in.flight.messages}. With one push at a time, it covers a latency of
+   * 20 ms at the rate at which a task can read from Kafka.
+   */
   private static final int IN_FLIGHT = 10_000;
 
-  /** Every key of the connector. */
+  /** All settings of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
   private final RedisSettings redis;
@@ -114,15 +117,15 @@ public final class RedisSinkConfig extends SinkConfig {
     return QUEUE.key();
   }
 
-  /** What a source has in hand lies in lists of its own beside the queue. */
+  /** Returns the patterns of the sources' processing lists and of the offsets hashes. */
   @Override
   protected List<String> reservedNames() {
     return List.of("*:processing:*", "*" + OFFSETS + "*");
   }
 
   /**
-   * The hash beside a list that says up to which offset of each partition it has this connector's
-   * records; in the list's own hash slot.
+   * Returns the key of the hash with each partition's last offset that this connector pushed to a
+   * list. It is in the list's hash slot.
    */
   String offsetsKey(String list) {
     return HashSlots.tagged(list) + OFFSETS + connectorName();
@@ -158,7 +161,7 @@ public final class RedisSinkConfig extends SinkConfig {
     return LARAVEL.of(this);
   }
 
-  /** What the server shows as the connections' name. */
+  /** Returns the client name that the server shows for the connections. */
   String clientName() {
     return "babelqueue-" + connectorName() + "-" + taskId();
   }

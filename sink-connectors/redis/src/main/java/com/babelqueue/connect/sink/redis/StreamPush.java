@@ -18,24 +18,24 @@ import redis.clients.jedis.Protocol.Command;
  * StreamTransaction} where that is possible, and otherwise with the script.
  */
 final class StreamPush extends OncePush {
-  /** More values than this do not fit into one command of a script. */
+  /** The most headers of an entry. More do not fit into one command of a script. */
   static final int MOST_HEADERS = 3_000;
 
   private final String bodyField;
 
-  /** What stands between the key and the fields. */
+  /** The XADD arguments between the key and the fields. */
   private final List<byte[]> options;
 
   private final TransactionSupport support;
 
-  /** What was written last; null if that was the script. */
+  /** The transaction that was written last, or null if the script was used. */
   private @Nullable StreamTransaction transaction;
 
-  /** Zero until it is written. */
+  /** The argument count of the largest written command; zero before the write. */
   private int largestCommand;
 
   /**
-   * @param once null where records may arrive more than once
+   * @param once null without deduplication
    */
   StreamPush(
       String stream, RedisSinkConfig config, @Nullable Once once, TransactionSupport support) {

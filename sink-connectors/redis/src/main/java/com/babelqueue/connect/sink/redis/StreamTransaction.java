@@ -26,7 +26,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 final class StreamTransaction {
   private static final byte[] QUEUED = "QUEUED".getBytes(UTF_8);
 
-  /** Codes that name no state of the server, so that the fault may lie with the transaction. */
+  /** The error codes that name no server state, so that the transaction itself may be at fault. */
   private static final Set<String> UNEXPLAINED = Set.of("ERR", "EXECABORT");
 
   private final String stream;
@@ -36,7 +36,7 @@ final class StreamTransaction {
   private final int largestCommand;
 
   /**
-   * @param entries for each, what follows the key in XADD
+   * @param entries each entry's XADD arguments after the key
    */
   StreamTransaction(String stream, List<List<byte[]>> entries, TransactionSupport support) {
     this.stream = stream;
@@ -58,15 +58,15 @@ final class StreamTransaction {
     return bytes;
   }
 
-  /** The most arguments of an entry. */
+  /** Returns the argument count of the largest entry. */
   int largestCommand() {
     return largestCommand;
   }
 
   /**
-   * Does not wait for a reply.
+   * Writes the transaction without waiting for a reply.
    *
-   * @throws JedisConnectionException when the connection is lost
+   * @throws JedisConnectionException if the connection is lost
    */
   void write(Connection to) {
     List<byte[]> key = List.of(stream.getBytes(UTF_8));
@@ -84,11 +84,11 @@ final class StreamTransaction {
   }
 
   /**
-   * Reads all replies, also behind an error, since the connection stays in use.
+   * Reads all replies, even after an error, since the connection stays in use.
    *
-   * @return false if the server refused the transaction as such, and added nothing
-   * @throws JedisDataException the refusal of an entry, which holds for all
-   * @throws JedisConnectionException when the connection is lost
+   * @return false if the server refused the transaction itself, and added nothing
+   * @throws JedisDataException if an entry was refused, which applies to all
+   * @throws JedisConnectionException if the connection is lost
    */
   boolean read(Connection from) {
     try {
@@ -115,7 +115,7 @@ final class StreamTransaction {
     try {
       return from.getOne();
     } catch (JedisDataException e) {
-      // The server closes the connection behind this one, so there is no further reply.
+      // The server closes the connection after this error, so no further reply comes.
       if (RedisFailures.text(e).startsWith("ERR Protocol error")) {
         throw e;
       }
@@ -124,7 +124,9 @@ final class StreamTransaction {
   }
 
   /**
-   * @param refusal the first one while the entries were queued
+   * Evaluates the replies of a transaction that began; see {@link #read}.
+   *
+   * @param refusal the first error while the entries were queued
    * @param results the reply to EXEC
    */
   private boolean executed(@Nullable JedisDataException refusal, @Nullable Object results) {
@@ -151,15 +153,16 @@ final class StreamTransaction {
     return false;
   }
 
-  /** The script needs no permission for EXEC. */
+  /** Whether an error of EXEC would also affect the script, which needs no permission for EXEC. */
   private static boolean namesState(JedisDataException ofExec) {
     String code = RedisFailures.code(ofExec);
     return !UNEXPLAINED.contains(code) && !code.equals("NOPERM");
   }
 
   /**
-   * The user lost the permission for MULTI after the probe, so each XADD has run by itself, in
-   * order. If one was refused, all are sent again, as after a lost connection.
+   * Evaluates the replies after a refused MULTI: the user lost that permission after the probe, so
+   * each XADD ran separately, in order. If one was refused, all are resent, as after a lost
+   * connection.
    */
   private boolean ranSingly(@Nullable JedisDataException refusal, boolean queued) {
     support.refused();

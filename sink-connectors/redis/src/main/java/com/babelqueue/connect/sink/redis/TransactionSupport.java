@@ -14,14 +14,14 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Knows where a {@link StreamTransaction} may take the script's place. Each connection first runs
- * an empty transaction, because behind a refused MULTI the server would run each XADD by itself.
- * Owned by the task's thread.
+ * Decides whether a {@link StreamTransaction} may replace the script. Each connection first runs an
+ * empty transaction, because after a refused MULTI the server would run each XADD separately. Owned
+ * by the task thread.
  */
 final class TransactionSupport {
   private static final EscapingLogger LOG = EscapingLogger.of(TransactionSupport.class);
 
-  /** False for good once the sink has had a second stream. */
+  /** Whether transactions are enabled. A second stream disables them permanently. */
   private boolean wanted;
 
   /** The latest stream; null before the first message. */
@@ -30,13 +30,13 @@ final class TransactionSupport {
   /** The connections that ran the empty transaction. */
   private final Set<Connection> proven = new HashSet<>();
 
-  /** Whether a server has refused one since the sender connected. */
+  /** Whether a server has refused a transaction since the sender connected. */
   private boolean refused;
 
-  /** Bytes of the largest one that a server has run. */
+  /** The bytes of the largest transaction that a server has run. */
   private long largest;
 
-  /** Whether a larger one than that has lost its connection. */
+  /** Whether the connection was lost during a transaction above {@link #largest}. */
   private boolean limited;
 
   /**
@@ -47,8 +47,8 @@ final class TransactionSupport {
   }
 
   /**
-   * Notes a stream before anything of its batch is written. A second stream ends the transactions:
-   * a sharding proxy such as Envoy sends what is pipelined behind one to that transaction's shard.
+   * Records a stream before its batch is written. A second stream disables transactions: a sharding
+   * proxy such as Envoy sends commands pipelined after one to that transaction's shard.
    */
   void writesTo(String next) {
     wanted &= stream == null || stream.equals(next);
@@ -56,9 +56,9 @@ final class TransactionSupport {
   }
 
   /**
-   * The connection to the node that holds a key, probed if it is new.
+   * Returns the connection to a key's node, and probes it if it is new.
    *
-   * @throws BrokerException an outage, or the setting that is wrong
+   * @throws BrokerException on an outage or a misconfiguration
    */
   Connection holding(NodeConnections nodes, String key) throws BrokerException {
     Connection connection = nodes.holding(key);
@@ -105,8 +105,9 @@ final class TransactionSupport {
   }
 
   /**
-   * Newer servers count a transaction, unlike a script's arguments, towards {@code
-   * client-query-buffer-limit}, and close the connection without a reason.
+   * Limits the size of transactions after a connection loss. Newer servers count a transaction,
+   * unlike a script's arguments, towards {@code client-query-buffer-limit}, and close the
+   * connection without a reason.
    */
   void lost(String stream, long bytes) {
     if (bytes > largest && !limited) {
@@ -120,7 +121,9 @@ final class TransactionSupport {
     }
   }
 
-  /** The next connections may lead to another server, or have other permissions. */
+  /**
+   * Forgets the probes, since the next connections may have another server or other permissions.
+   */
   void disconnected() {
     proven.clear();
     refused = false;

@@ -1,8 +1,8 @@
 /**
  * The sink connector for Redis lists and streams. Begin with {@link
- * com.babelqueue.connect.sink.redis.RedisSinkConnector}, the class a connector JSON names; {@link
- * com.babelqueue.connect.sink.redis.RedisSinkConfig} holds its keys. {@code ListSender} pushes, one
- * round trip for all that the engine hands it, and {@code ListPush} is what goes to one list in it.
+ * com.babelqueue.connect.sink.redis.RedisSinkConnector}; {@link
+ * com.babelqueue.connect.sink.redis.RedisSinkConfig} holds its settings. {@code ListSender} pushes
+ * each batch from the engine in one round trip, and {@code ListPush} is the part for one list.
  */
 @NullMarked
 package com.babelqueue.connect.sink.redis;

@@ -10,20 +10,22 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one partition between their consumption and their acknowledged write, in the order
- * in which they came (REI-6, REI-7). Owned by the task's thread.
+ * The records of one partition between their consumption and their acknowledged write, in order
+ * (REI-6, REI-7). Owned by the task thread.
  *
- * <p>After a failed write nothing more is begun until every write on its way has its result; then
- * the failed ones wait again in front, in their order. So no result can belong to an earlier
- * attempt.
+ * <p>After a failed write, no other starts until all writes in flight have their result. The failed
+ * ones then return to the front, in order. So no result can belong to an earlier attempt.
  */
 final class ParkedPartition {
   private final TopicPartition at;
 
-  /** Not written, or written in vain, in that order. */
+  /** The records that await a write or a retry, in order. */
   private final Deque<Parked> waiting = new ArrayDeque<>();
 
-  /** Handed to the producer, in that order; an acknowledged one leaves once it is the first. */
+  /**
+   * The records passed to the producer, in order. An acknowledged one is removed once it is the
+   * first.
+   */
   private final Deque<Parked> writing = new ArrayDeque<>();
 
   /** How many of {@link #writing} have no result yet. */
@@ -44,7 +46,7 @@ final class ParkedPartition {
     waiting.add(new Parked(this, offset, decision));
   }
 
-  /** The next record to be written; null when none waits, or a failure is being cleared up. */
+  /** Returns the next record to write, or null if none waits or a failure is being resolved. */
   @Nullable Parked next() {
     return failing ? null : waiting.peek();
   }
@@ -58,13 +60,12 @@ final class ParkedPartition {
     return parked;
   }
 
-  /** Marks a record written. */
   void done(Parked parked) {
     parked.state = State.DONE;
     resolved();
   }
 
-  /** Marks a write as failed; it is repeated. */
+  /** Marks a write as failed, so that it is retried. */
   void failed(Parked parked) {
     parked.state = State.FAILED;
     failing = true;
@@ -96,7 +97,7 @@ final class ParkedPartition {
     failing = false;
   }
 
-  /** Whether the partition must not be read on, since records wait. */
+  /** Whether the partition must stay paused, since records are waiting. */
   boolean isHeld() {
     return !waiting.isEmpty() || failing;
   }
@@ -110,10 +111,10 @@ final class ParkedPartition {
   }
 
   /**
-   * The offset that may be committed: that of the first open record, which need not be the oldest,
-   * since a consumer goes back where a log was cut or created anew.
+   * Returns the offset to commit: the lowest of an unwritten record. That need not be the oldest
+   * record, since a consumer rewinds if a log was truncated or recreated.
    *
-   * @param consumed where Connect has read to
+   * @param consumed Connect's position
    */
   long committable(long consumed) {
 
@@ -130,7 +131,7 @@ final class ParkedPartition {
     FAILED
   }
 
-  /** One record on its way. */
+  /** A record and the state of its write. */
   static final class Parked {
     private final ParkedPartition partition;
     private final long offset;

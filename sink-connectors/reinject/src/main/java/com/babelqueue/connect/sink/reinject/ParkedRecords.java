@@ -25,14 +25,20 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything a task holds: takes records in, writes those that are due, and knows which offsets are
- * done. Owned by the task's thread; results of writes come from the producer's through a queue.
+ * Holds a task's records, writes those that are due, and tracks which offsets are done. Owned by
+ * the task thread; write results arrive from the producer's thread through a queue.
  */
 final class ParkedRecords {
-  /** Enough for full batches; what is beyond waits in its partition's order. */
+  /**
+   * The limit of writes in flight, enough for full batches. Further records wait in partition
+   * order.
+   */
   private static final int MAX_WRITES = 1_000;
 
-  /** Half of what a producer buffers by default, so that a write rarely blocks. */
+  /**
+   * The limit of bytes in flight: half the producer's default buffer, so that a write rarely
+   * blocks.
+   */
   private static final long MAX_WRITE_BYTES = 16L * 1024 * 1024;
 
   private final Reinjection router;
@@ -42,18 +48,18 @@ final class ParkedRecords {
   private final Clock clock;
   private final Map<TopicPartition, ParkedPartition> partitions = new HashMap<>();
 
-  /** The same partitions; whose turn is first changes from one round of writes to the next. */
+  /** The same partitions, rotated for each round of writes. */
   private final List<ParkedPartition> turns = new ArrayList<>();
 
-  /** Filled by the producer's thread, emptied by the task's. */
+  /** The write results, added by the producer's thread and taken by the task thread. */
   private final BlockingQueue<Result> results = new LinkedBlockingQueue<>();
 
-  /** Writes without a result, those of partitions that have gone among them. */
+  /** The number of writes in flight, including those of revoked partitions. */
   private int writes;
 
   private long writeBytes;
 
-  /** What no repetition can cure; null while there is none. */
+  /** The first non-retriable failure, or null. */
   private @Nullable ConnectException fault;
 
   ParkedRecords(
@@ -70,10 +76,10 @@ final class ParkedRecords {
   }
 
   /**
-   * Accepts records, also of offsets that were there before: the log was cut or created anew then.
-   * Connect hands over nothing twice, since no put asks it to (CONNECT-7).
+   * Accepts records, even with offsets seen before, which mean that the log was truncated or
+   * recreated. Connect repeats no record, since no put asks it to (CONNECT-7).
    *
-   * @throws ConnectException when a record cannot be carried
+   * @throws ConnectException if a record cannot be copied
    */
   void take(Collection<SinkRecord> records) {
     for (SinkRecord record : records) {
@@ -95,9 +101,9 @@ final class ParkedRecords {
   }
 
   /**
-   * Writes what is due, in the order of each partition.
+   * Writes the due records, in each partition's order.
    *
-   * @throws ConnectException when a person has to mend something first; nothing is skipped (REI-6)
+   * @throws ConnectException if an operator must fix something first; nothing is skipped (REI-6)
    */
   void write() {
     long now = clock.millis();
@@ -138,9 +144,9 @@ final class ParkedRecords {
   }
 
   /**
-   * Applies the results that have come.
+   * Applies the results that have arrived.
    *
-   * @throws ConnectException when one of them is a failure that a person has to mend
+   * @throws ConnectException on a failure that an operator must fix
    */
   void settle() {
     applyResults();
@@ -157,8 +163,8 @@ final class ParkedRecords {
   }
 
   /**
-   * Waits until every write of these partitions has its result, or the time is up. A failure comes
-   * up with the next {@link #settle}.
+   * Waits until all writes of assigned partitions have their result, or the time is up. The next
+   * {@link #settle} throws any failure.
    */
   void awaitWrites(long limitMillis) {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMillis);
@@ -199,7 +205,7 @@ final class ParkedRecords {
     }
   }
 
-  /** When something can be written next, in ms since the epoch; empty when nothing waits. */
+  /** Returns when the next record is due, in ms since the epoch; empty if none waits. */
   OptionalLong nextDue() {
     return turns.stream()
         .filter(partition -> partition.next() != null)
@@ -211,18 +217,18 @@ final class ParkedRecords {
     return turns.stream().anyMatch(ParkedPartition::isWriting);
   }
 
-  /** How many records are held. */
+  /** Returns the number of records held. */
   long size() {
     return turns.stream().mapToLong(ParkedPartition::size).sum();
   }
 
-  /** Whether a partition must not be read on for now. */
+  /** Whether a partition must stay paused. */
   boolean isHeld(TopicPartition partition) {
     ParkedPartition parked = partitions.get(partition);
     return parked != null && parked.isHeld();
   }
 
-  /** Forgets partitions that another task has now; it reads their open records again. */
+  /** Drops revoked partitions. Their next owner rereads the unwritten records. */
   void forget(Collection<TopicPartition> gone) {
     for (TopicPartition at : gone) {
       ParkedPartition partition = partitions.remove(at);
@@ -233,8 +239,8 @@ final class ParkedRecords {
   }
 
   /**
-   * What may be committed, never beyond an open record (REI-6). With the version, or Connect would
-   * not commit where it began (CONNECT-24).
+   * Returns the offsets to commit, never beyond an unwritten record (REI-6). Their metadata is the
+   * version, or Connect would not commit the initial offset (CONNECT-24).
    */
   Map<TopicPartition, OffsetAndMetadata> committable(
       Map<TopicPartition, OffsetAndMetadata> consumed) {

@@ -5,20 +5,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a redrive connector stores in the metadata of a partition's offset, so that its next task
- * continues the same redrive and ends at the same place (RDV-1). Immutable.
+ * A redrive's progress, stored in the metadata of a partition's offset, so that the next task
+ * continues it and ends at the same offset (RDV-1). Immutable.
  *
  * @param selection a digest of the settings that select dead letters; other settings mean another
  *     redrive
- * @param partitions how many the topic had when the redrive began
- * @param end the offset at which the redrive of this partition is over
+ * @param partitions the topic's partition count when the redrive began
+ * @param end the offset at which this partition's redrive ends
  * @param redriven how many dead letters of this partition count towards the maximum
  */
 record RedriveCheckpoint(String selection, int partitions, long end, long redriven) {
   private static final Pattern STORED =
       Pattern.compile(";run/1:(\\w+):(\\d{1,9}):(\\d{1,18}):(\\d{1,18})");
 
-  /** Empty for the metadata of an earlier release, or of an offset that a person has set. */
+  /**
+   * Parses an offset's metadata. The result is empty if an earlier release or an operator set the
+   * offset.
+   */
   static Optional<RedriveCheckpoint> in(String metadata) {
     Matcher stored = STORED.matcher(metadata);
     return stored.find()
@@ -31,7 +34,10 @@ record RedriveCheckpoint(String selection, int partitions, long end, long redriv
         : Optional.empty();
   }
 
-  /** Without a space, so that earlier releases still recognize the version that it follows. */
+  /**
+   * Returns the stored form. It has no space, so that earlier releases still recognize the version
+   * before it.
+   */
   String suffix() {
     return ";run/1:" + selection + ":" + partitions + ":" + end + ":" + redriven;
   }

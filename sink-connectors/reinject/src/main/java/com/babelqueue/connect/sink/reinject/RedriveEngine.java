@@ -28,22 +28,22 @@ import org.apache.kafka.connect.sink.SinkTaskContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work of a task in mode redrive: feeds Connect's records to a {@link Redrive}, and pauses a
- * partition while its records cannot be written. Owned by the task's thread.
+ * Runs a task in mode redrive: feeds Connect's records to a {@link Redrive}, and pauses a partition
+ * while its records cannot be written. Owned by the task thread.
  *
- * <p>The committed offset stays at the first dead letter that was left, so that the same connector
- * with another filter finds it. The ledger knows what was redriven behind it. A {@link
- * RedriveCheckpoint} in its metadata keeps a restart from beginning another redrive.
+ * <p>The committed offset stays at the first skipped dead letter, so that the same connector finds
+ * it with another filter. The ledger records which later ones were redriven. A {@link
+ * RedriveCheckpoint} in the offset's metadata keeps a restart from beginning another redrive.
  */
 final class RedriveEngine implements TaskEngine {
   private static final EscapingLogger LOG = EscapingLogger.of(RedriveEngine.class);
 
-  /** How long open writes may hold up a put or a commit. */
+  /** How long writes in flight may delay a put or a commit. */
   private static final Duration WRITE_WAIT = Duration.ofSeconds(2);
 
   private static final long BUSY_MS = 250;
 
-  /** Without a record for so long, the run is reported as over. */
+  /** The idle time after which the redrive is reported as finished. */
   private static final long IDLE_MS = 5_000;
 
   private final String task;
@@ -56,13 +56,16 @@ final class RedriveEngine implements TaskEngine {
   private final Clock clock;
   private final Map<TopicPartition, Assigned> assigned = new HashMap<>();
 
-  /** How many dead letters of each partition that has gone are counted towards the maximum. */
+  /** How many dead letters of each revoked partition already count towards the maximum. */
   private final Map<TopicPartition, Long> counted = new HashMap<>();
 
   /** When a partition was last started, or a record seen or held, in ms since the epoch. */
   private long busyAt;
 
-  /** False until the task has a partition, since joining the group can take any time. */
+  /**
+   * Whether a summary is pending. It is false until the task has a partition, since joining the
+   * group can take any time.
+   */
   private boolean summaryDue;
 
   /**
@@ -137,7 +140,10 @@ final class RedriveEngine implements TaskEngine {
     void run() throws BrokerException, InterruptedException;
   }
 
-  /** An outage is no exception, which Connect would log each time (CONNECT-18). */
+  /**
+   * Runs a step, and backs off after an outage. It does not throw then, since Connect would log
+   * each exception (CONNECT-18).
+   */
   private void attempt(Assigned partition, Step step) {
     String topic = partition.at.topic();
     if (clock.millis() < outages.retryAt(topic)) {
@@ -233,7 +239,7 @@ final class RedriveEngine implements TaskEngine {
     return offsets;
   }
 
-  /** So that a stop or a rebalance repeats nothing that Kafka has. */
+  /** Waits for writes in flight, so that a stop or a rebalance repeats nothing that Kafka has. */
   private static void settle(PartitionRedrive redrive) {
     try {
       redrive.settle(WRITE_WAIT);
@@ -262,10 +268,10 @@ final class RedriveEngine implements TaskEngine {
     /** Records that came while the ledger could not be read, or during a backoff. */
     private final List<SinkRecord> unread = new ArrayList<>();
 
-    /** Null until the ledger has been read. */
+    /** The partition's redrive, or null until the ledger is read. */
     private @Nullable PartitionRedrive redrive;
 
-    /** Null until the ledger has been read. */
+    /** The redrive's starting state, or null until the ledger is read. */
     private RedriveLedgers.@Nullable Start origin;
 
     /** How many dead letters were redriven before this assignment. */
@@ -294,7 +300,10 @@ final class RedriveEngine implements TaskEngine {
       return earlier + (redrive == null ? 0 : redrive.redriven());
     }
 
-    /** With some, or Connect would not commit where it began (CONNECT-24). */
+    /**
+     * Returns the offset's metadata. Without any, Connect would not commit the initial offset
+     * (CONNECT-24).
+     */
     String metadata() {
       RedriveLedgers.Start from = Objects.requireNonNull(origin);
       return (from.ledger() == Ledger.NONE ? PluginVersion.get() : TopicLedger.OFFSET_METADATA)
@@ -320,7 +329,7 @@ final class RedriveEngine implements TaskEngine {
     }
   }
 
-  /** What the engine asks of Kafka. */
+  /** The engine's lookups in Kafka. */
   @FunctionalInterface
   interface Lookups {
     RedriveLedgers.Start of(TopicPartition partition) throws BrokerException, InterruptedException;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads what earlier redrives and tasks have stored: the ledger of each dead-letter topic, once,
- * and the connector's checkpoints. For the task's thread.
+ * and the connector's checkpoints. Owned by the task thread.
  */
 final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(RedriveLedgers.class);
@@ -36,12 +36,12 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
   private final RecordWriter writer;
   private final Clock clock;
 
-  /** Kept when a partition goes and returns, so that the run ends where it was going to. */
+  /** The dead-letter topics, kept across rebalances so that the redrive's end does not move. */
   private final Map<String, Topic> topics = new HashMap<>();
 
   private final List<TopicLedger> opened = new ArrayList<>();
 
-  /** Null until it is needed. */
+  /** The admin client, or null until it is needed. */
   private @Nullable KafkaAdmin kafka;
 
   /** Whether Kafka has denied access to the connector's offsets. */
@@ -51,9 +51,9 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
   private record Topic(TopicRange range, Ledger ledger) {}
 
   /**
-   * Where the redrive of a partition stands.
+   * The state from which a partition's redrive starts.
    *
-   * @param newer how many offsets lie behind its end
+   * @param newer how many offsets lie beyond its end
    */
   record Start(Ledger ledger, RedriveCheckpoint checkpoint, long newer) {}
 
@@ -72,12 +72,12 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
     return start(kafka, at);
   }
 
-  /** The topics that a group reads now. Only after {@link #of}. */
+  /** Returns the topics that a group currently reads. Call {@link #of} first. */
   Set<String> topicsOf(String group) throws BrokerException, InterruptedException {
     return TopicReaders.topicsOf(Objects.requireNonNull(kafka), group);
   }
 
-  /** The groups in which a connector runs now. Likewise. */
+  /** Returns the groups in which a connector currently runs. Call {@link #of} first. */
   Set<String> groupsOf(String connector) throws BrokerException, InterruptedException {
     return TopicReaders.groupsOf(Objects.requireNonNull(kafka), connector);
   }
@@ -106,7 +106,7 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
         latest - end);
   }
 
-  /** Those of the redrive with these settings, by partition. */
+  /** Returns the checkpoints of the redrive with these settings, by partition. */
   private Map<Integer, RedriveCheckpoint> checkpoints(KafkaAdmin reader, String topic)
       throws BrokerException, InterruptedException {
     Map<Integer, RedriveCheckpoint> stored = new HashMap<>();
@@ -188,7 +188,10 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
     }
   }
 
-  /** Without this the connector still starts at its offsets; only other redrives need it. */
+  /**
+   * Imports the connector's offsets into the ledger, if permitted. Only other redrives need that;
+   * this connector starts at its offsets anyway.
+   */
   private void takeOver(TopicLedger ledger, boolean store)
       throws BrokerException, InterruptedException {
     try {

@@ -67,7 +67,7 @@ final class ReinjectConfig extends RotatableConfig {
                   + " message.timestamp.type=LogAppendTime, as many partitions as the work topic has"
                   + " and the cluster's default replication.");
 
-  /** What every key of a redrive begins with. */
+  /** The prefix of all redrive settings. */
   static final String REDRIVE_PREFIX = "redrive.";
 
   private static final Setting<List<String>> REDRIVE_REASONS =
@@ -218,12 +218,12 @@ final class ReinjectConfig extends RotatableConfig {
     return CREATE_TOPICS.of(this);
   }
 
-  /** The topics that Connect reads, as far as they are named one by one and not by a pattern. */
+  /** Returns the topics that {@code topics} lists, without those of a pattern. */
   List<String> topics() {
     return ConnectorSettings.of(this).list(Keys.TOPICS);
   }
 
-  /** Every topic that records go back to. */
+  /** Returns all topics that records return to. */
   Set<String> workTopics() {
     Set<String> work = new TreeSet<>(nameableTopics());
     topics().forEach(topic -> workTopicOf(topic).ifPresent(work::add));
@@ -231,14 +231,14 @@ final class ReinjectConfig extends RotatableConfig {
   }
 
   /**
-   * The topics that a record may name as the one it goes back to (REI-9). The work topics of other
-   * topics that are read are none of them: who may write to one team's would reach the next team.
+   * Returns the topics that a record may name as its target (REI-9). They exclude the work topics
+   * of the other consumed topics, or one team's producers could reach another team.
    */
   Set<String> nameableTopics() {
     return Set.copyOf(WORK_TOPICS.of(this));
   }
 
-  /** The work topic that a topic to be read is named after; empty when it is named otherwise. */
+  /** Returns the work topic that a consumed topic is named after, if any. */
   Optional<String> workTopicOf(String topic) {
     return mode() == Mode.RETRY
         ? RetryTopic.parse(topic).map(RetryTopic::workTopic)
@@ -259,7 +259,10 @@ final class ReinjectConfig extends RotatableConfig {
         REDRIVE_DRY_RUN.of(this));
   }
 
-  /** Tells this redrive from others of the same connector. It is stored, so it must not change. */
+  /**
+   * Returns a digest that distinguishes this redrive from the connector's others. It is stored, so
+   * it must not change.
+   */
   String selectionDigest() {
     Map<String, String> selecting = new TreeMap<>(originalsStrings());
     selecting
@@ -284,7 +287,7 @@ final class ReinjectConfig extends RotatableConfig {
         REDRIVE_TIMESTAMP.of(this) == RecordTime.CREATED_AT);
   }
 
-  /** Null when it is not set. */
+  /** Parses a time, or returns null if it is blank. */
   private static @Nullable Instant parseTime(String setting, String text) {
     try {
       return text.isBlank() ? null : Instant.parse(text.strip());
@@ -293,7 +296,7 @@ final class ReinjectConfig extends RotatableConfig {
     }
   }
 
-  /** The connector's name; {@code unnamed} where Connect has not said. */
+  /** Returns the connector's name, or {@code unnamed} if it has none. */
   String connectorName() {
     return originalsStrings().getOrDefault("name", "unnamed");
   }
@@ -308,7 +311,7 @@ final class ReinjectConfig extends RotatableConfig {
     return Integer.parseInt(originalsStrings().getOrDefault(BridgeConfig.TASK_ID, "0"));
   }
 
-  /** Which way records come back. */
+  /** Whether the connector returns retries or dead letters. */
   enum Mode {
     RETRY,
     REDRIVE

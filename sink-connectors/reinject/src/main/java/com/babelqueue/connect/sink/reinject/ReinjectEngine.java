@@ -13,18 +13,17 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
- * The work of a task in mode retry between Connect's calls: pauses partitions whose records wait
- * while polling goes on (REI-7), and has Connect call again when the next record is due. Owned by
- * the task's thread.
+ * Runs a task in mode retry. It pauses partitions whose records wait while polling continues
+ * (REI-7), and has Connect call again when the next record is due. Owned by the task thread.
  */
 final class ReinjectEngine implements TaskEngine {
-  /** How often results are looked for. */
+  /** The poll interval for write results. */
   private static final long WRITING_MS = 50;
 
-  /** The longest time between two looks at the clock, so that a clock set forward is noticed. */
+  /** The longest time between two reads of the clock, so that a forward jump is noticed. */
   private static final long IDLE_MS = 5_000;
 
-  /** How long open writes may hold up a commit. */
+  /** How long writes in flight may delay a commit. */
   private static final long COMMIT_WAIT_MS = 2_000;
 
   private final SinkTaskContext context;

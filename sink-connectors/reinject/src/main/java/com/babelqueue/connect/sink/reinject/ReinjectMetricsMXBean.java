@@ -2,7 +2,7 @@ package com.babelqueue.connect.sink.reinject;
 
 import java.util.Map;
 
-/** What an operator sees of one re-injection or redrive task over JMX. */
+/** The JMX metrics of one re-injection or redrive task. */
 public interface ReinjectMetricsMXBean {
   /**
    * Records that wait in the task, for the end of their retry delay or for Kafka to acknowledge

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What validation knows beyond the definition of the keys. Stateless. */
+/** The validation rules beyond each setting's own validator. Stateless. */
 final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
 
   @Override

@@ -11,9 +11,9 @@ import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.sink.SinkConnector;
 
 /**
- * Carries the records of retry topics back to their work topic once their tier is over, or dead
- * letters when asked to (REI-2 to REI-9, RDV-1 to RDV-6). A sink connector, since it reads Kafka
- * topics and Connect deals out their partitions; what it writes goes to Kafka too.
+ * Returns the records of retry topics to their work topic after their delay, or redrives dead
+ * letters (REI-2 to REI-9, RDV-1 to RDV-6). It writes to Kafka, but is a sink connector so that
+ * Connect assigns it the partitions to read.
  *
  * <p>Called by the worker's herder threads, one call at a time.
  */

@@ -23,22 +23,20 @@ import org.apache.kafka.connect.sink.SinkTask;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries records back to their work topic. Every method is called on the task's thread; what they
- * do is a {@link TaskEngine}'s.
+ * Returns records to their work topic, by delegating to a {@link TaskEngine}. All methods run on
+ * the task thread.
  */
 public final class ReinjectSinkTask extends SinkTask {
   private static final EscapingLogger LOG = EscapingLogger.of(ReinjectSinkTask.class);
 
-  /** Null until {@code start}. */
+  /** The mode's engine. Like the writer and the registration, it is null until {@code start}. */
   private TaskEngine engine;
 
-  /** Null in mode retry. */
+  /** The redrive's ledgers, or null in mode retry. */
   private @Nullable RedriveLedgers ledgers;
 
-  /** Null until {@code start}. */
   private KafkaWriter writer;
 
-  /** Null until {@code start}. */
   private MetricsRegistration registration;
 
   @Override

@@ -15,13 +15,13 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way out of a retry topic: back to the work topic, byte for byte, once the tier is over
- * (REI-2, REI-4, REI-5, REI-9). For one thread.
+ * Decides when and where a retry topic's record returns: to the work topic, byte for byte, after
+ * its tier's delay (REI-2, REI-4, REI-5, REI-9). Not thread-safe.
  */
 final class Reinjection {
   private final RetryTiers tiers;
 
-  /** Topics that may be returned to besides the one that a retry topic is named after. */
+  /** The allowed targets besides the topic that a retry topic is named after. */
   private final Set<String> workTopics;
 
   private final Clock clock;
@@ -33,9 +33,9 @@ final class Reinjection {
   }
 
   /**
-   * What becomes of one record.
+   * The record to write, and its due time.
    *
-   * @param dueMillis when it is to be written, in ms since the epoch
+   * @param dueMillis in ms since the epoch
    */
   record Decision(long dueMillis, ProducerRecord<byte[], byte[]> target) {
     /** How much memory the record takes, roughly, in bytes. */
@@ -49,9 +49,9 @@ final class Reinjection {
   }
 
   /**
-   * Decides about one record.
+   * Decides a record's target and due time.
    *
-   * @throws org.apache.kafka.connect.errors.ConnectException when it cannot be carried
+   * @throws org.apache.kafka.connect.errors.ConnectException if it cannot be copied
    */
   Decision decide(TopicPartition partition, SinkRecord record) {
     RetryTopic parked =
@@ -76,7 +76,7 @@ final class Reinjection {
     return new Decision(due(record, parked), carried.to(target));
   }
 
-  /** REI-2: never before now, never later than one tier from now. */
+  /** Returns the due time, which is between now and one tier's delay from now (REI-2). */
   private long due(SinkRecord record, RetryTopic parked) {
     long now = clock.millis();
     Long parkedAt = record.timestamp();
@@ -84,7 +84,10 @@ final class Reinjection {
     return Math.max(anchor + tiers.delay(parked.tier()).toMillis(), now);
   }
 
-  /** REI-9: a header cannot send a record just anywhere, least of all round in circles. */
+  /**
+   * Returns the target topic. A header may choose only an allowed one, and never a retry or
+   * dead-letter topic, which would loop (REI-9).
+   */
   private String target(@Nullable String original, RetryTopic parked) {
     return original != null
             && !AsciiWhitespace.isBlank(original)

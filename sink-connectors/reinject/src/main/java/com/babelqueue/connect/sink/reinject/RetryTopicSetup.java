@@ -14,22 +14,22 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees to the retry topics when the connector starts: creates those that are missing if it may, and
- * warns about those whose waits rest on producers' clocks (TIER-2). Stateless.
+ * Prepares the retry topics when the connector starts: creates missing ones if allowed, and warns
+ * of those whose delays depend on producers' clocks (TIER-2). Stateless.
  */
 final class RetryTopicSetup {
   private static final EscapingLogger LOG = EscapingLogger.of(RetryTopicSetup.class);
 
-  /** The delays between them double. */
+  /** The number of retries, between which the delay doubles. */
   private static final int MOST_RETRIES = 9;
 
   private RetryTopicSetup() {}
 
   /**
-   * Runs once, within a few seconds per topic. Where topics are to be created and Kafka does not
-   * answer, such as while all its nodes restart, it tries again for about two minutes.
+   * Runs the setup, in a few seconds per topic. If topics must be created and Kafka does not
+   * respond, for example while all its nodes restart, it retries for about two minutes.
    *
-   * @throws ConnectException when topics are to be created and Kafka refuses, or is still away
+   * @throws ConnectException if topics must be created and Kafka refuses, or stays unavailable
    */
   static void run(ReinjectConfig config) {
     Backoff backoff = Backoff.of(config, () -> 0);
@@ -48,7 +48,7 @@ final class RetryTopicSetup {
     }
   }
 
-  /** Why topics that are to be created are not all there; null if they are, or need not be. */
+  /** Tries the setup once. Returns the failure if topics must be created, and otherwise null. */
   private static @Nullable BrokerException attempt(ReinjectConfig config)
       throws InterruptedException {
     try (KafkaAdmin topics = KafkaAdmin.open(config.kafka(), config.connectorName() + "-setup")) {
@@ -84,7 +84,7 @@ final class RetryTopicSetup {
     }
   }
 
-  /** What ends in warnings at most keeps no connector from starting. */
+  /** Logs warnings about the topics. A failed check does not keep the connector from starting. */
   private static void look(ReinjectConfig config, List<String> retryTopics, KafkaAdmin topics)
       throws InterruptedException {
     try {

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Topics that do not take records at the moment, each with a backoff of its own, so that one that
- * is missing or without leader holds up only the records that go there (REI-7). Logs each outage
- * until its topic takes records again. Owned by the task's thread.
+ * The topics that currently refuse writes, each with its own backoff, so that a missing or
+ * leaderless topic delays only its own records (REI-7). Logs each outage until it ends. Owned by
+ * the task thread.
  */
 final class TargetOutages {
   private static final EscapingLogger LOG = EscapingLogger.of(TargetOutages.class);
@@ -23,8 +23,10 @@ final class TargetOutages {
   private final Map<String, Outage> outages = new HashMap<>();
 
   /**
+   * Creates the tracker.
+   *
    * @param task names the task in the log
-   * @param backoffs makes a fresh one for each outage
+   * @param backoffs creates a backoff for each outage
    */
   TargetOutages(String task, Supplier<Backoff> backoffs) {
     this.task = task;
@@ -32,11 +34,10 @@ final class TargetOutages {
   }
 
   /**
-   * Notes a failed write. Several that were on their way together count once.
+   * Records a failed write. Writes that were in flight together count once.
    *
    * @param now in ms since the epoch
-   * @return what to take the failure for, as {@link Backoff#judge} says; nothing is noted of one
-   *     that no repetition can cure
+   * @return the failure as {@link Backoff#judge} classifies it; a non-retriable one is not recorded
    */
   BrokerException refused(String topic, BrokerException failure, long now) {
     Outage known = outages.get(topic);
@@ -45,7 +46,7 @@ final class TargetOutages {
             ? new Outage(
                 backoffs.get(), new OutageLog(LOG, task + " still cannot write to topic " + topic))
             : known;
-    // Too large stays too large; what else Kafka refuses may pass by itself.
+    // An oversized record never fits; Kafka's other refusals may be temporary.
     BrokerException cause =
         KafkaWriter.isTooLarge(failure) ? failure : outage.backoff.judge(failure);
     if (!cause.isRetriable()) {
@@ -62,14 +63,14 @@ final class TargetOutages {
     return cause;
   }
 
-  /** Notes an acknowledged write. */
+  /** Ends a topic's outage after an acknowledged write. */
   void accepted(String topic) {
     if (!outages.isEmpty() && outages.remove(topic) != null) {
       LOG.info("{} writes to topic {} again", task, topic);
     }
   }
 
-  /** When a topic may be tried again, in ms since the epoch; 0 when nothing is known against it. */
+  /** Returns when a topic may be retried, in ms since the epoch; 0 if it has no outage. */
   long retryAt(String topic) {
     Outage outage = outages.isEmpty() ? null : outages.get(topic);
     return outage == null ? 0 : outage.retryAt;
@@ -79,7 +80,7 @@ final class TargetOutages {
     private final Backoff backoff;
     private final OutageLog log;
 
-    /** In ms since the epoch. */
+    /** The time of the next attempt, in ms since the epoch. */
     private long retryAt;
 
     Outage(Backoff backoff, OutageLog log) {

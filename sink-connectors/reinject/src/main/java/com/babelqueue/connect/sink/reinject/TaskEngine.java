@@ -6,7 +6,9 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkRecord;
 
-/** What a task does in one mode. The methods are those of Connect's task, on its thread. */
+/**
+ * A task's logic for one mode. The methods mirror those of Connect's task, and run on its thread.
+ */
 interface TaskEngine {
   void open(Collection<TopicPartition> partitions);
 
@@ -17,7 +19,7 @@ interface TaskEngine {
    */
   void put(Collection<SinkRecord> records);
 
-  /** What may be committed, after a bounded wait for what is being written. Never throws. */
+  /** Returns the offsets to commit, after a bounded wait for writes in flight. Never throws. */
   Map<TopicPartition, OffsetAndMetadata> preCommit(Map<TopicPartition, OffsetAndMetadata> consumed);
 
   void close(Collection<TopicPartition> partitions);

@@ -19,14 +19,14 @@ import org.apache.kafka.connect.sink.ErrantRecordReporter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands errant records to Connect's own error reporter, which writes them to the topic of {@code
- * errors.deadletterqueue.topic.name}, or only logs them, as the user configured. Without a reporter
- * (CONNECT-9) an errant record fails the task.
+ * Passes errant records to Connect's error reporter, which writes them to {@code
+ * errors.deadletterqueue.topic.name} or only logs them. Without a reporter (CONNECT-9) an errant
+ * record fails the task.
  *
- * <p>The reporter says "done" at once both when there is nothing to write and when its producer
- * refused the record (CONNECT-17). So where there is a topic, Connect's own counters are asked
- * whether it was refused. Without JMX there are none, and it counts as refused: a very quick write
- * then costs a duplicate dead letter, and two in a row fail the task.
+ * <p>The reporter completes immediately both when there is nothing to write and when its producer
+ * refused the record (CONNECT-17). So with a topic, Connect's counters decide which it was. Without
+ * JMX there are none, and the record counts as refused: a very quick write then costs a duplicate
+ * dead letter, and two in a row fail the task.
  */
 final class ConnectErrorReporter implements ErrantRecordHandler {
 
@@ -39,13 +39,13 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
 
   private final String task;
 
-  /** Null when the user configured none. */
+  /** Connect's reporter, or null if none is configured. */
   private final @Nullable ErrantRecordReporter reporter;
 
-  /** Whether there is a topic for them. */
+  /** Whether Connect has a dead-letter topic. */
   private final boolean keeps;
 
-  /** Names the settings that are missing for the task to go on. */
+  /** The advice that names the missing settings with which the task would continue. */
   private final String remedy;
 
   private final ErrorCounter unwritten;
@@ -53,7 +53,7 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
   private final ConnectorSettings settings;
   private final Clock clock;
 
-  /** Owned by the task's thread. */
+  /** Whether the warning about old records was logged. Task thread only. */
   private boolean warnedOfAge;
 
   ConnectErrorReporter(
@@ -93,7 +93,7 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
     }
     Future<?> written = reportSurely(errant, message);
     if (written == null) {
-      // The reason is a part of the dead letter, twice, and the shorter one may fit.
+      // The dead letter contains the error text twice, so it may fit with a shorter one.
       written = reportSurely(errant, errant.error().reason());
     }
     if (written == null) {
@@ -121,7 +121,7 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
     }
   }
 
-  /** Null when Connect's producer may have refused the record at once. */
+  /** Reports a record, and returns null if Connect's producer may have refused it immediately. */
   private @Nullable Future<?> reportSurely(ErrantRecord errant, String message) {
     OptionalLong before = keeps ? unwritten.count() : OptionalLong.empty();
     Future<?> written = report(errant, message);
@@ -133,10 +133,10 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
 
   private Future<Void> report(ErrantRecord errant, String message) {
     DataException reason = ConnectErrors.data(message);
-    // It says nothing of the record, and makes a dead letter too large that would fit.
+    // The stack trace says nothing about the record, and could make the dead letter too large.
     reason.setStackTrace(new StackTraceElement[0]);
     try {
-      // Without one nobody comes here.
+      // take has already checked that there is a reporter.
       return Objects.requireNonNull(reporter).report(errant.record(), reason);
     } catch (RuntimeException e) {
       // Connect's reporter throws where errors.tolerance=none.

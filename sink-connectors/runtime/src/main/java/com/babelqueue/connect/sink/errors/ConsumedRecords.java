@@ -14,9 +14,9 @@ import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * Gives a retry or dead-letter topic each record as it was consumed. It returns to the sink's
- * transforms from there, and what they have made of it could be filtered or changed again. Owned by
- * the task's thread.
+ * Passes each record to a retry or dead-letter topic as it was before the transforms. It goes
+ * through them again when it returns, and their output could be filtered or changed twice. Owned by
+ * the task thread.
  */
 final class ConsumedRecords implements ErrantRecordHandler {
   private final ErrantRecordHandler topic;
@@ -27,7 +27,7 @@ final class ConsumedRecords implements ErrantRecordHandler {
     this.scanner = scanner;
   }
 
-  /** The handler itself for a sink without transforms. */
+  /** Wraps a handler if the sink has transforms. */
   static ErrantRecordHandler to(ErrantRecordHandler topic, SinkConfig config) {
     return config.hasTransforms()
         ? new ConsumedRecords(topic, MessageFormat.scanner(config))
@@ -66,8 +66,8 @@ final class ConsumedRecords implements ErrantRecordHandler {
   }
 
   /**
-   * Connect keeps the consumed record for its own dead-letter queue, in a class outside its API
-   * (CONNECT-29).
+   * Returns the consumed record, which Connect keeps for its own dead-letter queue in a class
+   * outside its API (CONNECT-29).
    */
   private static ConsumerRecord<?, ?> consumed(ErrantRecord errant) {
     try {

@@ -52,7 +52,7 @@ final class DeadLetterTopic implements ErrantRecordHandler {
     this.clock = clock;
   }
 
-  /** Takes a record that no further attempt can help. */
+  /** Dead-letters a record that no retry can help. */
   @Override
   public Future<?> take(ErrantRecord errant) {
     return take(errant, Reason.POISON);
@@ -75,7 +75,7 @@ final class DeadLetterTopic implements ErrantRecordHandler {
         metrics.deadLettered);
   }
 
-  /** The dead letter of a record to which nothing can be added, since it would be too large. */
+  /** Returns the dead letter without any additions, for when those make it too large. */
   ProducerRecord<byte[], byte[]> asItWasRead(ErrantRecord errant) {
     CarriedRecord carried = RepublishedRecord.carry(errant.record());
     return carried.to(
@@ -83,7 +83,10 @@ final class DeadLetterTopic implements ErrantRecordHandler {
             .deadLetterTopic(template, errant.origin()));
   }
 
-  /** Names this sink in a record, unless that returns to a topic that only others may read. */
+  /**
+   * Adds the header that names this sink, unless the record returns to a topic that possibly only
+   * other sinks read.
+   */
   void nameOwner(ProducerRecord<byte[], byte[]> record, WorkTopic work) {
     record.headers().remove(ContractHeaders.SINK);
     if (ReturnAddress.workTopicOf(work.consumed()).equals(work.name())) {
@@ -133,7 +136,7 @@ final class DeadLetterTopic implements ErrantRecordHandler {
     int attempts = ErrantRecord.attemptsAfter(errant.attempts());
     DeadLetter block =
         new DeadLetter(reason, errant.error().toString(), null, clock.millis(), work, attempts);
-    // FORB-6: what was decoded and is published again is stripped, as in a retry or a redrive.
+    // FORB-6: a republished envelope loses its forbidden keys, as in a retry or a redrive.
     byte[] body = envelope.edit().deadLetter(block).removeForbiddenKeys().urnToJob().toBytes();
     return new RepublishedRecord(carried, envelope, attempts)
         .with(ContractHeaders.ORIGINAL_TOPIC, work)

@@ -7,14 +7,14 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record that is not sent, or not now, and why.
+ * A record that cannot be sent, at least for now, and the reason.
  *
- * @param record as Connect handed it over; its error reporter knows it by identity
- * @param origin where it lies in Kafka
- * @param envelope the acceptable envelope in it; null when there is none, so that it may only be
- *     carried as it is (DL-5)
- * @param attempts the counter of the envelope by header and body (KFK-4); 0 without one
- * @param error why
+ * @param record the object that Connect passed, since its error reporter compares by identity
+ * @param origin its position in Kafka
+ * @param envelope its acceptable envelope; null if there is none, so that it may only be copied
+ *     unchanged (DL-5)
+ * @param attempts the envelope's counter, reconciled from header and body (KFK-4); 0 without one
+ * @param error the reason
  */
 public record ErrantRecord(
     SinkRecord record,
@@ -23,7 +23,7 @@ public record ErrantRecord(
     int attempts,
     RecordError error) {
 
-  /** The counter after the delivery that failed (ATT-2); a negative one counts as 0 before it. */
+  /** Returns the counter after a failed delivery (ATT-2). A negative counter counts as 0. */
   static int attemptsAfter(int attemptsBefore) {
     return Math.min(Math.max(attemptsBefore, 0), Integer.MAX_VALUE - 1) + 1;
   }

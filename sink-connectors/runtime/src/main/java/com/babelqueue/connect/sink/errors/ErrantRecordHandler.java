@@ -5,23 +5,23 @@ import java.util.concurrent.Future;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * Where a record goes that cannot be sent, so that those behind it flow on. Called on the task's
- * thread; it must not wait.
+ * Receives records that cannot be sent, so that later ones continue. Called on the task thread; it
+ * must not wait.
  */
 public interface ErrantRecordHandler {
   /**
    * Takes a record.
    *
-   * @return done once a retry or dead-letter topic has the record; only then its offset counts as
-   *     done. A failure fails the task
-   * @throws ConnectException when there is no such topic; the task fails and the record is
+   * @return a future that completes once a retry or dead-letter topic has the record; only then is
+   *     its offset done. A failure fails the task
+   * @throws ConnectException if there is no such topic; the task fails and the record is
    *     redelivered
    */
   Future<?> take(ErrantRecord errant);
 
   /**
-   * Whether another thread completes the future that {@link #take} returned. Otherwise the task's
-   * own thread does, by way of {@link OutcomeQueue}, and would wait for it in vain.
+   * Whether another thread completes the future from {@link #take}. Otherwise the task thread does,
+   * through {@link OutcomeQueue}, and so must not wait for it.
    */
   boolean isCompletedByOthers();
 }

@@ -31,9 +31,8 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows records until a retry or dead-letter topic has them: errant ones, and those whose
- * delivery was refused where there are retry topics. Their offsets count as done no sooner. Owned
- * by the task's thread.
+ * Tracks errant records, and refused ones if there are retry topics, until a retry or dead-letter
+ * topic has them. Only then are their offsets done. Owned by the task thread.
  */
 public final class ErrantRecords {
   private static final EscapingLogger LOG = EscapingLogger.of(ErrantRecords.class);
@@ -41,13 +40,13 @@ public final class ErrantRecords {
   private final String task;
   private final ErrantRecordHandler handler;
 
-  /** Where refused deliveries go; null when they are made again by the task itself. */
+  /** The handler for refused deliveries, or null if the task resends them itself. */
   private final @Nullable ErrantRecordHandler retries;
 
   private final SinkMetrics metrics;
   private final RepeatedWarnings warnings;
 
-  /** In the order in which they were given to the handler. */
+  /** The unconfirmed records, in the order in which they were reported. */
   private final Deque<Reported> reported = new ArrayDeque<>();
 
   public ErrantRecords(
@@ -66,10 +65,10 @@ public final class ErrantRecords {
   /**
    * Chooses the sink's own topics or Connect's reporter, according to the settings.
    *
-   * @param reporter Connect's own; null when the user configured none
-   * @param writes how to write to Kafka, if it is possible
+   * @param reporter Connect's reporter; null if none is configured
+   * @param writes writes to Kafka, if that is possible
    * @param clock gives the time of dead-lettering
-   * @param ticker gives nanoseconds that only ever grow
+   * @param ticker a monotonic clock in nanoseconds
    */
   public static ErrantRecords of(
       SinkConfig config,
@@ -103,12 +102,15 @@ public final class ErrantRecords {
         task, ConsumedRecords.to(deadLetters, config), retries, metrics, ticker);
   }
 
-  /** Only Connect still has the bytes of a record that a converter has decoded. */
+  /** Whether a converter decodes the records, so that only Connect still has their bytes. */
   private static boolean decodes(SinkConfig config) {
     return ConverterRules.firstDecoding(ConnectorSettings.of(config)).isPresent();
   }
 
-  /** Where the sink itself would write a record's dead letter; null if that is left to Connect. */
+  /**
+   * Returns the topic to which the sink itself would write a record's dead letter, or null if
+   * Connect does that.
+   */
   public static @Nullable String ownDeadLetterTopic(
       SinkConfig config, SinkRecord record, RecordOrigin origin) {
     return !config.kafka().isPresent() || decodes(config)
@@ -143,9 +145,9 @@ public final class ErrantRecords {
   }
 
   /**
-   * Marks the records as done that their retry or dead-letter topic has.
+   * Marks records as done once their retry or dead-letter topic has them.
    *
-   * @throws ConnectException when the handler failed for one of them
+   * @throws ConnectException if the handler failed for one
    */
   public void settle() {
     warnings.logSums();
@@ -164,7 +166,7 @@ public final class ErrantRecords {
     return head != null && handler.isCompletedByOthers() && await(head, wait);
   }
 
-  /** Logs what is left of the sums of warnings. */
+  /** Logs the remaining warning summaries. */
   public void close() {
     warnings.close();
   }
@@ -185,7 +187,7 @@ public final class ErrantRecords {
       Thread.currentThread().interrupt();
       return false;
     } catch (ExecutionException | CancellationException e) {
-      // Its offset stays open for ever.
+      // The record's offset is never marked as done.
       reported.remove(head);
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw ConnectErrors.fatal(

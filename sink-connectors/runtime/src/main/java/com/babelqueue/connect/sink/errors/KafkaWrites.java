@@ -35,7 +35,7 @@ public final class KafkaWrites {
 
   private final String task;
 
-  /** Null when the connector writes nothing to Kafka itself. */
+  /** The writer, or null if the connector itself writes nothing to Kafka. */
   private final @Nullable RecordWriter writer;
 
   private final OutcomeQueue outcomes;
@@ -43,13 +43,13 @@ public final class KafkaWrites {
   private final LongSupplier ticker;
   private final Map<String, TopicWrites> topics = new HashMap<>();
 
-  /** Everything that is not acknowledged and whose partition is still this task's. */
+  /** The unacknowledged writes of assigned partitions. */
   private final Set<Write> open = new LinkedHashSet<>();
 
   private long bytes;
   private long sequence;
 
-  /** Writes without a result, including those of revoked partitions. */
+  /** The number of writes without a result, including those of revoked partitions. */
   private int inFlight;
 
   /** Why the last write failed; empty once nothing is open. */
@@ -78,15 +78,15 @@ public final class KafkaWrites {
   }
 
   /**
-   * Writes a record, now or once its topic takes records again.
+   * Writes a record, now or after its topic's backoff.
    *
-   * @param origin the record it was made of
-   * @param setting names the topic, for the message when it cannot be written
+   * @param origin the position of the consumed record
+   * @param setting the key that names the topic, for errors
    * @param record what to write
-   * @param smaller what to write instead, should it be too large for its topic
-   * @param counter counts it once it is acknowledged
-   * @return done with the acknowledgement, or failed when no repetition can help; completed on the
-   *     task's thread
+   * @param smaller what to write instead if it is too large for its topic
+   * @param counter incremented on the acknowledgement
+   * @return a future that the task thread completes on the acknowledgement, or fails if no retry
+   *     can help
    */
   Future<?> add(
       RecordOrigin origin,
@@ -113,27 +113,27 @@ public final class KafkaWrites {
         write.record().topic(), name -> new TopicWrites(task, name, backoffs.get()));
   }
 
-  /** Begins what may be written by now. */
+  /** Starts the writes that are due. */
   public void proceed() {
     new ArrayList<>(topics.values()).forEach(this::begin);
   }
 
-  /** Whether results are to come, by way of {@link OutcomeQueue}. */
+  /** Whether results are still to arrive through {@link OutcomeQueue}. */
   public boolean hasInFlight() {
     return inFlight > 0;
   }
 
-  /** How many records wait for their acknowledgement. */
+  /** Returns the number of unacknowledged records. */
   public int records() {
     return open.size();
   }
 
-  /** How many bytes these are. */
+  /** Returns the bytes of the unacknowledged records. */
   public long bytes() {
     return bytes;
   }
 
-  /** Drops the writes of revoked partitions, whose next task makes them again. */
+  /** Drops the writes of revoked partitions, which their next owner repeats. */
   public void forget(Collection<TopicPartition> closed) {
     for (Write write : new ArrayList<>(open)) {
       if (closed.contains(write.origin().partition())) {
@@ -145,13 +145,13 @@ public final class KafkaWrites {
     }
   }
 
-  /** Why records wait to be written again; empty if none does. */
+  /** Returns why records wait for a retry; empty if none does. */
   public String failure() {
     return open.isEmpty() ? "" : lastFailure;
   }
 
   private void begin(TopicWrites topic) {
-    // The time is asked again each time: a topic that fails at once may block for seconds.
+    // Read the clock for each write, since a failing one may block for seconds.
     for (Write next = topic.next(ticker.getAsLong());
         next != null;
         next = topic.next(ticker.getAsLong())) {
@@ -162,7 +162,7 @@ public final class KafkaWrites {
   private void begin(TopicWrites topic, Write write) {
     inFlight++;
     try {
-      // Nobody adds a record where writes are not possible.
+      // Records are added only if writes are possible.
       Objects.requireNonNull(writer)
           .write(write.record(), failure -> outcomes.add(() -> end(topic, write, failure)));
     } catch (BrokerException e) {
@@ -226,7 +226,7 @@ public final class KafkaWrites {
         "Kafka does not take it, see " + write.setting() + ": " + failure.getMessage(), failure);
   }
 
-  /** Whether it was open. */
+  /** Stops tracking a write, and returns whether it was tracked. */
   private boolean close(Write write) {
     if (!open.remove(write)) {
       return false;
@@ -235,7 +235,7 @@ public final class KafkaWrites {
     return true;
   }
 
-  /** One record on its way; compared by identity, since every sequence is its own. */
+  /** One pending write, compared by identity. Its sequence number is unique. */
   record Write(
       RecordOrigin origin,
       String setting,
@@ -249,7 +249,7 @@ public final class KafkaWrites {
       return new Write(origin, setting, other, null, counter, sequence, outcome);
     }
 
-    /** About how many bytes it takes. */
+    /** Returns the approximate size in bytes. */
     long size() {
       return length(record.key()) + length(record.value());
     }

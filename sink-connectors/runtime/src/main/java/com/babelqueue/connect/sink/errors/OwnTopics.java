@@ -18,10 +18,15 @@ import org.jspecify.annotations.Nullable;
  * topics.regex} matches them. Their records would fail again, in an endless loop. Immutable.
  */
 public final class OwnTopics {
-  /** Stands for a topic's name in that of its dead letters; no name may hold it. */
+  /**
+   * A placeholder for the work topic in a dead-letter topic's name. No real name can contain it.
+   */
   private static final String MARK = "\0";
 
-  /** Null when topics are named one by one, or the connector writes none itself. */
+  /**
+   * The compiled {@code topics.regex}; null if it is not set or invalid, or the connector itself
+   * writes nothing.
+   */
   private final @Nullable Pattern read;
 
   private final TopicTemplate deadLetters;
@@ -69,10 +74,10 @@ public final class OwnTopics {
   }
 
   /**
-   * A topic whose dead letters or retries would be read too.
+   * Returns an example of a retry or dead-letter topic that the connector would read too.
    *
-   * @param topics of the cluster
-   * @return empty when none of them is known to be one
+   * @param topics the cluster's topics
+   * @return empty if none of them leads to one
    */
   public Optional<String> example(Collection<String> topics) {
     return read == null

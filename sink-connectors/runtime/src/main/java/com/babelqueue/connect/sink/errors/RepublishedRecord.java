@@ -19,18 +19,20 @@ import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * A record that is written to Kafka again with a changed envelope: its headers are projected anew,
- * its key stays as it is (KFK-2, KFK-10), and its timestamp is the time of the write (RTY-6,
- * KFK-9).
+ * Builds a record that is written to Kafka again with a changed envelope. Its headers are newly
+ * projected, its key is unchanged (KFK-2, KFK-10), and its timestamp is the time of the write
+ * (RTY-6, KFK-9).
  *
- * <p>For one thread.
+ * <p>Not thread-safe.
  */
 final class RepublishedRecord {
   private final CarriedRecord carried;
   private final List<Header> headers = new ArrayList<>();
 
   /**
-   * @param carried where key and other headers come from
+   * Projects the envelope's headers.
+   *
+   * @param carried the source of the key and other headers
    * @param attempts the counter to project, which {@code body} holds too (RTY-2, DL-2)
    */
   RepublishedRecord(CarriedRecord carried, Envelope envelope, int attempts) {
@@ -39,8 +41,8 @@ final class RepublishedRecord {
   }
 
   /**
-   * A consumed record as bytes; a Map or Struct as the JSON that was scanned, and a key that a
-   * transform made of it as text.
+   * Converts a consumed record to bytes: a Map or Struct to the JSON that was scanned, and a key
+   * that a transform produced to text.
    */
   static CarriedRecord carry(SinkRecord record) {
     Object value = record.value();
@@ -59,16 +61,16 @@ final class RepublishedRecord {
             record.headers()));
   }
 
-  /** Adds a header of the contract behind those before. */
+  /** Appends a header of the contract. */
   RepublishedRecord with(String name, String text) {
     headers.add(CarriedRecord.header(name, text.getBytes(UTF_8)));
     return this;
   }
 
   /**
-   * Adds the consumed record's own headers, with their order, repetition and bytes.
+   * Appends the consumed record's own headers, keeping their order, repetitions and bytes.
    *
-   * @param wanted by name; those of the contract never are (HDR-3)
+   * @param wanted selects them by name; the contract's are always omitted (HDR-3)
    */
   RepublishedRecord withOutOfBand(Predicate<String> wanted) {
     for (Header header : carried.headers()) {

@@ -77,7 +77,7 @@ final class RetryTopics implements ErrantRecordHandler {
         metrics.retriedToTier);
   }
 
-  /** KFK-4; a body that is forwarded raw has no counter of its own. */
+  /** Returns the attempts so far (KFK-4). A raw body has no counter, so only the header counts. */
   private static int attemptsBefore(ErrantRecord errant) {
     return errant.envelope() == null
         ? AttemptsRule.KAFKA.reconcile(

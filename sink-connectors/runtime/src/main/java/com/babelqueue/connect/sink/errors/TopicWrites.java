@@ -9,8 +9,8 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes to one topic, in the order of their records. After a failure they wait until all that
- * were in flight have come back and the backoff is over. Owned by the task's thread.
+ * The writes to one topic, in record order. After a failure they wait until all writes in flight
+ * have a result and the backoff is over. Owned by the task thread.
  */
 final class TopicWrites {
   private static final EscapingLogger LOG = EscapingLogger.of(TopicWrites.class);
@@ -25,7 +25,7 @@ final class TopicWrites {
   private int inFlight;
   private boolean held;
 
-  /** Ticker value at which the backoff is over; meaningless unless held. */
+  /** The ticker's value at which the backoff ends; meaningless unless held. */
   private long heldUntil;
 
   TopicWrites(String task, String name, Backoff backoff) {
@@ -47,7 +47,7 @@ final class TopicWrites {
     waiting.remove(write);
   }
 
-  /** Takes the next write to begin; null when there is none or it may not begin yet. */
+  /** Takes the next write to start; null if there is none or it must wait. */
   KafkaWrites.@Nullable Write next(long now) {
     if (waiting.isEmpty() || (held && (inFlight > 0 || now - heldUntil < 0))) {
       return null;
@@ -57,7 +57,7 @@ final class TopicWrites {
     return waiting.remove();
   }
 
-  /** A write was acknowledged. */
+  /** Records an acknowledged write. */
   void written() {
     inFlight--;
     if (!held && backoff.failures() > 0) {
@@ -73,7 +73,9 @@ final class TopicWrites {
     return backoff.judge(failure);
   }
 
-  /** A write failed and is to be repeated; several that were in flight together count once. */
+  /**
+   * Records a failed write that will be retried. Writes that were in flight together count once.
+   */
   void failed(long now, BrokerException failure) {
     inFlight--;
     if (held) {
@@ -86,7 +88,7 @@ final class TopicWrites {
     heldUntil = now + backoff.next().toNanos();
   }
 
-  /** A write came back that needs no other attempt. */
+  /** Records a failed write that will not be retried. */
   void cameBack() {
     inFlight--;
   }

@@ -14,9 +14,9 @@ import org.apache.kafka.connect.errors.ConnectException;
  * The topic that a record belongs to, after which its retry and dead-letter topics are named.
  * Immutable.
  *
- * @param name the record's {@code bq-original-topic} if the settings let it name that one (RTY-3,
- *     DL-3), else the topic that the consumed one is parked for, else the consumed one. The header
- *     is a claim of whoever wrote the record, who must not reach the topics of others with it
+ * @param name the record's {@code bq-original-topic} if the settings allow it (RTY-3, DL-3), else
+ *     the consumed topic's work topic, else the consumed topic. The header is untrusted input, and
+ *     must not let a producer reach others' topics
  * @param consumed the topic it was read from
  */
 public record WorkTopic(String name, String consumed) {
@@ -31,7 +31,7 @@ public record WorkTopic(String name, String consumed) {
         consumed);
   }
 
-  /** The retry topic of a tier; it may be the consumed topic, since the attempts are limited. */
+  /** Returns a tier's retry topic. It may be the consumed topic, since attempts are limited. */
   String retryTopic(int tier, RecordOrigin origin) {
     String named = new RetryTopic(name, tier).name();
     String target = TopicTemplate.isLegal(named) ? named : new RetryTopic(consumed, tier).name();
@@ -41,9 +41,7 @@ public record WorkTopic(String name, String consumed) {
     return target;
   }
 
-  /**
-   * The dead-letter topic; never the consumed one, where the record would be redelivered for ever.
-   */
+  /** Returns the dead-letter topic. It is never the consumed one, where the record would loop. */
   String deadLetterTopic(TopicTemplate template, RecordOrigin origin) {
     String named = template.render(name);
     String target =

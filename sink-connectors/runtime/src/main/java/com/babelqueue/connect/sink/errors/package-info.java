@@ -1,7 +1,7 @@
 /**
- * Where records go that are not sent: retry topics, dead-letter topics, or Connect's own errant
+ * Handles records that are not sent, through retry topics, dead-letter topics, or Connect's errant
  * record reporter. Begin with {@link com.babelqueue.connect.sink.errors.ErrantRecords}; {@link
- * com.babelqueue.connect.sink.errors.KafkaWrites} writes them and repeats what fails.
+ * com.babelqueue.connect.sink.errors.KafkaWrites} writes them and retries failures.
  */
 @NullMarked
 package com.babelqueue.connect.sink.errors;

@@ -17,7 +17,8 @@ public final class ConsumedCluster {
   private ConsumedCluster() {}
 
   /**
-   * Call it after the first record. Empty if the worker is built differently, or Kafka has no id.
+   * Returns the cluster id, after the first record was read. It is empty if the worker's internals
+   * differ, or Kafka has no id.
    */
   public static Optional<String> idOf(SinkTaskContext context) {
     try {

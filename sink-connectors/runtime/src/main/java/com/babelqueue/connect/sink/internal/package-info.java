@@ -1,5 +1,6 @@
 /**
- * What reads private members of Connect and of Kafka's consumer. Check it when you upgrade Kafka.
+ * Reads private members of Connect and of Kafka's consumer. Check this package when you upgrade
+ * Kafka.
  */
 @NullMarked
 package com.babelqueue.connect.sink.internal;

@@ -34,7 +34,7 @@ final class BookkeepingHeaders {
 
   private BookkeepingHeaders() {}
 
-  /** All of them but those that a user asks for by their full name. */
+  /** Returns all such headers, except those that the user lists by their full name. */
   static Set<String> except(List<String> wanted) {
     return NAMES.stream()
         .filter(name -> !wanted.contains(name))

@@ -8,8 +8,8 @@ import java.util.List;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * The headers in which a registry's serializer names the schema of a key or value. They are false
- * once a converter has decoded it, and needed where its bytes are passed on. Immutable.
+ * The headers in which a registry's serializer names the schema of a key or value. They are stale
+ * once a converter has decoded it, and needed if its bytes are passed on. Immutable.
  */
 final class ConverterHeaders {
 
@@ -30,7 +30,10 @@ final class ConverterHeaders {
         && !ConverterRules.isOne(converter, "StringConverter");
   }
 
-  /** The worker's own converter shows only in what it made of the record (CONNECT-11). */
+  /**
+   * Whether a header names the schema of decoded data, and is not explicitly included. A worker's
+   * default converter shows only in the record's types (CONNECT-11).
+   */
   boolean isStale(String name, SinkRecord record) {
     boolean stale =
         (name.startsWith("apicurio.key.") || name.equals("__key_schema_id"))

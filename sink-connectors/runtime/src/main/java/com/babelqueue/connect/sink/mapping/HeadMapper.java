@@ -21,10 +21,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a message its properties and headers, in the form that its broker holds. Immutable. */
+/** Builds a message's properties and headers, in the form that its broker supports. Immutable. */
 final class HeadMapper {
 
-  /** Holds the key of a tombstone, since only Pulsar has a field for it. */
+  /** The header for a tombstone's key, since only Pulsar has a field for it. */
   private static final String KEY_HEADER = "mq_key";
 
   private final boolean typedFormat;
@@ -48,10 +48,10 @@ final class HeadMapper {
   }
 
   /**
-   * Completes a message.
+   * Adds properties and headers to a message.
    *
-   * @param noGroup takes the template of a group or partition key that has no value
-   * @return why the record cannot become one; null when it can
+   * @param noGroup receives the template of a group or partition key that has no value
+   * @return why the record cannot become a message, or null
    */
   @Nullable RecordError addTo(
       OutboundMessage.Builder message,
@@ -115,7 +115,10 @@ final class HeadMapper {
     return head;
   }
 
-  /** In the format babelqueue the record's headers stay as they are, whatever the broker holds. */
+  /**
+   * Builds the head for the format babelqueue, in which the record's headers stay unchanged,
+   * whatever the broker supports.
+   */
   private MessageHead beside(MessageProperties properties, List<NativeHeader> own) {
     if (overrides.isEmpty()) {
       return new MessageHead(properties, own);

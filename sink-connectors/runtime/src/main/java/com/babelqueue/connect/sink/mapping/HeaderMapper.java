@@ -28,15 +28,15 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Picks the record headers that travel beside the envelope: none of Kafka's contract names, no
- * {@link BookkeepingHeaders}, none blank, the last of a repeated name, sorted (HDR-1 to HDR-6,
- * KFK-5). Immutable.
+ * Selects the record headers that accompany the envelope. It drops Kafka's contract names, {@link
+ * BookkeepingHeaders} and blank ones, keeps the last of a repeated name, and sorts them (HDR-1 to
+ * HDR-6, KFK-5). Immutable.
  */
 public final class HeaderMapper {
-  /** What Kafka's binding owns; delays and tiers are not forwarded (HDR-3, CON-5). */
+  /** The headers that Kafka's binding owns. Delays and tiers are not forwarded (HDR-3, CON-5). */
   private static final Set<String> OWNED = owned();
 
-  /** What retry topics and delays put on any record. */
+  /** The headers that retry topics and delays add to any record. */
   private static final Set<String> RETRY =
       Set.of(
           ContractHeaders.ATTEMPTS,
@@ -94,7 +94,7 @@ public final class HeaderMapper {
     return headers;
   }
 
-  /** A header that is renamed is asked for by name, even if it is a broker's bookkeeping. */
+  /** Whether a header is copied. Renaming one selects it, even if it is a broker's bookkeeping. */
   private boolean isWanted(String name, SinkRecord record) {
     return (travels(name) && !ofConverters.isStale(name, record))
         || (renames.names(name) && filter.carries(name));
@@ -106,10 +106,10 @@ public final class HeaderMapper {
   }
 
   /**
-   * The properties and typed headers of a record.
+   * Returns the properties and typed headers of a record.
    *
    * @param raw false for an envelope, which determines some properties and has no blank headers
-   * @throws IllegalArgumentException when the header of a property is no such property
+   * @throws IllegalArgumentException if a property's header has an invalid value
    */
   MessageHead typed(SinkRecord record, boolean raw) {
     Map<String, NativeHeader> last = new TreeMap<>();
@@ -141,7 +141,10 @@ public final class HeaderMapper {
     return types != null && MetadataHeaders.isOfSender(name, plain(types.value(), false));
   }
 
-  /** A value keeps the type that a transform gave it. Bytes from a converter may be text. */
+  /**
+   * Converts a header value, keeping the type that a transform gave it. Top-level bytes become text
+   * if they are text.
+   */
   static @Nullable Object plain(@Nullable Object value, boolean nested) {
     if (value instanceof Number
         || value instanceof Boolean
@@ -164,7 +167,7 @@ public final class HeaderMapper {
     return textOrBytes(value);
   }
 
-  /** The text of a value, or its bytes where they are no text; null for null. */
+  /** Returns a value's text, or its bytes if they are not text; null for null. */
   public static @Nullable Object textOrBytes(@Nullable Object value) {
     String text = HeaderText.of(value);
     if (text != null || value == null) {

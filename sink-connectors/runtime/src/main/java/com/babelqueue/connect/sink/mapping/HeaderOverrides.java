@@ -53,7 +53,10 @@ final class HeaderOverrides {
     headers.sort(Comparator.comparing(NativeHeader::name));
   }
 
-  /** The key or header that is the whole template, with its bytes or type; else null. */
+  /**
+   * Returns the key or header that makes up the whole template, with its bytes or type; otherwise
+   * null.
+   */
   private static @Nullable Object copied(String text, SinkRecord record, boolean typed) {
     if (text.equals(KEY)) {
       return RecordKey.textOrBytes(record);

@@ -15,12 +15,12 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes numbers and booleans of the headers that the settings name, for brokers whose filters and
- * bindings compare by type. Kafka's headers have none, and a guess would make 123 of the postcode
- * 00123. Immutable; for any thread.
+ * Converts the configured headers to numbers and booleans, for brokers whose filters and bindings
+ * compare by type. Kafka's headers are untyped, and guessing would turn the postcode 00123 into
+ * 123. Immutable.
  */
 public final class HeaderTypes {
-  /** For the definition of each sink whose broker has types. */
+  /** The setting, which each sink with typed headers adds to its definition. */
   public static final Setting<List<String>> SETTING =
       Setting.list(
               "headers.types",
@@ -64,7 +64,7 @@ public final class HeaderTypes {
   /**
    * Replaces headers by their typed values.
    *
-   * @return why one has none; null when all is well
+   * @return the error if one cannot be converted, or null
    */
   @Nullable RecordError apply(List<NativeHeader> headers) {
     for (int i = 0; i < headers.size(); i++) {
@@ -91,7 +91,7 @@ public final class HeaderTypes {
     DOUBLE,
     BOOLEAN;
 
-    /** Null for a text that is no such value. */
+    /** Parses a text, or returns null if it is not of this type. */
     @Nullable Object read(String text) {
       try {
         return switch (this) {
@@ -108,7 +108,7 @@ public final class HeaderTypes {
       }
     }
 
-    /** Java would take NaN, 0x1p3 and 7d as well. */
+    /** Whether a text is a finite decimal number. Java would also accept NaN, 0x1p3 and 7d. */
     private static boolean isDouble(String text) {
       return DECIMAL.matcher(text).matches() && Double.isFinite(Double.parseDouble(text));
     }

@@ -38,11 +38,14 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a record becomes: gate first, then decode, then accept (GATE-1, CON-5, POI-1), and
- * only then what a message needs beside its body. Used by the task's thread alone.
+ * Decides what a record becomes. It checks the version gate, decodes and accepts the body, in that
+ * order (GATE-1, CON-5, POI-1), and then builds the rest of the message. Task thread only.
  */
 public final class MessageMapper {
-  /** A name that outgrows a frame ends the connection, and with it the sends of others. */
+  /**
+   * The maximum length of a dynamic destination. A name larger than a frame would close the
+   * connection and fail other sends.
+   */
   private static final int LONGEST_NAME = 1_024;
 
   private final MessageFormat format;
@@ -56,7 +59,7 @@ public final class MessageMapper {
   private final String destinationSetting;
   private final AllowedNames allowed;
 
-  /** Whether the record's topic has a say in where its message goes. */
+  /** Whether the destination or route depends on the record's topic. */
   private final boolean goesByTopic;
 
   private final NullValues nullValues;
@@ -90,7 +93,8 @@ public final class MessageMapper {
   }
 
   /**
-   * The record for {@link #map}, and for a retry or dead-letter topic: in the sink's JSON style.
+   * Returns the record in the sink's JSON style, for {@link #map} and for retry or dead-letter
+   * topics.
    */
   public SinkRecord styled(SinkRecord consumed) {
     SinkRecord record = style == JsonStyle.PLAIN ? PlainJson.of(consumed) : consumed;
@@ -120,7 +124,8 @@ public final class MessageMapper {
       return withoutValue(record, origin);
     }
     if (PutAsideHeaders.areOf(record) && !goesByTopic) {
-      // The other topic that a transform gave it would change nothing here.
+      // A transform rerouted this dead letter to another topic, which would not change its
+      // destination here.
       return new MessageMappingResult.Errant(
           new RecordError(
               header(record, DeadLetterHeaders.REASON), header(record, DeadLetterHeaders.DETAIL)));
@@ -152,7 +157,7 @@ public final class MessageMapper {
     if (scanned == null) {
       return message(record, origin, body, null, 0);
     }
-    // An envelope's members have an order of their own (ENV-1).
+    // An envelope's members have a prescribed order (ENV-1).
     boolean reorder = format == MessageFormat.AUTO && RawBody.isData(record.value());
     return envelope(
         record, origin, reorder ? scanner.scan(RecordBody.of(record).bytes()) : scanned);
@@ -162,7 +167,7 @@ public final class MessageMapper {
     return format == MessageFormat.BABELQUEUE ? RecordBody.of(record).bytes() : RawBody.of(record);
   }
 
-  /** Whether it stands for a message without a body, and not for a deletion. */
+  /** Whether a tombstone stands for a message without a body, rather than a deletion. */
   private boolean hadNoBody(SinkRecord record) {
     return format != MessageFormat.BABELQUEUE
         && BodyKind.NULL

@@ -5,21 +5,21 @@ import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.errors.OwnTopics;
 import org.jspecify.annotations.Nullable;
 
-/** What becomes of a record before any broker sees it. */
+/** The result of mapping a record, before any broker sees it. */
 public sealed interface MessageMappingResult {
-  /** It is sent. */
+  /** The record becomes this message. */
   record Message(OutboundMessage message) implements MessageMappingResult {}
 
-  /** It is passed over; only {@code null.values=skip} says so. */
+  /** The record is skipped because of {@code null.values=skip} or {@code skip.empty.values}. */
   record Skipped() implements MessageMappingResult {}
 
-  /** It lies where the connector itself has put it, and stays there, see {@link OwnTopics}. */
+  /** The record is skipped because it is in one of the sink's {@link OwnTopics}. */
   record Aside() implements MessageMappingResult {}
 
   /**
-   * It goes the way of errant records.
+   * The record is errant.
    *
-   * @param envelope the acceptable envelope in it; null when there is none
+   * @param envelope its acceptable envelope; null if there is none
    * @param attempts the envelope's reconciled counter; 0 without one
    */
   record Errant(RecordError error, @Nullable Envelope envelope, int attempts)
@@ -31,9 +31,9 @@ public sealed interface MessageMappingResult {
   }
 
   /**
-   * It fails the task, because a setting says so.
+   * The record fails the task, as a setting demands.
    *
-   * @param setting the key that would let it go on
+   * @param setting the key that could let the task continue
    */
   record Fatal(RecordError error, String setting) implements MessageMappingResult {}
 

@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Warns once for each template of a group, session or routing key that has no value. The message is
- * still sent, so nothing else shows that it has lost its order or route. For any thread.
+ * still sent, so nothing else shows that it has lost its order or route. Thread-safe.
  */
 final class MissingGroups {
 

@@ -11,7 +11,7 @@ final class PlainJson {
 
   private PlainJson() {}
 
-  /** The record with a key and a value whose JSON is in the plain style. */
+  /** Returns the record with its key and value in the plain JSON style. */
   static SinkRecord of(SinkRecord record) {
     try {
       Object value = PlainData.of(record.valueSchema(), record.value());
@@ -31,7 +31,7 @@ final class PlainJson {
           record.timestamp(),
           record.headers());
     } catch (IllegalArgumentException e) {
-      // It has no JSON form in either style, which the mapping reports.
+      // The record has no JSON form in either style, which the mapping reports.
       return record;
     }
   }

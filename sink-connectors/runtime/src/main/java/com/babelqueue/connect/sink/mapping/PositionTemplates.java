@@ -17,15 +17,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Renders the templates of ids, properties and headers so that two records never share a position
- * (SINK-7). Beside {@code ${offset}}, {@code ${topic}} is the topic that the record was read from.
- * A router's name stays where it can only mean that topic, since consumers have stored such ids.
+ * (SINK-7). In a template with {@code ${offset}}, {@code ${topic}} is the consumed topic. A
+ * router's name is kept if it can only mean that topic, since consumers have stored such ids.
  * Immutable.
  */
 final class PositionTemplates {
-  /** Without return topics; empty with {@code topics.regex}, which may match any other topic. */
+  /**
+   * The listed topics without return topics; empty with {@code topics.regex}, which may match any
+   * topic.
+   */
   private final List<String> workTopics;
 
-  /** For each name, the work topics that have it or are routed to it. */
+  /** The work topics that have each name, or are routed to it. */
   private final Map<String, Set<String>> topicsByName = new HashMap<>();
 
   PositionTemplates(SinkConfig config) {
@@ -49,7 +52,7 @@ final class PositionTemplates {
     }
   }
 
-  /** Null when a variable has no value. */
+  /** Renders a template, or returns null if a variable has no value. */
   @Nullable String render(
       NameTemplate template, SinkRecord record, UnaryOperator<String> variables) {
     if (!template.takes(TemplateVariables.OFFSET) || isUnambiguous(record)) {

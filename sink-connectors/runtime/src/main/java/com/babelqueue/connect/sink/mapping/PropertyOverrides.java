@@ -28,7 +28,7 @@ final class PropertyOverrides {
     return templates.isEmpty();
   }
 
-  /** Whether all messages get the same id, which then tells no duplicate from another message. */
+  /** Whether all of a topic's messages get the same id, which then cannot identify duplicates. */
   boolean fixesId() {
     NameTemplate id = templates.get(MessageProperty.ID);
     return id != null && !id.takesMoreThan(Set.of(SinkConfig.VARIABLE_TOPIC));
@@ -44,7 +44,9 @@ final class PropertyOverrides {
   }
 
   /**
-   * @throws IllegalArgumentException when a template gives a value that its property cannot have
+   * Returns a message's properties with the overrides applied.
+   *
+   * @throws IllegalArgumentException if a template gives an invalid value
    */
   MessageProperties apply(
       MessageProperties own,

@@ -18,10 +18,12 @@ import java.util.regex.Pattern;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
-/** A record's value as the body of an ordinary message. Stateless. */
+/** Converts a record's value to the body of an ordinary message. Stateless. */
 public final class RawBody {
 
-  /** Data is sent in UTF-8, whatever the body was in before it was parsed. */
+  /**
+   * Matches a charset other than UTF-8. Connect data is sent in UTF-8, whatever it was parsed from.
+   */
   private static final Pattern OTHER_CHARSET =
       Pattern.compile("(?i)(;\\s*+charset=)(?!\"?utf-8)[^;]*");
 
@@ -36,10 +38,11 @@ public final class RawBody {
   }
 
   /**
-   * Bytes as they are, text as UTF-8, and anything else as JSON with its members in their order.
+   * Returns the body: bytes unchanged, text as UTF-8, and anything else as JSON with its members in
+   * order.
    *
-   * @param record whose value is not null
-   * @throws org.apache.kafka.connect.errors.DataException when the value has no JSON form
+   * @param record one whose value is not null
+   * @throws org.apache.kafka.connect.errors.DataException if the value has no JSON form
    */
   public static byte[] of(SinkRecord record) {
     if (!isData(record.value())) {
@@ -57,7 +60,7 @@ public final class RawBody {
     }
   }
 
-  /** Properties whose statements about the body are true, whatever transforms have done to it. */
+  /** Corrects the properties that describe the body, which transforms may have changed. */
   static MessageProperties describe(
       MessageProperties properties, @Nullable Object value, byte[] body) {
     boolean data = isData(value);

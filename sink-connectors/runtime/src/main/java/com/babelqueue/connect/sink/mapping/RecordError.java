@@ -24,7 +24,7 @@ public record RecordError(String reason, String detail) {
   public static final String ENDS_CONNECTION = "ends_connection";
   public static final String INTERNAL = "internal_error";
 
-  /** Brokers, clients and records have a word in both. */
+  /** Makes both texts printable, since they contain input from brokers, clients and records. */
   public RecordError {
     reason = PrintableText.of(reason);
     detail = PrintableText.of(detail);

@@ -7,12 +7,12 @@ import com.babelqueue.connect.envelope.PayloadText;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
-/** A record's key, encoded as its value would be: Connect data is JSON. Stateless. */
+/** Encodes a record's key like its value, so Connect data becomes JSON. Stateless. */
 public final class RecordKey {
 
   private RecordKey() {}
 
-  /** Its text, or its bytes where they are no text; null for none. */
+  /** Returns the key's text, or its bytes if they are not text; null without a key. */
   public static @Nullable Object textOrBytes(SinkRecord record) {
     Object key = record.key();
     if (!RawBody.isData(key)) {
@@ -21,18 +21,19 @@ public final class RecordKey {
     try {
       return PayloadText.of(record.keySchema(), key);
     } catch (IllegalArgumentException e) {
-      // Such as NaN, which JSON lacks. Most sinks never use the key, so it refuses no record.
+      // JSON lacks NaN, for example. Most sinks never use the key, so this does not refuse the
+      // record.
       return HeaderMapper.textOrBytes(key);
     }
   }
 
-  /** Byte for byte; null stays null, and empty stays empty (KFK-2). */
+  /** Returns the key's exact bytes. Null stays null, and empty stays empty (KFK-2). */
   static byte @Nullable [] bytes(SinkRecord record) {
     Object key = record.key() instanceof byte[] ? record.key() : textOrBytes(record);
     return key instanceof String text ? ExactText.bytes(text) : (byte[]) key;
   }
 
-  /** Null when the key is no JSON, or has no string, number or boolean there. */
+  /** Returns the string, number or boolean at a path in a JSON key; null if there is none. */
   static @Nullable String textAt(SinkRecord record, String path) {
     byte[] json = bytes(record);
     return json == null ? null : JsonScalars.at(json, MemberPath.of(path));

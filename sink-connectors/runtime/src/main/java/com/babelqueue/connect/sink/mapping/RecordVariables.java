@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
-/** What the templates of a sink's settings find in one record. Immutable; for any thread. */
+/** The values of the template variables for one record. Immutable. */
 final class RecordVariables implements UnaryOperator<String> {
 
   private final SinkRecord record;
@@ -33,7 +33,7 @@ final class RecordVariables implements UnaryOperator<String> {
     this.raw = raw;
   }
 
-  /** Null when the record has no such value, or a blank one. */
+  /** Returns a variable's value, or null if it is missing or blank. */
   @Override
   public @Nullable String apply(String variable) {
     String value =
@@ -76,7 +76,7 @@ final class RecordVariables implements UnaryOperator<String> {
     return text(HeaderText.last(record.headers(), name));
   }
 
-  /** Null for null and for bytes that are no text. */
+  /** Returns a value's text; null for null and for bytes that are not text. */
   private static @Nullable String text(@Nullable Object value) {
     return HeaderMapper.textOrBytes(value) instanceof String text ? text : null;
   }

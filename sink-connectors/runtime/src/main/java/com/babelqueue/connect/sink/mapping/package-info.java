@@ -1,6 +1,6 @@
 /**
- * Makes messages of Kafka's records. Begin with {@link
- * com.babelqueue.connect.sink.mapping.MessageMapper}; what cannot become a message gets a {@link
+ * Maps Kafka records to messages. Begin with {@link
+ * com.babelqueue.connect.sink.mapping.MessageMapper}; a record that cannot be mapped gets a {@link
  * com.babelqueue.connect.sink.mapping.RecordError}.
  */
 @NullMarked

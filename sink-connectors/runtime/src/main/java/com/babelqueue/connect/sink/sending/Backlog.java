@@ -1,10 +1,10 @@
 package com.babelqueue.connect.sink.sending;
 
 /**
- * How much waits somewhere.
+ * The size of a backlog.
  *
- * @param messages how many
- * @param bytes about how many bytes they take
+ * @param messages the number of messages
+ * @param bytes their approximate size
  */
 public record Backlog(int messages, long bytes) {
   public Backlog plus(int more, long moreBytes) {

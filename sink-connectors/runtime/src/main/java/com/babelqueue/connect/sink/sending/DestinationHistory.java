@@ -1,8 +1,8 @@
 package com.babelqueue.connect.sink.sending;
 
 /**
- * What a destination has done lately, which is kept while nothing waits for it. Times are ticker
- * values. Owned by the task's thread.
+ * A destination's recent activity, which is kept even while nothing waits for it. Times are ticker
+ * values. Owned by the task thread.
  */
 final class DestinationHistory {
   final SendWindow window;

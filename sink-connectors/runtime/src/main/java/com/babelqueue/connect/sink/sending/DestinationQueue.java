@@ -9,18 +9,20 @@ import java.util.function.Predicate;
 /**
  * The messages of one destination, in the order in which they were accepted.
  *
- * <p>After a failure the queue is held until its other attempts have come back; then one message
- * goes again, and more with each success. Only where nothing got through is there a pause, which
- * doubles. What was never sent follows when everything before it is through, so that nothing
- * overtakes a message once its failure is known.
+ * <p>After a failure the queue is held until its other attempts have ended. Then one message is
+ * resent, and more with each success. A doubling backoff applies only if nothing was confirmed. New
+ * messages follow once all earlier ones are confirmed, so that nothing overtakes a message that is
+ * known to have failed.
  *
- * <p>Owned by the task's thread.
+ * <p>Owned by the task thread.
  */
 final class DestinationQueue {
-  /** No message that was sent is left unconfirmed by a failure. */
+  /** The sequence that means that no failure has left a message unconfirmed. */
   private static final long NOT_RECOVERING = -1;
 
-  /** A destination that confirms nothing for so long has its backlog counted as blocked. */
+  /**
+   * The time in ns without a confirmation after which a destination's backlog counts as blocked.
+   */
   private static final long SILENCE = Duration.ofSeconds(2).toNanos();
 
   final String name;
@@ -31,7 +33,7 @@ final class DestinationQueue {
 
   private final Backoff backoff;
 
-  /** See {@link Sender#holdsBack}. */
+  /** The value of {@link Sender#holdsBack}. */
   private final boolean holdsBack;
 
   private final SendOrder waiting = new SendOrder();
@@ -43,25 +45,28 @@ final class DestinationQueue {
   private long inFlightBytes;
   private boolean held;
 
-  /** Ticker value of the last send. */
+  /** The ticker's value at the last send. */
   private long sentAt;
 
-  /** Whether something got through since messages were last sent after a failure. */
+  /** Whether a message was confirmed since sending last resumed after a failure. */
   private boolean progressing;
 
-  /** Ticker value at which the backoff is over; meaningless unless held without progress. */
+  /** The ticker's value at which the backoff ends; meaningless unless held without progress. */
   private long heldUntil;
 
-  /** The highest sequence that has to get through before anything new is sent. */
+  /** The highest sequence that must be confirmed before anything new is sent. */
   private long recoverUpTo = NOT_RECOVERING;
 
   /** The highest sequence that was ever sent. */
   private long sentUpTo = NOT_RECOVERING;
 
-  /** Whether nothing got through since the last failure. */
+  /** Whether nothing was confirmed since the last failure. */
   private boolean blocked;
 
-  /** Ticker value of the first failure since something got through; meaningless unless blocked. */
+  /**
+   * The ticker's value at the first failure since the last confirmation; meaningless unless
+   * blocked.
+   */
   private long blockedSince;
 
   DestinationQueue(String name, DestinationHistory history, Backoff backoff, boolean holdsBack) {
@@ -107,7 +112,7 @@ final class DestinationQueue {
     return inFlightBytes;
   }
 
-  /** Takes the head for an attempt. */
+  /** Takes the oldest message for an attempt. */
   PendingMessage send(long now) {
     sentAt = now;
     PendingMessage head = waiting.remove();
@@ -118,20 +123,20 @@ final class DestinationQueue {
     return head;
   }
 
-  /** An attempt has ended, with any outcome. */
+  /** Records that an attempt has ended, with any outcome. */
   void cameBack(PendingMessage pending) {
     inFlight--;
     inFlightBytes -= pending.size;
   }
 
-  /** The destination took a message. */
+  /** Records that the destination has confirmed a message. */
   void gotThrough() {
     blocked = false;
     progressing = true;
     backoff.reset();
   }
 
-  /** Whether its head may be sent, if there is capacity. */
+  /** Whether the oldest message may be sent, if there is capacity. */
   boolean isSendable(long now) {
     if (waiting.isEmpty() || !window.isOpen(inFlight)) {
       return false;
@@ -165,14 +170,14 @@ final class DestinationQueue {
       return;
     }
     held = true;
-    // The one that failed is not counted any more.
+    // The failed message no longer counts in inFlight.
     window.failed(inFlight + 1);
     if (!progressing) {
       heldUntil = now + backoff.next().toNanos();
     }
   }
 
-  /** Notes that the destination did not take a message; how long it has taken none, in ns. */
+  /** Records a refusal, and returns for how many ns the destination has accepted nothing. */
   long blockedFor(long now) {
     if (!blocked) {
       blocked = true;
@@ -182,7 +187,8 @@ final class DestinationQueue {
   }
 
   /**
-   * Whether it refuses messages, takes them only as its consumers make space, or does not respond.
+   * Whether the destination refuses messages, accepts them only as its consumers make space, or
+   * does not respond.
    */
   boolean isBlocked(long now) {
     return blocked
@@ -191,7 +197,9 @@ final class DestinationQueue {
         || (inFlight > 0 && now - sentAt >= SILENCE);
   }
 
-  /** A message that failed is not sent again, and so what is behind it has no reason to wait. */
+  /**
+   * Releases the queue after a failed message is abandoned, since later ones need not wait for it.
+   */
   void gaveUp() {
     held = false;
     recoverUpTo = NOT_RECOVERING;
@@ -199,7 +207,7 @@ final class DestinationQueue {
   }
 
   /**
-   * Nothing is in flight any more. A backoff goes on, but the destination no longer counts as
+   * Clears what was in flight. A backoff continues, but the destination no longer counts as
    * refusing.
    */
   void connectionLost() {
@@ -208,7 +216,7 @@ final class DestinationQueue {
     blocked = false;
   }
 
-  /** Adds the waiting messages that satisfy a condition. */
+  /** Adds the waiting messages that satisfy a condition to a collection. */
   void select(Predicate<PendingMessage> condition, Collection<PendingMessage> selected) {
     waiting.select(condition, selected);
   }

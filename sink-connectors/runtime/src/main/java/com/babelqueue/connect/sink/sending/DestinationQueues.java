@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Everything that waits to be sent, one {@link DestinationQueue} per destination, so that a
- * destination in trouble holds up no other. Owned by the task's thread.
+ * The messages that wait to be sent, in one {@link DestinationQueue} per destination, so that a
+ * failing destination delays no other. Owned by the task thread.
  */
 final class DestinationQueues {
   private static final EscapingLogger LOG = EscapingLogger.of(DestinationQueues.class);
@@ -28,7 +28,9 @@ final class DestinationQueues {
 
   private static final int REMEMBERED = 1_000;
 
-  /** Small, since a destination that is full from the start refuses the whole first window. */
+  /**
+   * The initial window. It is small, since a destination that is already full refuses all of it.
+   */
   private static final int FIRST_WINDOW = 32;
 
   private final String task;
@@ -45,13 +47,15 @@ final class DestinationQueues {
   private int messages;
   private long bytes;
 
-  /** Ticker value at which any destination took a message last, if one has. */
+  /** The ticker's value at the last confirmation from any destination, if there was one. */
   private long tookAt;
 
   private boolean took;
 
   /**
-   * @param backoffs makes a new queue's backoff
+   * Creates the empty queues.
+   *
+   * @param backoffs creates each queue's backoff
    * @param holdsBack see {@link Sender#holdsBack}
    * @param dynamicRouting whether records choose their destination. Several routing keys can lead
    *     to one queue, whose order a small window for each would change, so their windows narrow
@@ -113,12 +117,12 @@ final class DestinationQueues {
   }
 
   /**
-   * Takes what may be sent, oldest first over all queues.
+   * Takes the messages that may be sent, oldest first across all queues. The first one that does
+   * not fit ends the call, or smaller ones could overtake it for ever. A destination that has used
+   * its share is skipped.
    *
-   * @param inFlight what is in flight, and how much more may be. The first message that does not
-   *     fit ends the call, or smaller ones could overtake it for ever. A destination that has used
-   *     its share is skipped
-   * @param each takes the messages, and adds them to what is in flight
+   * @param inFlight the messages in flight and their limits
+   * @param each receives the messages, and adds them to those in flight
    */
   void take(long now, int most, InFlightSends inFlight, Consumer<PendingMessage> each) {
     PriorityQueue<DestinationQueue> sendable = new PriorityQueue<>(OLDEST_HEAD_FIRST);
@@ -145,7 +149,7 @@ final class DestinationQueues {
     }
   }
 
-  /** The broker has confirmed a message. */
+  /** Records that the broker has confirmed a message. */
   void gotThrough(PendingMessage pending, long now) {
     tookAt = now;
     took = true;
@@ -159,16 +163,17 @@ final class DestinationQueues {
     cameBack(pending);
   }
 
-  /** An attempt has ended, and its message is not resent. */
+  /** Ends an attempt whose message is not resent. */
   void cameBack(PendingMessage pending) {
     DestinationQueue queue = queue(pending);
     queue.cameBack(pending);
-    // Also for what goes to a retry or dead-letter topic, which a narrow window would only slow.
+    // This includes messages for a retry or dead-letter topic, which a narrow window would only
+    // slow.
     queue.history.window.succeeded();
     dropIfIdle(queue);
   }
 
-  /** An attempt has failed, and its message is resent ahead of later ones. */
+  /** Ends a failed attempt, and queues its message ahead of later ones. */
   void failed(PendingMessage pending, long now, RecordError error) {
     DestinationQueue queue = queue(pending);
     queue.cameBack(pending);
@@ -183,32 +188,32 @@ final class DestinationQueues {
             error);
   }
 
-  /** A message's last attempt has failed; later messages are sent without a backoff. */
+  /** Ends a message's last failed attempt. Later messages are sent without a backoff. */
   void gaveUp(PendingMessage pending) {
     queue(pending).gaveUp();
     cameBack(pending);
   }
 
   /**
-   * Notes that a destination did not take a message.
+   * Records a refusal.
    *
-   * @return for how long it has taken none, in ns
+   * @return for how many ns the destination has accepted nothing
    */
   long blockedFor(PendingMessage pending, long now) {
     return queue(pending).blockedFor(now);
   }
 
-  /** Whether some destination took a message in the last so many ns. */
+  /** Whether any destination has confirmed a message within this many ns. */
   boolean tookWithin(long nanos, long now) {
     return took && now - tookAt < nanos;
   }
 
-  /** Logs the sums of warnings that are due. */
+  /** Logs the warning summaries that are due. */
   void logSums() {
     warnings.logSums();
   }
 
-  /** Takes a message out that needs no attempt any more. */
+  /** Removes a waiting message that needs no further attempt. */
   void remove(PendingMessage pending) {
     if (pending.waiting) {
       DestinationQueue queue = queue(pending);
@@ -233,7 +238,7 @@ final class DestinationQueues {
     return history;
   }
 
-  /** Puts back what a lost connection left open; the oldest go first again. */
+  /** Requeues the unconfirmed messages of a lost connection, in their original order. */
   void connectionLost(List<PendingMessage> unconfirmed) {
     queues.values().forEach(DestinationQueue::connectionLost);
     unconfirmed.forEach(this::add);

@@ -20,14 +20,13 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a message from being sent whose id was sent before, where the settings ask for it (IDM-1);
- * otherwise every message is sent. A message without an id always is (IDM-2). Owned by the task's
- * thread.
+ * Skips messages whose id was sent before, if the settings enable that (IDM-1). A message without
+ * an id is always sent (IDM-2). Owned by the task thread.
  */
 public final class DuplicateDetection {
   private static final EscapingLogger LOG = EscapingLogger.of(DuplicateDetection.class);
 
-  /** Null without an idempotency store. */
+  /** The deduplicator, or null without an idempotency store. */
   private final @Nullable Deduplicator<PendingMessage> deduplicator;
 
   private final StoreRetries store;
@@ -39,9 +38,11 @@ public final class DuplicateDetection {
   private long waitingBytes;
 
   /**
+   * Creates the detection.
+   *
    * @param deduplicator a new one, closed with this; null to send every message
-   * @param backoffs makes what paces the calls of a store that fails
-   * @param ticker gives nanoseconds that only ever grow
+   * @param backoffs creates the backoffs for a failing store
+   * @param ticker a monotonic clock in nanoseconds
    */
   public DuplicateDetection(
       String task,
@@ -55,7 +56,7 @@ public final class DuplicateDetection {
     this.metrics = metrics;
   }
 
-  /** Whether {@link #lookUp} has to come first. */
+  /** Whether there is a store, so that {@link #lookUp} must precede {@link #admit}. */
   public boolean isEnabled() {
     return deduplicator != null;
   }
@@ -76,16 +77,16 @@ public final class DuplicateDetection {
     return enabled == null || ids.isEmpty() || store.read(() -> enabled.lookUp(ids));
   }
 
-  /** How long until a failed look-up is retried; zero if it is due. */
+  /** Returns the time until a failed lookup is retried; zero if it is due. */
   public Duration untilRetry() {
     return store.untilRead();
   }
 
   /**
-   * Decides about a message that was accepted.
+   * Checks an accepted message for duplicates.
    *
-   * @return whether it is to be sent now. Otherwise it is done, or kept until it comes out of
-   *     {@link #succeeded} or {@link #failed}
+   * @return whether to send it now. Otherwise it is done, or waits until {@link #succeeded} or
+   *     {@link #failed} returns it
    */
   boolean admit(PendingMessage pending) {
     String id = idOf(pending.message);
@@ -112,16 +113,16 @@ public final class DuplicateDetection {
     };
   }
 
-  /** HDR-10. */
+  /** Whether the record has the replay bypass header (HDR-10). */
   private static boolean asksForReplay(SinkRecord record) {
     String bypass = HeaderText.of(HeaderText.last(record.headers(), ContractHeaders.REPLAY_BYPASS));
     return !AsciiWhitespace.isBlank(bypass);
   }
 
   /**
-   * The broker holds the message.
+   * Records that the broker has confirmed a message.
    *
-   * @return the waiting messages with the same id, in order, which have to be admitted again
+   * @return the waiting messages with the same id, in order, which must be admitted again
    */
   List<PendingMessage> succeeded(PendingMessage pending) {
     String id = idOf(pending.message);
@@ -135,9 +136,9 @@ public final class DuplicateDetection {
   }
 
   /**
-   * This task will not send the message.
+   * Records that this task will not send a message.
    *
-   * @return the one that is to be sent in its place; null when none waits
+   * @return the waiting message with the same id to send instead, or null
    */
   @Nullable PendingMessage failed(PendingMessage pending) {
     String id = idOf(pending.message);
@@ -164,12 +165,12 @@ public final class DuplicateDetection {
     return true;
   }
 
-  /** How many messages wait for others of their id. */
+  /** Returns how many messages wait for another with the same id. */
   int waitingMessages() {
     return deduplicator == null ? 0 : deduplicator.waiting();
   }
 
-  /** How many bytes wait for others of their id. */
+  /** Returns the bytes of the messages that wait for another with the same id. */
   long waitingBytes() {
     return waitingBytes;
   }

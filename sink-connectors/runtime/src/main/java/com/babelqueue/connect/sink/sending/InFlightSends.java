@@ -28,13 +28,16 @@ final class InFlightSends {
 
   private final SinkMetrics metrics;
 
-  /** Narrow only after a lost connection, so that {@link Suspects} sees one message alone. */
+  /**
+   * A window that narrows only after a lost connection, so that {@link Suspects} sees one message
+   * alone.
+   */
   private final SendWindow window = new SendWindow(SendWindow.WIDE);
 
   private final Set<SendAttempt> attempts = new LinkedHashSet<>();
   private long bytes;
 
-  /** Ticker value of the last response, or of a later send when nothing was in flight. */
+  /** The ticker's value at the last response, or at a later send when nothing was in flight. */
   private long silentSince;
 
   InFlightSends(
@@ -55,11 +58,11 @@ final class InFlightSends {
   }
 
   /**
-   * Whether a destination may have more in flight: at most three times what it leaves free. One
-   * that never answers so leaves a quarter to the others, and several of them still a part.
+   * Whether a destination may have more in flight: at most three times what it leaves free. So an
+   * unresponsive one leaves a quarter to the others, and several still leave a part.
    *
    * @param messages how many it has in flight
-   * @param destinationBytes how many bytes these are
+   * @param destinationBytes their bytes
    */
   boolean isShareFree(int messages, long destinationBytes) {
     return !shared
@@ -77,7 +80,7 @@ final class InFlightSends {
     updateGauges();
   }
 
-  /** Takes out an attempt that was answered; whether it was in flight. */
+  /** Removes an attempt that got a response, and returns whether it was in flight. */
   boolean remove(SendAttempt attempt, long now) {
     if (!attempts.remove(attempt)) {
       return false;
@@ -94,7 +97,10 @@ final class InFlightSends {
     return attempts;
   }
 
-  /** A message has come while none waited or was in flight. */
+  /**
+   * Resets the window after a long idle period. Called when a message arrives while none waits or
+   * is in flight.
+   */
   void resume(long now) {
     window.resumeAfter(now - silentSince);
   }
@@ -104,7 +110,7 @@ final class InFlightSends {
     window.failed(attempts.size());
   }
 
-  /** Gives up all attempts, as a lost connection does; the next ones begin with a single one. */
+  /** Removes all attempts after a lost connection. Sending then restarts with a single message. */
   List<SendAttempt> removeAll() {
     if (!attempts.isEmpty()) {
       probe();
@@ -121,11 +127,11 @@ final class InFlightSends {
   }
 
   /**
-   * The oldest attempt if its answer is overdue; else null. As long as others are answered the
-   * connection lives, and to repeat everything over a new one would only make copies.
+   * Returns the oldest attempt if its response is overdue, or null. While others get responses the
+   * connection is alive, and resending over a new one would only create duplicates.
    *
-   * @param alive whether the connection is known to live anyway
-   * @param timeoutFactor how many times longer than usual to wait
+   * @param alive whether the connection is otherwise known to be alive
+   * @param timeoutFactor the multiplier of the timeout
    */
   @Nullable SendAttempt overdue(long now, boolean alive, int timeoutFactor) {
     Iterator<SendAttempt> oldest = attempts.iterator();
@@ -139,7 +145,7 @@ final class InFlightSends {
   }
 
   private void updateGauges() {
-    // Gauges need not be seen at once, which would cost more than the rest of this class.
+    // Gauges need not be visible immediately, which would cost more than the rest of this class.
     metrics.inFlightMessages.lazySet(attempts.size());
     metrics.inFlightBytes.lazySet(bytes);
   }

@@ -16,10 +16,10 @@ public final class PendingMessage {
   final OffsetTracker.Entry entry;
   final OutboundMessage message;
 
-  /** Its place in the order in which messages were accepted, which is the order to send in. */
+  /** The message's position in the order of acceptance, which is the sending order. */
   final long sequence;
 
-  /** About how many bytes it takes. */
+  /** The approximate size in bytes. */
   final int size;
 
   /**
@@ -28,19 +28,24 @@ public final class PendingMessage {
    */
   boolean waiting;
 
-  /** How many connections in a row it has ended with evidence against it; see {@link Suspects}. */
+  /**
+   * How many connections in a row this message has ended with evidence against it; see {@link
+   * Suspects}.
+   */
   int endings;
 
-  /** Ticker value of its last trial, or of the first connection that ended with it alone. */
+  /**
+   * The ticker's value at its last trial, or when a connection first ended with it alone in flight.
+   */
   @Nullable Long failingSince;
 
-  /** How many messages stepped aside for that trial. */
+  /** How many messages that trial skipped. */
   int steppedAside;
 
-  /** Whether a later message to its destination got through in a trial. */
+  /** Whether a later message to its destination was sent first in a successful trial. */
   boolean overtaken;
 
-  /** Whether it is not sent any more: confirmed, a duplicate, errant or revoked. */
+  /** Whether it needs no further send: confirmed, a duplicate, errant or revoked. */
   boolean settled;
 
   PendingMessage(
@@ -54,7 +59,8 @@ public final class PendingMessage {
     this.entry = entry;
     this.message = message;
     this.sequence = sequence;
-    // A value that is text or a structure, or has another counter, is kept beside the body.
+    // A value that is text, a structure or has another attempts counter takes memory besides the
+    // body.
     this.size =
         message.size() + (record.value() == (Object) message.body() ? 0 : message.body().length);
   }

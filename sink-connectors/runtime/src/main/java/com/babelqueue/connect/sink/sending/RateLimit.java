@@ -5,10 +5,10 @@ final class RateLimit {
   private final int perSecond;
   private double tokens;
 
-  /** Ticker value. */
+  /** The ticker's value at the last refill. */
   private long filledAt;
 
-  /** Zero a second is no limit. */
+  /** Creates an empty bucket. A rate of zero means no limit. */
   RateLimit(int perSecond, long now) {
     this.perSecond = perSecond;
     this.filledAt = now;

@@ -8,19 +8,19 @@ import com.babelqueue.connect.sink.mapping.RecordError;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * One attempt to send a message over one connection. The outcome may come on any thread and is
- * applied on the task's; everything else here is the task's thread's.
+ * One attempt to send a message over one connection. Any thread may report the outcome; the task
+ * thread applies it and owns everything else.
  */
 final class SendAttempt implements Send {
   final PendingMessage pending;
 
-  /** Ticker value at which it was handed to the sender. */
+  /** The ticker's value when it was passed to the sender. */
   final long sentAt;
 
   private final SendPipeline pipeline;
   private final OutcomeQueue outcomes;
 
-  /** Set once, by the thread that reports first. */
+  /** Whether an outcome was reported. Set by the first reporting thread. */
   private final AtomicBoolean reported = new AtomicBoolean();
 
   SendAttempt(PendingMessage pending, long sentAt, SendPipeline pipeline, OutcomeQueue outcomes) {
@@ -92,7 +92,7 @@ final class SendAttempt implements Send {
     return Long.hashCode(pending.sequence);
   }
 
-  /** For logs of senders: which record, never its content. */
+  /** Returns the record's position for senders' logs, never its content. */
   @Override
   public String toString() {
     return pending.origin.toString();

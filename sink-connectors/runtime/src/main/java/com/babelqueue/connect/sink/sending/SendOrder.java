@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * position. Adding a new message takes constant time. Owned by the task's thread.
  */
 final class SendOrder {
-  /** Each with a higher sequence than the one before. */
+  /** The messages that were added in ascending sequence. */
   private final Deque<PendingMessage> fresh = new ArrayDeque<>();
 
   private final PriorityQueue<PendingMessage> returned =
@@ -45,12 +45,12 @@ final class SendOrder {
         || (!fresh.isEmpty() && fresh.peekFirst().sequence < returned.peek().sequence);
   }
 
-  /** Whether it was there. */
+  /** Removes a message, and returns whether it was there. */
   boolean remove(PendingMessage pending) {
     return returned.remove(pending) || fresh.remove(pending);
   }
 
-  /** Adds those that satisfy a condition. */
+  /** Adds the messages that satisfy a condition to a collection. */
   void select(Predicate<PendingMessage> condition, Collection<PendingMessage> selected) {
     returned.stream().filter(condition).forEach(selected::add);
     fresh.stream().filter(condition).forEach(selected::add);

@@ -26,9 +26,9 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * The life of a message from the record to its end: passed over as a duplicate, waiting in its
- * destination's queue, in flight, confirmed, or on its way to a retry or dead-letter topic. Owned
- * by the task's thread, on which outcomes are applied too ({@link OutcomeQueue}).
+ * Moves each message through its states: skipped as a duplicate, waiting in its destination's
+ * queue, in flight, confirmed, or passed to a retry or dead-letter topic. Owned by the task thread,
+ * which also applies the outcomes ({@link OutcomeQueue}).
  */
 public final class SendPipeline {
   private static final EscapingLogger LOG = EscapingLogger.of(SendPipeline.class);
@@ -47,8 +47,8 @@ public final class SendPipeline {
   private final RefusedDeliveries refused;
 
   /**
-   * Under exactly-once, messages on their way to a retry or dead-letter topic. Nothing is sent
-   * meanwhile: the broker would remember a later offset, and the next task would skip these.
+   * The messages being written to a retry or dead-letter topic under exactly-once. Nothing is sent
+   * meanwhile: the broker would store a later offset, and the next task would skip these.
    */
   private final List<PendingMessage> awaitingKafka = new ArrayList<>();
 
@@ -114,7 +114,7 @@ public final class SendPipeline {
     }
   }
 
-  /** What may be sent now, in order; the caller hands it to the sender. */
+  /** Takes the messages that may be sent now, in order. The caller passes them to the sender. */
   public List<Send> next() {
     if (isIdle()) {
       suspects.release();
@@ -149,12 +149,11 @@ public final class SendPipeline {
     return queues.waitsForConfirmations();
   }
 
-  /** Whether attempts are in flight. */
   public boolean hasInFlight() {
     return !inFlight.isEmpty();
   }
 
-  /** What waits to be sent. */
+  /** Returns the backlog that waits to be sent. */
   public Backlog waiting() {
     return queues
         .backlog()
@@ -172,9 +171,9 @@ public final class SendPipeline {
   }
 
   /**
-   * Looks for a confirmation that is overdue.
+   * Checks for an overdue confirmation.
    *
-   * @throws BrokerException when there is one: the connection counts as lost
+   * @throws BrokerException if there is one; the connection then counts as lost
    */
   public void checkOverdue() throws BrokerException {
     queues.logSums();
@@ -206,7 +205,7 @@ public final class SendPipeline {
     }
   }
 
-  /** See {@link Sender#readAnswers}. */
+  /** Calls {@link Sender#readAnswers}, and treats an unexpected exception as an outage. */
   public void readAnswers() throws BrokerException {
     try {
       connection.readAnswers();
@@ -223,10 +222,10 @@ public final class SendPipeline {
   }
 
   /**
-   * Puts back what a lost connection left unconfirmed.
+   * Requeues the unconfirmed messages of a lost connection.
    *
-   * @return how many messages that is
-   * @throws ConnectException when a message caused the loss and cannot be dead-lettered
+   * @return their number
+   * @throws ConnectException if a message caused the loss and cannot be dead-lettered
    */
   public int connectionLost(BrokerException cause) {
     List<SendAttempt> attempts = inFlight.removeAll();
@@ -253,7 +252,7 @@ public final class SendPipeline {
     return count;
   }
 
-  /** Drops the messages of partitions that are another task's now, or are read again. */
+  /** Drops the messages of partitions that were revoked or are reread. */
   public void forget(Collection<TopicPartition> closed) {
     duplicates.forget(closed);
     suspects.release();
@@ -273,7 +272,7 @@ public final class SendPipeline {
     }
   }
 
-  /** Another message of its id, if there is one, is to be sent in its place. */
+  /** Queues the next waiting message with the same id, if any, in this one's place. */
   private void sendNextCopy(PendingMessage pending) {
     PendingMessage next = duplicates.failed(pending);
     if (next != null) {
@@ -281,7 +280,7 @@ public final class SendPipeline {
     }
   }
 
-  /** The broker holds the message; a confirmation from an earlier connection counts too. */
+  /** Applies a confirmation, even one from an earlier connection. */
   void sent(SendAttempt attempt) {
     PendingMessage pending = attempt.pending;
     boolean current = endAttempt(attempt);
@@ -309,7 +308,7 @@ public final class SendPipeline {
     }
   }
 
-  /** Queues a message again that the broker has not seen, so it counts as no failure. */
+  /** Requeues a message that the broker has not seen, without counting a failure. */
   void unsent(SendAttempt attempt) {
     if (inFlight.remove(attempt, ticker.getAsLong())) {
       if (!attempt.pending.settled) {
@@ -342,7 +341,7 @@ public final class SendPipeline {
     errant.add(settle(pending, error), pending.entry);
   }
 
-  /** The message is not sent any more. */
+  /** Marks a message as no longer to be sent, and returns its errant record. */
   private ErrantRecord settle(PendingMessage pending, RecordError error) {
     pending.settled = true;
     sendNextCopy(pending);
@@ -355,8 +354,8 @@ public final class SendPipeline {
   }
 
   /**
-   * Whether a failure matters: one of an earlier connection does not, nor one of a message that is
-   * settled.
+   * Ends a failed attempt. Returns false if the failure is irrelevant, since the connection is an
+   * earlier one or the message is settled.
    */
   private boolean endFailedAttempt(SendAttempt attempt) {
     if (!endAttempt(attempt)) {

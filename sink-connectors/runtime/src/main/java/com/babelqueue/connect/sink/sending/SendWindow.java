@@ -3,23 +3,22 @@ package com.babelqueue.connect.sink.sending;
 import java.time.Duration;
 
 /**
- * Says how many messages may be in flight at once. It doubles with each round trip until something
- * fails. Then it begins at one, doubles up to half of what failed, and grows slowly beyond, so it
- * stays narrow while failures recur. TCP finds out in the same way what a network takes. Owned by
- * the task's thread.
+ * The number of messages that may be in flight, adapted like TCP's congestion window. It doubles
+ * with each round trip until a failure. Then it restarts at one, doubles up to half of what failed,
+ * and grows slowly beyond, so it stays narrow while failures recur. Owned by the task thread.
  */
 final class SendWindow {
-  /** More than may ever be in flight. */
+  /** A size above any number of messages in flight. */
   static final int WIDE = 1 << 20;
 
   /**
-   * Slow growth is half a message a round trip, and from this size on one for each hundred
-   * confirmed. A queue that fills up refuses about one window, so a large one has a hundredth of
-   * its messages sent twice.
+   * The size from which slow growth is one message per hundred confirmed, instead of half a message
+   * per round trip. A queue that fills up refuses about one window, so a large window resends a
+   * hundredth of its messages.
    */
   private static final int NARROW = 50;
 
-  /** After so long with nothing to send, a failure says nothing about the broker any more. */
+  /** The idle time in ns after which past failures are forgotten. */
   private static final long IDLE = Duration.ofSeconds(5).toNanos();
 
   private final int initialSize;
@@ -33,7 +32,7 @@ final class SendWindow {
     this.size = size;
   }
 
-  /** A message has come after so many ns in which none waited or was in flight. */
+  /** Forgets past failures if a message arrives after a long enough idle time. */
   void resumeAfter(long idleNanos) {
     if (idleNanos >= IDLE) {
       size = Math.max(size, initialSize);
@@ -45,7 +44,7 @@ final class SendWindow {
     return inFlight < (int) size;
   }
 
-  /** Whether a failure still keeps it narrow. */
+  /** Whether a failure still keeps the window narrow. */
   boolean isNarrowed() {
     return threshold < WIDE && size < NARROW;
   }
@@ -56,9 +55,7 @@ final class SendWindow {
     }
   }
 
-  /**
-   * @param inFlight how many messages were in flight at the failure
-   */
+  /** Restarts the window at one after a failure with this many messages in flight. */
   void failed(int inFlight) {
     threshold = Math.max(1, inFlight / 2.0);
     size = 1;

@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class SenderConnection {
   private static final EscapingLogger LOG = EscapingLogger.of(SenderConnection.class);
 
-  /** How long a stop waits for a client; with the last commit's wait, under Connect's 5 s. */
+  /**
+   * How long a stop waits for a client. With the last commit's wait, it stays under Connect's 5 s.
+   */
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
 
   private static final int MAX_TIMEOUT_FACTOR = 16;
@@ -37,7 +39,7 @@ public final class SenderConnection {
   /** Identifies the connection that is open; null while there is none. */
   private @Nullable Object session;
 
-  /** Whether the present connection has brought any answer. */
+  /** Whether the current connection has had any response. */
   private boolean answered;
 
   private final AdaptiveTimeout timeout = new AdaptiveTimeout(MAX_TIMEOUT_FACTOR);
@@ -60,13 +62,13 @@ public final class SenderConnection {
     return session != null;
   }
 
-  /** How long until the next attempt to connect is due; not positive when it is. */
+  /** Returns the time until the next connection attempt; not positive if it is due. */
   public Duration untilRetry() {
     return reconnector.untilRetry();
   }
 
   /**
-   * Connects, unless it is connected or has to wait.
+   * Connects, unless it is connected or backing off.
    *
    * @return whether it is connected now
    */
@@ -87,28 +89,31 @@ public final class SenderConnection {
     return true;
   }
 
-  /** The broker has responded. */
+  /** Records that the broker has responded. */
   void works() {
     answered = true;
     reconnector.works();
   }
 
   /**
-   * Where nothing is to be sent, a connection that lasts is taken for one that works.
+   * Ends an outage if an idle connection has lasted long enough.
    *
-   * @return whether it has lasted, or there was no outage before it
+   * @return whether there is no outage
    */
   public boolean isProvenIdle() {
     reconnector.check();
     return !reconnector.isInOutage();
   }
 
-  /** Whether the client knows that the broker is there, however late its answers are. */
+  /** Whether the client knows that the broker is alive, however late its responses are. */
   boolean isAlive() {
     return isOpen() && sender.isAlive();
   }
 
-  /** The factor on the timeouts; it grows when a connection ends without any response. */
+  /**
+   * Returns the multiplier of the timeouts, which grows when a connection ends without any
+   * response.
+   */
   int timeoutFactor() {
     return timeout.factor();
   }
@@ -117,7 +122,7 @@ public final class SenderConnection {
     sender.send(sends);
   }
 
-  /** See {@link Sender#hasUnreadAnswers}. */
+  /** Whether the sender is open and has unread responses. */
   public boolean hasUnreadAnswers() {
     return isOpen() && sender.hasUnreadAnswers();
   }
@@ -126,37 +131,33 @@ public final class SenderConnection {
     sender.readAnswers();
   }
 
-  /** See {@link Sender#mayHaveFailedByMessage}. */
   boolean mayHaveFailedByMessage() {
     return sender.mayHaveFailedByMessage();
   }
 
-  /** See {@link Sender#blamesMessage}. */
   boolean blamesMessage(BrokerException failure) {
     return sender.blamesMessage(failure);
   }
 
-  /** See {@link Sender#isInGroup}. */
   boolean isInGroup(OutboundMessage message) {
     return sender.isInGroup(message);
   }
 
-  /** See {@link Sender#returnUnsent}. */
+  /** Calls {@link Sender#returnUnsent} if the sender is open. */
   public void returnUnsent() {
     if (isOpen()) {
       sender.returnUnsent();
     }
   }
 
-  /** See {@link Sender#revoked}. */
   public void revoked(Collection<TopicPartition> partitions) {
     sender.revoked(partitions);
   }
 
   /**
-   * Closes the sender after a failure and, if that may pass, begins the backoff.
+   * Closes the sender after a failure, and starts the backoff if that is retriable.
    *
-   * @param unconfirmed how many messages are to be sent again
+   * @param unconfirmed how many messages must be resent
    * @return the failure, classified as an outage or as a misconfiguration that fails the task
    */
   public BrokerException lost(BrokerException failure, int unconfirmed) {
@@ -169,8 +170,8 @@ public final class SenderConnection {
   }
 
   /**
-   * Closes the sender for good. A client that hangs is left to a thread of its own, so that a stop
-   * is bounded whatever the broker does.
+   * Closes the sender permanently. It does so on a separate thread, so that a hanging client cannot
+   * block the stop.
    */
   public void close() {
     session = null;
@@ -192,7 +193,7 @@ public final class SenderConnection {
     }
   }
 
-  /** Ignores the late failure of a connection that is closed already. */
+  /** Throws a connection's failure, unless that connection is already closed. */
   private void failIfCurrent(Object broken, BrokerException cause) throws BrokerException {
     if (session == broken) {
       throw cause;

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Singles out a message with which the connection ends each time (SINK-2). A lost connection alone
- * is no evidence, since an outage may let clients connect. Evidence is an error of the broker or
+ * Identifies a message that keeps breaking the connection (SINK-2). A lost connection alone is no
+ * evidence, since an outage may still let clients connect. Evidence is an error of the broker or
  * its client that blames the message, or a trial: after {@code refused.timeout.ms} a later message
- * goes first, once, and gets through to the same destination. Owned by the task's thread.
+ * is sent first, once, and reaches the same destination. Owned by the task thread.
  */
 final class Suspects {
   private static final EscapingLogger LOG = EscapingLogger.of(Suspects.class);
@@ -27,7 +27,7 @@ final class Suspects {
   private final Predicate<OutboundMessage> mayBeOvertaken;
   private final long timeoutNanos;
 
-  /** The first messages of one destination, while a later one is on trial. */
+  /** The messages that the current trial has skipped, all of one destination. */
   private final List<PendingMessage> aside = new ArrayList<>();
 
   Suspects(DestinationQueues queues, Predicate<OutboundMessage> mayBeOvertaken, Duration timeout) {
@@ -37,9 +37,9 @@ final class Suspects {
   }
 
   /**
-   * Judges a message that was in flight alone when the connection ended, and waits again.
+   * Judges a requeued message that was in flight alone when the connection ended.
    *
-   * @param blamed whether the broker or its client gave the message as the cause
+   * @param blamed whether the broker or its client named the message as the cause
    * @return whether it is at fault
    */
   boolean judge(PendingMessage alone, boolean blamed, long now) {
@@ -71,7 +71,8 @@ final class Suspects {
           first.origin);
       return;
     }
-    // Without a later message there is no trial, and it only makes way for other destinations.
+    // Without a later message there is no trial, and skipping only lets other destinations go
+    // first.
     if (waiting.size() > 1) {
       first.failingSince = now;
       first.steppedAside = count;
@@ -80,7 +81,7 @@ final class Suspects {
     aside.addAll(passed);
   }
 
-  /** Takes a message that the broker has answered, and returns whether that ends a trial. */
+  /** Records the broker's response to a message, and returns whether that ends a trial. */
   boolean answered(PendingMessage pending) {
     if (aside.isEmpty() || !haveOneDestination(pending, aside.get(0))) {
       return false;

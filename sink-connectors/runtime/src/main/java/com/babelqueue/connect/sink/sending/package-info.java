@@ -1,6 +1,6 @@
 /**
- * The way of a message from its queue to the broker's confirmation: order, retries, limits in
- * flight, duplicates and reconnects. Begin with {@link
+ * Delivers messages from their queue to the broker's confirmation: order, retries, in-flight
+ * limits, duplicates and reconnects. Begin with {@link
  * com.babelqueue.connect.sink.sending.SendPipeline}.
  */
 @NullMarked

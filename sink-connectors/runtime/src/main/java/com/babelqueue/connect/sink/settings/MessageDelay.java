@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The setting {@code message.delay.ms}, and how it and the header bq-delay are read. Stateless. */
 public final class MessageDelay {
-  /** What {@link #millis} returns for a value that is no delay (DLY-2). */
+  /** The result of {@link #millis} for an invalid delay (DLY-2). */
   public static final long UNREADABLE = -1;
 
   private static final String FORM = "a number of milliseconds, 0 or more, or a template";
@@ -28,7 +28,7 @@ public final class MessageDelay {
 
   private MessageDelay() {}
 
-  /** Null if the setting is not set. */
+  /** Returns the setting's template, or null if it is not set. */
   public static @Nullable NameTemplate template(AbstractConfig config) {
     return TemplateVariables.in(config, SETTING.key());
   }
@@ -38,7 +38,7 @@ public final class MessageDelay {
     return Math.max(0, millis(config.getString(SETTING.key())));
   }
 
-  /** Whether the setting may delay a message, so that the destination must be able to. */
+  /** Whether the setting may delay a message, so that the destination must support delays. */
   public static boolean isRequested(AbstractConfig config) {
     NameTemplate template = template(config);
     return template != null && (!template.isFixed() || fixed(config) > 0);
@@ -65,7 +65,7 @@ public final class MessageDelay {
   }
 
   private static void check(String key, String text) {
-    // With a digit for each variable, a unit as in ${header.wait}s shows too.
+    // Rendering each variable as a digit also reveals a unit, as in ${header.wait}s.
     if (text.startsWith("-")
         || millis(NameTemplate.parse(key, text, TemplateVariables.ALL).render("1")) == UNREADABLE) {
       throw new ConfigException(key, text, "must be " + FORM);

@@ -26,7 +26,7 @@ public final class PropertyTemplates {
 
   private PropertyTemplates() {}
 
-  /** The templates of those that are set. */
+  /** Returns the templates of the configured properties. */
   public static Map<MessageProperty, NameTemplate> of(AbstractConfig config) {
     Map<MessageProperty, NameTemplate> templates = new EnumMap<>(MessageProperty.class);
     for (MessageProperty property : SETTABLE) {
@@ -72,12 +72,12 @@ public final class PropertyTemplates {
     };
   }
 
-  /** The setting of a property. */
+  /** Returns the key of a property's setting. */
   public static String key(MessageProperty property) {
     return PREFIX + property.key();
   }
 
-  /** The value that a rendered template gives; null when the property cannot have it. */
+  /** Parses a rendered template, or returns null if it is invalid for the property. */
   public static @Nullable Object parse(MessageProperty property, String text) {
     Object value = property.parse(text);
     return value instanceof BodyKind && value != BodyKind.TEXT && value != BodyKind.BYTES
@@ -85,7 +85,7 @@ public final class PropertyTemplates {
         : value;
   }
 
-  /** What {@link #parse} accepts, for errors. */
+  /** Describes what {@link #parse} accepts, for errors. */
   public static String expected(MessageProperty property) {
     return property == MessageProperty.BODY_KIND ? "text or bytes" : property.expected();
   }

@@ -17,13 +17,13 @@ public final class TemplateVariables {
   public static final String OFFSET = "offset";
   public static final String TIMESTAMP = "timestamp";
 
-  /** Begins a path in the record's key. */
+  /** The prefix of a path in the record's key. */
   public static final String IN_KEY = KEY + ".";
 
-  /** Begins the name of a record header. */
+  /** The prefix of a record header's name. */
   public static final String HEADER = "header.";
 
-  /** What a template may name. */
+  /** All variables that a template may use. */
   public static final Set<String> ALL =
       Set.of(
           TOPIC,

@@ -1,6 +1,6 @@
 /**
- * Settings that {@code SinkConfig} defines and the packages of the runtime apply, with their
- * syntax. It uses neither.
+ * The settings that have a syntax of their own. {@code SinkConfig} defines them and the runtime's
+ * other packages apply them; this package depends on neither.
  */
 @NullMarked
 package com.babelqueue.connect.sink.settings;

@@ -13,34 +13,45 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * One batch of one group, from its making to the response. A group has one batch in flight at a
- * time: the SDK keeps no order among sends that wait for credit, and repeats one that failed behind
- * those that did not. The SDK's calls are asynchronous; all else happens on the session's thread.
+ * Fills and sends one batch of one group. A group has one batch in flight at a time: the SDK keeps
+ * no order among sends that wait for credit, and retries a failed one after later ones. The SDK's
+ * calls are asynchronous; all else runs on the session's thread.
  */
 final class BatchSend {
   private static final EscapingLogger LOG = EscapingLogger.of(BatchSend.class);
 
-  /** The standard tier fails over more in one batch, and the link does not tell. */
+  /**
+   * The most messages in a batch. The Standard tier refuses more, and the link does not announce
+   * that limit.
+   */
   private static final int MAX_MESSAGES = 4_500;
 
-  /** The standard tier grants new credits each second. */
+  /**
+   * The pause before a throttled batch is retried. The Standard tier grants new credits each
+   * second.
+   */
   private static final Duration THROTTLED_PAUSE = Duration.ofMillis(500);
 
-  /** After these the engine backs off, and begins again with one message. */
+  /**
+   * The retries of a throttled batch, after which the engine backs off and restarts with one
+   * message.
+   */
   private static final int THROTTLED_REPEATS = 6;
 
   final EntityLink entity;
   final GroupedSends<Outgoing>.Group group;
 
-  /** Empty until the entity's link is open. */
+  /** The batch's messages; empty until the entity's link is open. */
   final List<Outgoing> messages = new ArrayList<>();
 
   private final SendSession session;
   private final int maxBytes;
 
   /**
-   * @param group claimed for this batch; gives the messages
-   * @param maxBytes the most bytes of the batch, about
+   * Creates an empty batch.
+   *
+   * @param group the claimed group, which supplies the messages
+   * @param maxBytes the approximate size limit
    */
   BatchSend(
       SendSession session, EntityLink entity, GroupedSends<Outgoing>.Group group, int maxBytes) {
@@ -50,7 +61,7 @@ final class BatchSend {
     this.maxBytes = maxBytes;
   }
 
-  /** Connects where needed; the entity's link then says how large a batch may be. */
+  /** Starts the send, connecting if needed. The entity's link determines the maximum batch size. */
   void start() {
     entity
         .client
@@ -85,7 +96,7 @@ final class BatchSend {
     session.done(this);
   }
 
-  /** Puts its messages back, to be sent one by one. */
+  /** Returns the batch's messages to their group, to be sent one by one. */
   void split(boolean mayPartitionById) {
     SplitBatch split = new SplitBatch(messages.size(), mayPartitionById);
     group.putBack(messages.stream().map(outgoing -> outgoing.alone(split)).toList());
@@ -130,7 +141,7 @@ final class BatchSend {
     try {
       return batch.tryAddMessage(outgoing.message()) ? Fit.FITS : Fit.TOO_LARGE;
     } catch (ServiceBusException e) {
-      // Larger than any batch.
+      // The message is larger than any batch.
       return Fit.TOO_LARGE;
     } catch (RuntimeException e) {
       LOG.warn("Record {} cannot be encoded", outgoing.send().message().location(), e);

@@ -8,7 +8,7 @@ final class EntityLink {
   final String name;
   final ServiceBusSenderAsyncClient client;
 
-  /** Looks up once whether it has sessions; empty if that cannot be found out. */
+  /** Looks up once whether the entity has sessions; empty if that is unknown. */
   final Mono<Boolean> hasSessions;
 
   /** Whether each message id selects a partition, as with partitions and duplicate detection. */

@@ -7,27 +7,30 @@ import com.babelqueue.connect.sink.Send;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A send in the form in which Service Bus takes it.
+ * A send in the form that Service Bus takes.
  *
- * @param group what keeps its order: messages of one entity whose groups are equal follow each
- *     other, and only they may share a batch
- * @param headerBytes of its fields and application properties
+ * @param group its ordering key: an entity's messages with equal groups keep their order, and only
+ *     they may share a batch
+ * @param headerBytes the size of its fields and application properties
  * @param split the refused batch because of which it is sent alone; null if it may share a batch
  */
 record Outgoing(
     Send send, ServiceBusMessage message, Object group, int headerBytes, @Nullable SplitBatch split)
     implements GroupedSends.Entry {
-  /** For the framing of a message and of its batch. */
+  /** The bytes allowed for the framing of a message and its batch. */
   private static final int OVERHEAD = 512;
 
-  /** A number of one digit and its comma in JSON may become nine bytes in AMQP. */
+  /**
+   * The growth factor of a typed body: one digit and its comma in JSON may become nine bytes in
+   * AMQP.
+   */
   private static final int TYPED_GROWTH = 5;
 
   Outgoing(Send send, ServiceBusMessage message, Object group, int headerBytes) {
     this(send, message, group, headerBytes, null);
   }
 
-  /** The same, to be sent alone. */
+  /** Returns a copy that is sent alone. */
   Outgoing alone(SplitBatch refused) {
     return new Outgoing(send, message, group, headerBytes, refused);
   }
@@ -37,7 +40,7 @@ record Outgoing(
     return send.message().destination();
   }
 
-  /** The bytes it takes in a batch, at most. */
+  /** Returns an upper bound on its bytes in a batch. */
   long size() {
     BodyKind kind = send.message().properties().bodyKind();
     int growth = kind == null || kind == BodyKind.TEXT ? 1 : TYPED_GROWTH;

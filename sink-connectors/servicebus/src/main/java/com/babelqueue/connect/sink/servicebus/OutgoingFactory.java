@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives messages the form in which Service Bus takes them, and rejects those that it never takes
- * before they can spoil a batch. Owned by the task's thread.
+ * Converts messages for Service Bus, and rejects invalid ones before they can fail a batch. Owned
+ * by the task thread.
  */
 final class OutgoingFactory {
 
@@ -36,11 +36,11 @@ final class OutgoingFactory {
   private final @Nullable NameTemplate replyTo;
   private final @Nullable NameTemplate timeToLive;
 
-  /** The last destination that was a name; most messages go where the one before went. */
+  /** The last valid destination, cached since consecutive messages usually share it. */
   private @Nullable String lastName;
 
   /**
-   * @param clock says when delays begin
+   * @param clock gives the start of delays
    */
   OutgoingFactory(ServiceBusSinkConfig config, Clock clock) {
     this.config = config;
@@ -51,9 +51,9 @@ final class OutgoingFactory {
   }
 
   /**
-   * Makes what is sent.
+   * Converts a send.
    *
-   * @return null when the message has been rejected
+   * @return null if the message has been rejected
    */
   @Nullable Outgoing outgoing(Send send) {
     OutboundMessage message = send.message();
@@ -97,7 +97,10 @@ final class OutgoingFactory {
     return new Outgoing(send, made, group(send, made), projection.headerBytes());
   }
 
-  /** A forwarded body that a Service Bus source has read cannot be decoded without its metadata. */
+  /**
+   * Returns a message's properties. A forwarded body also gets the content type and encoding that a
+   * Service Bus source recorded, without which it cannot be decoded.
+   */
   private static MessageProperties properties(OutboundMessage message) {
     if (message.envelope() != null || message.isRaw()) {
       return message.properties();
@@ -129,9 +132,9 @@ final class OutgoingFactory {
   }
 
   /**
-   * A message that comes later is in nobody's order, and travels alone, since a batch carries the
-   * schedule of its first message for all. Records of different partitions have no order in Kafka
-   * either.
+   * Returns a message's ordering group: its session, partition key or Kafka partition. A scheduled
+   * message has no order and is sent alone, since a batch applies its first message's schedule to
+   * all.
    */
   private static Object group(Send send, ServiceBusMessage message) {
     if (message.getScheduledEnqueueTime() != null) {

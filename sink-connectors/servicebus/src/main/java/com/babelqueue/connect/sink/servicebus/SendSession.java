@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * One connection's worth of sending, from an open to its failure or close: keeps several batches in
- * flight, each of another group, and turns the responses into outcomes.
+ * Sends over one connection, until it fails or closes. It keeps several batches in flight, each of
+ * another group, and turns the responses into outcomes.
  *
- * <p>A thread of its own owns everything that is not said to be shared. The first failure that lies
- * in no message ends the work: nothing more is sent, so that nothing overtakes, and what has no
- * outcome is the engine's to repeat.
+ * <p>Its own thread owns all state that is not marked as shared. The first failure that is not a
+ * message's fault ends the session: nothing more is sent, so that nothing overtakes, and the engine
+ * resends what has no outcome.
  */
 final class SendSession implements AutoCloseable {
-  /** More are kept only while they have something to send. */
+  /** The limit of open links, exceeded only while they have something to send. */
   private static final int MOST_ENTITIES = 100;
 
   private final ServiceBusSinkConfig config;
@@ -41,19 +41,19 @@ final class SendSession implements AutoCloseable {
   private final Consumer<BrokerException> lost;
   private final ExecutorService thread;
 
-  /** By name, the one used last at the end. */
+  /** The links by entity name, least recently used first. */
   private final Map<String, EntityLink> entities = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** Shared: the task's thread adds to it. */
+  /** The waiting messages. Shared, since the task thread adds to them. */
   private final GroupedSends<Outgoing> sends = new GroupedSends<>();
 
   private int batchesInFlight;
 
-  /** What has ended the work; null while it goes on. Written by this session's thread. */
+  /** The failure that ended the session, or null. Written by the session's thread. */
   private volatile @Nullable BrokerException failure;
 
   /**
-   * @param lost takes the failure that ends the work; called on this session's thread
+   * @param lost receives the failure that ends the session, on the session's thread
    */
   SendSession(
       ServiceBusSinkConfig config, ServiceBusClients clients, Consumer<BrokerException> lost) {
@@ -66,8 +66,8 @@ final class SendSession implements AutoCloseable {
   }
 
   /**
-   * Connects to an entity and looks whether it can be sent to. To be called before anything else,
-   * by the thread that opens.
+   * Connects to an entity and checks that it can be sent to. The opening thread calls this before
+   * anything else.
    *
    * @throws BrokerException naming the setting at fault, or an outage
    */
@@ -88,9 +88,9 @@ final class SendSession implements AutoCloseable {
   }
 
   /**
-   * Takes messages of one call of the engine; does not wait. For the task's thread.
+   * Queues the messages of one engine call, without waiting. Called by the task thread.
    *
-   * @throws BrokerException the failure that has ended the work
+   * @throws BrokerException the failure that has ended the session
    */
   void add(List<Outgoing> messages) throws BrokerException {
     if (failure != null) {
@@ -100,22 +100,25 @@ final class SendSession implements AutoCloseable {
     run(this::startBatches);
   }
 
-  /** Returns the messages that are in no batch yet. For any thread. */
+  /** Returns to the engine the messages that are in no batch yet. Any thread. */
   void returnUnsent() {
     run(sends::returnUnsent);
   }
 
-  /** Does something on this session's thread, unless it is closed. For any thread. */
+  /** Runs an action on the session's thread, unless the session is closed. Any thread. */
   void run(Runnable work) {
     try {
       thread.execute(() -> runOrEnd(work));
     } catch (RejectedExecutionException e) {
-      // Closed: what the SDK still says is of no interest to anybody.
+      // The session is closed, so the SDK's late results are ignored.
       return;
     }
   }
 
-  /** What nobody expects must not leave messages without an outcome until their time is up. */
+  /**
+   * Runs an action. An unexpected exception ends the session, so that messages do not wait for a
+   * timeout.
+   */
   private void runOrEnd(Runnable work) {
     try {
       work.run();
@@ -173,7 +176,7 @@ final class SendSession implements AutoCloseable {
     startBatches();
   }
 
-  /** There is no link to the entity, so the batch is empty. */
+  /** Handles a failure to open the entity's link, when the batch is still empty. */
   void linkFailed(BatchSend batch, Throwable cause) {
     switch (ServiceBusFailures.undelivered(cause)) {
       case NO_ENTITY, FORBIDDEN, DISABLED, BUSY, FULL -> failed(batch, cause);
@@ -186,7 +189,7 @@ final class SendSession implements AutoCloseable {
     }
   }
 
-  /** Service Bus took none of the batch's messages, or nobody knows. */
+  /** Handles a batch that Service Bus refused, or whose outcome is unknown. */
   void failed(BatchSend batch, Throwable cause) {
     Undelivered undelivered = ServiceBusFailures.undelivered(cause);
     switch (undelivered) {
@@ -203,8 +206,8 @@ final class SendSession implements AutoCloseable {
   }
 
   /**
-   * One condition stands for a missing session id, for a batch that mixes partitions, and for a
-   * message without an id where ids select partitions. What gets through then tells which it was.
+   * Handles the not-allowed error. It can mean a missing session id, a batch that mixes partitions,
+   * or a message without an id where ids select partitions. Resending singly shows which.
    */
   private void notAllowed(BatchSend batch, Throwable cause) {
     Outgoing first = batch.messages.get(0);
@@ -234,7 +237,10 @@ final class SendSession implements AutoCloseable {
                         : () -> reject(batch, "not_allowed", cause)));
   }
 
-  /** A batch is refused as a whole for what one message holds: its neighbours must not suffer. */
+  /**
+   * Rejects a single message, or splits a batch, since one message can make Service Bus refuse all
+   * of it.
+   */
   private void reject(BatchSend batch, String reason, Throwable cause) {
     if (batch.messages.size() > 1) {
       batch.split(false);
@@ -264,7 +270,10 @@ final class SendSession implements AutoCloseable {
         batch.messages.isEmpty() ? reason : GroupedSends.FOLLOWS);
   }
 
-  /** The entity takes nothing for now, so its other groups need not try. */
+  /**
+   * Returns all of an entity's messages to the engine, since it currently accepts nothing from any
+   * group.
+   */
   private void returnAll(BatchSend batch, Consumer<Send> report, String reasonOfWaiting) {
     sends.failDestination(batch.entity.name, batch.messages, report, reasonOfWaiting);
     done(batch);
@@ -286,7 +295,10 @@ final class SendSession implements AutoCloseable {
     ofEntity(batch, cause, send -> send.unroutable("forbidden", detail));
   }
 
-  /** A fault of the settings where they name the entity, and of each record that names it. */
+  /**
+   * Handles a failure of the entity. It ends the session if the entity is fixed, and otherwise
+   * fails each record that names it.
+   */
   private void ofEntity(BatchSend batch, Throwable cause, Consumer<Send> report) {
     if (config.fixedEntity().isPresent()) {
       end(failures.of("sending to " + batch.entity.name, cause));
@@ -305,7 +317,7 @@ final class SendSession implements AutoCloseable {
     }
   }
 
-  /** Abandons what is in flight; it may or may not arrive. For the thread that opened. */
+  /** Closes the session. Messages in flight may or may not arrive. Called by the opening thread. */
   @Override
   public void close() {
     thread.shutdown();

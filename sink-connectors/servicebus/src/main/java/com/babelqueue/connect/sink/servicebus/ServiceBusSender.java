@@ -16,22 +16,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends to Service Bus in batches as large as the link allows. A batch is taken or refused as a
- * whole; one that is refused for what a message holds is sent again one by one.
+ * Sends to Service Bus in batches as large as the link allows. A batch is accepted or refused as a
+ * whole; if one message is the cause, all are resent one by one.
  *
- * <p><b>Order.</b> Kept inside a session, inside a partition key where there is no session, and
- * among the records of a Kafka partition where there is neither: of each of these one batch is in
- * flight at a time, and what follows a refused message waits until it has been sent again. Batches
- * hold messages of one session or partition key only, as partitioned entities demand.
+ * <p><b>Order.</b> It is kept within a session, else within a partition key, else within a Kafka
+ * partition. Each of these has one batch in flight at a time, and messages after a refused one wait
+ * until it is resent. A batch holds only one session or partition key, as partitioned entities
+ * demand.
  *
- * <p><b>Retries.</b> A throttled batch is sent again on the same connection. After any other
- * failure that lies in no message the connection counts as lost. A message whose outcome got lost
- * is sent again; entities with duplicate detection swallow the second by its message id.
+ * <p><b>Retries.</b> A throttled batch is resent on the same connection. After any other failure
+ * that is not a message's fault, the connection counts as lost. A message with an unknown outcome
+ * is resent; entities with duplicate detection drop the copy by its message id.
  *
- * <p>Called by the task's thread; outcomes are reported on the session's own.
+ * <p>Called by the task thread; outcomes are reported on the session's thread.
  */
 final class ServiceBusSender implements Sender {
-  /** Together they stay within the 32 bits of ms in which AMQP links carry a timeout. */
+  /**
+   * The cap on the timeout. Times the maximum factor, it fits the 32 bits of ms in which AMQP links
+   * carry one.
+   */
   private static final Duration LONGEST_TIMEOUT = Duration.ofHours(1);
 
   private static final int MAX_TIMEOUT_FACTOR = 64;
@@ -39,14 +42,17 @@ final class ServiceBusSender implements Sender {
   private final ServiceBusSinkConfig config;
   private final OutgoingFactory factory;
 
-  /** Null while closed; the task's thread's, and at last the closing one's. */
+  /**
+   * The current session, or null while closed. Used by the task thread, and finally by the closing
+   * thread.
+   */
   private @Nullable SendSession session;
 
-  /** The factor on the send timeout. */
+  /** The multiplier of the send timeout. */
   private int timeoutFactor = 1;
 
   /**
-   * @param clock says when delays begin
+   * @param clock gives the start of delays
    */
   ServiceBusSender(ServiceBusSinkConfig config, Clock clock) {
     this.config = config;
@@ -63,7 +69,7 @@ final class ServiceBusSender implements Sender {
     }
   }
 
-  /** The same, for a thread that may be interrupted. */
+  /** Implements {@link #open}, and lets an interrupt propagate. */
   void openAndLook(Consumer<BrokerException> lost) throws BrokerException, InterruptedException {
     config.settings().tryAddress();
     Duration timeout = SinkConfig.SEND_TIMEOUT.of(config);
@@ -105,7 +111,10 @@ final class ServiceBusSender implements Sender {
     return true;
   }
 
-  /** The service answers for a message that it cannot take, and ends no connection over one. */
+  /**
+   * Returns false: Service Bus refuses a bad message with an error, and never closes the connection
+   * over one.
+   */
   @Override
   public boolean mayHaveFailedByMessage() {
     return false;

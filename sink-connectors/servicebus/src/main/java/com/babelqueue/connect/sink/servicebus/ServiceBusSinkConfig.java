@@ -75,7 +75,10 @@ public final class ServiceBusSinkConfig extends SinkConfig {
       Setting.text("servicebus.reply.to", null, new NameTemplate.Validator(VARIABLES))
           .low("Reply to", "The field ReplyTo of each message: where its consumer is to answer.");
 
-  /** What Service Bus takes as a batch on a premium namespace, whatever single messages may be. */
+  /**
+   * The batch size. Its maximum is that of a Premium namespace, even if single messages may be
+   * larger.
+   */
   static final Setting<Integer> BATCH_BYTES =
       Setting.integer("servicebus.batch.bytes", 1024 * 1024, Range.between(1024, 1024 * 1024))
           .low(
@@ -83,7 +86,9 @@ public final class ServiceBusSinkConfig extends SinkConfig {
               "The size limit of a batch. The entity's own limit applies where it is lower (256"
                   + " KB on the Standard tier). A larger message is sent alone.");
 
-  /** Hides some 20 ms a call where every message has a session of its own. */
+  /**
+   * The concurrency. Its default covers some 20 ms a call when every message has its own session.
+   */
   static final Setting<Integer> SEND_CONCURRENCY =
       Setting.integer("servicebus.send.concurrency", 64, Range.between(1, 1_000))
           .low(
@@ -91,10 +96,13 @@ public final class ServiceBusSinkConfig extends SinkConfig {
               "How many batches are in flight at once: one for each session or partition key,"
                   + " or for each Kafka partition where there is neither.");
 
-  /** Connect reads a MiB of one partition after the other, and each sends one batch at a time. */
+  /**
+   * The default of {@code max.in.flight.messages}. It is high because Connect reads a MiB of each
+   * partition in turn, and each sends one batch at a time.
+   */
   private static final int IN_FLIGHT = 10_000;
 
-  /** Every key of the connector. */
+  /** All settings of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
   private final ServiceBusSettings settings;
@@ -159,7 +167,7 @@ public final class ServiceBusSinkConfig extends SinkConfig {
     return ENTITY.key();
   }
 
-  /** Ends of the service's own, such as {@code $management}. */
+  /** Returns the pattern of the service's internal endpoints, such as {@code $management}. */
   @Override
   protected List<String> reservedNames() {
     return List.of("*$*");
@@ -181,9 +189,9 @@ public final class ServiceBusSinkConfig extends SinkConfig {
   }
 
   /**
-   * Why no message gets to the entity if it has sessions.
+   * Returns the failure to report if the entity has sessions.
    *
-   * @return empty where messages may have one, or choose the entity
+   * @return empty if messages may have a session id, or choose their entity
    */
   Optional<BrokerException> missingSession() {
     return fixedEntity()
@@ -201,12 +209,12 @@ public final class ServiceBusSinkConfig extends SinkConfig {
                     null));
   }
 
-  /** Null where messages have no session. */
+  /** Returns the session id's template, or null if it is not set. */
   @Nullable NameTemplate sessionId() {
     return sessionId;
   }
 
-  /** Null where messages have no partition key. */
+  /** Returns the partition key's template, or null if it is not set. */
   @Nullable NameTemplate partitionKey() {
     return partitionKey;
   }

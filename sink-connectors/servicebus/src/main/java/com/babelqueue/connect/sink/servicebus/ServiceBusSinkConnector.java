@@ -103,7 +103,7 @@ public final class ServiceBusSinkConnector extends BridgeSinkConnector {
   protected void describeQueues(SinkConfig parsed, List<String> names, QueueSurvey survey)
       throws BrokerException {
     if (parsed.destination().isFixed()) {
-      // Validation has seen that much.
+      // Validation has already confirmed that the entity exists.
       survey.add(new QueueFacts(names.get(0), QueueFacts.State.EXISTS));
     }
     super.describeQueues(parsed, names, survey);

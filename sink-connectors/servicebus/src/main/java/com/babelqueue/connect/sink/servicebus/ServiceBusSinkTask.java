@@ -6,7 +6,7 @@ import com.babelqueue.connect.sink.SinkConfig;
 import java.time.Clock;
 import java.util.Map;
 
-/** The task of {@link ServiceBusSinkConnector}: the one sink task, with Service Bus below it. */
+/** The task of {@link ServiceBusSinkConnector}. */
 public final class ServiceBusSinkTask extends BridgeSinkTask {
   @Override
   protected SinkConfig configure(Map<String, String> props) {

@@ -41,8 +41,8 @@ final class Batch {
   }
 
   /**
-   * In high-throughput mode each call with a group counts against its partition's quota, so no
-   * group is split just to fill a batch.
+   * Whether another group may join the batch. In high-throughput mode each call with a group counts
+   * against its partition's quota, so no group is split just to fill a batch.
    */
   private boolean accepts(GroupedSends<BatchEntry>.Group group) {
     return hasCapacityFor(group.peek())
@@ -58,7 +58,7 @@ final class Batch {
     }
   }
 
-  /** A message that exceeds the limit is sent alone. */
+  /** Whether a message fits. An empty batch takes any, so an oversized one is sent alone. */
   private boolean hasCapacityFor(@Nullable BatchEntry next) {
     return next != null
         && (entries.isEmpty()
@@ -69,7 +69,7 @@ final class Batch {
     return entries.stream().mapToLong(BatchEntry::bytes).sum();
   }
 
-  /** Lets the next batches of its groups start. */
+  /** Releases the claimed groups, so that their next batches can start. */
   void release() {
     claimed.forEach(group -> group.release());
     claimed.clear();

@@ -22,14 +22,12 @@ import software.amazon.awssdk.services.sqs.model.BatchResultErrorEntry;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 
 /**
- * One call to SQS with up to ten messages of a queue, and what its answer means for each of them.
- * Safe for any thread.
+ * Sends up to ten messages of a queue in one call, and reports each outcome. Thread-safe.
  *
- * <p>What SQS says of a message is told by its code alone, since its sentences may repeat what the
- * message holds.
+ * <p>Errors quote only SQS's code, since its texts may repeat the message's content.
  */
 final class BatchCall {
-  /** SQS's codes that have a name of this connector's own. */
+  /** This connector's reason codes for some of SQS's error codes. */
   private static final Map<String, String> REASONS =
       Map.of(
           "MessageTooLong", "too_large",
@@ -42,7 +40,7 @@ final class BatchCall {
   private final Duration limit;
 
   /**
-   * @param limit how long SQS may take to answer
+   * @param limit the timeout of a call
    */
   BatchCall(SqsClients clients, Destinations destinations, Duration limit) {
     this.limit = limit;
@@ -51,12 +49,11 @@ final class BatchCall {
   }
 
   /**
-   * Sends messages and reports what became of them, but for those that have to be sent again.
+   * Sends messages and reports their outcomes, except for those that must be resent.
    *
-   * @param batch of one queue
-   * @return those that have to be sent again, with the reason, in order
-   * @throws BrokerException when the call came to nothing, for a reason that lies in none of the
-   *     messages; some of them may have an outcome
+   * @param batch messages of one queue
+   * @return those to resend, with the reason, in order
+   * @throws BrokerException if the call failed and no message is at fault; some may have an outcome
    */
   List<Again> send(List<BatchEntry> batch) throws BrokerException {
     ResolvedQueue queue = batch.get(0).queue();
@@ -102,7 +99,7 @@ final class BatchCall {
     return clients.direct().send(queue.url(), entries, limit);
   }
 
-  /** SQS refused the whole for the sake of one: its neighbours must not suffer. */
+  /** Resends a batch's messages singly, after SQS refused all of them because of one. */
   private List<Again> oneByOne(List<BatchEntry> batch) throws BrokerException {
     List<Again> again = new ArrayList<>();
     Set<String> groups = new HashSet<>();
@@ -146,12 +143,12 @@ final class BatchCall {
   }
 
   /**
-   * A message to be sent again.
+   * A message to resend.
    *
-   * @param reason SQS's code, or why it was not even tried
+   * @param reason SQS's code, or why it was not tried
    */
   record Again(BatchEntry entry, String reason) {
-    /** Reports it to the engine. A key that SQS may not use is not retried for ever. */
+    /** Reports the failure to the engine. An unusable KMS key is not retried for ever. */
     void report() {
       if (SqsFailures.isOfQueue(reason) && !SqsFailures.isThrottling(reason)) {
         entry

@@ -6,13 +6,13 @@ import com.babelqueue.connect.sink.Send;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 
 /**
- * A message in the form in which SQS takes it.
+ * A message in the form that SQS takes.
  *
- * @param send where its outcome is reported
- * @param queue where it goes
+ * @param send takes its outcome
+ * @param queue its destination
  * @param group its message group; {@link #UNORDERED} on standard queues
- * @param request all of it but the id that it gets within a batch
- * @param bytes what it counts for against SQS's limits
+ * @param request the request entry, still without its id in the batch
+ * @param bytes its size as SQS's limits count it
  */
 record BatchEntry(
     Send send,

@@ -19,20 +19,20 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queues that records go to, each looked up once. A queue that a template names and that does
- * not exist is asked for again after a while, since it may be created meanwhile.
+ * Looks up and caches the records' queues. A missing queue that a template names is looked up again
+ * after a while, since it may have been created.
  *
- * <p>Asked by the task's thread; a queue may be forgotten on any.
+ * <p>The task thread looks up; any thread may evict a queue.
  */
 final class Destinations implements AutoCloseable {
-  /** Finds a thousand queues at 20 ms a call in some 2 s. */
+  /** The lookup threads, enough for a thousand queues in some 2 s at 20 ms a call. */
   private static final int THREADS = 16;
 
   private static final String MISSING = "destination";
 
   private static final Duration MISSING_FOR = Duration.ofSeconds(10);
 
-  /** A template over a header can name without end; past this the cache begins anew. */
+  /** The size at which the cache is cleared, since a template can name any number of queues. */
   private static final int MAX_CACHED = 10_000;
 
   private final SqsSinkConfig config;
@@ -40,7 +40,7 @@ final class Destinations implements AutoCloseable {
   private final Clock clock;
   private final Map<String, LookUp> cache = new ConcurrentHashMap<>();
 
-  /** What is being looked up and nobody has asked for yet; owned by the task's thread. */
+  /** The started lookups whose result nobody has asked for yet. Owned by the task thread. */
   private final Map<String, Future<LookUp>> underWay = new HashMap<>();
 
   private final ExecutorService pool;
@@ -53,10 +53,10 @@ final class Destinations implements AutoCloseable {
   }
 
   /**
-   * Looks for the queue that the settings fix; where they fix none, makes sure that SQS answers.
+   * Looks up the fixed queue, or without one checks that SQS responds.
    *
-   * @throws BrokerException when the queue does not exist or does not fit the settings, or SQS
-   *     cannot be reached
+   * @throws BrokerException if the queue is missing or does not match the settings, or SQS is
+   *     unreachable
    */
   void check() throws BrokerException {
     Optional<SqsQueue> fixed = config.fixedQueue();
@@ -74,10 +74,7 @@ final class Destinations implements AutoCloseable {
     cache.put(SqsSinkConfig.QUEUE.of(config), new LookUp(queue, false, Long.MAX_VALUE));
   }
 
-  /**
-   * Begins to look up side by side what is not known yet of the queues that are about to be asked
-   * for.
-   */
+  /** Starts parallel lookups for the destinations that are not cached. */
   void lookAhead(Set<String> destinations) {
     for (String destination : destinations) {
       if (known(destination) == null) {
@@ -92,11 +89,11 @@ final class Destinations implements AutoCloseable {
   }
 
   /**
-   * The queue of a message. Calls SQS the first time that a queue is named, and again while it is
-   * missing.
+   * Returns a message's queue. It calls SQS the first time that a queue is named, and again while
+   * it is missing.
    *
-   * @return null when there is no such queue, which is then reported to the message
-   * @throws BrokerException when it may not be seen, or SQS cannot be reached
+   * @return null if there is no such queue, after reporting the send as failed
+   * @throws BrokerException if access is denied, or SQS is unreachable
    */
   @Nullable ResolvedQueue find(Send send) throws BrokerException {
     String destination = send.message().destination();
@@ -115,13 +112,19 @@ final class Destinations implements AutoCloseable {
     return known.queue();
   }
 
-  /** Whether a queue is surely missing that a record named and SQS no longer finds. */
+  /**
+   * Whether a record's queue, which SQS no longer finds, is certainly missing and not just
+   * forbidden.
+   */
   boolean isSurelyMissing(Send send) throws BrokerException {
     return clients.isSurelyMissing(
         SqsQueue.parse(SqsSinkConfig.QUEUE.key(), send.message().destination()));
   }
 
-  /** A missing permission can be granted, so a good record waits for that. */
+  /**
+   * Reports a missing queue. If a permission may be the cause the record is retried, since that can
+   * be granted.
+   */
   static void reportMissing(Send send, boolean surely) {
     String names = SqsSinkConfig.QUEUE + " names a queue for this record that does not exist";
     if (surely) {
@@ -152,27 +155,27 @@ final class Destinations implements AutoCloseable {
   }
 
   /**
-   * Takes note that SQS has no such queue any more.
+   * Evicts a queue that has failed.
    *
-   * @return whether that is a fault of the records that name it, and not of the settings
+   * @return whether records chose it, rather than the settings
    */
   boolean forget(ResolvedQueue queue) {
     cache.values().removeIf(known -> queue.equals(known.queue()));
     return !config.destination().isFixed();
   }
 
-  /** Abandons look-ups that are under way. */
+  /** Abandons the lookups in flight. */
   @Override
   public void close() {
     pool.shutdownNow();
   }
 
   /**
-   * What SQS said.
+   * The result of a lookup.
    *
-   * @param queue null when there is none
-   * @param surelyMissing whether that cannot be a lack of permission
-   * @param until when to ask again, in ms of the clock
+   * @param queue null if there is none
+   * @param surelyMissing whether a missing permission is ruled out
+   * @param until when the result expires, in ms of the clock
    */
   private record LookUp(@Nullable ResolvedQueue queue, boolean surelyMissing, long until) {}
 }

@@ -22,8 +22,8 @@ import software.amazon.awssdk.services.sqs.model.MessageSystemAttributeValue;
 import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
 
 /**
- * Gives messages the form in which SQS takes them, and rejects those that it never takes before
- * they can spoil a batch. Owned by the task's thread.
+ * Converts messages for SQS, and rejects invalid ones before they can fail a batch. Owned by the
+ * task thread.
  */
 final class EntryFactory {
   /** SQS's longest delay. */
@@ -41,9 +41,9 @@ final class EntryFactory {
   }
 
   /**
-   * Makes the entry of a message.
+   * Converts a message to a batch entry.
    *
-   * @return null when the message has been rejected
+   * @return null if the message has been rejected
    */
   @Nullable BatchEntry entry(Send send, ResolvedQueue queue) {
     OutboundMessage message = send.message();
@@ -103,7 +103,10 @@ final class EntryFactory {
     return entry;
   }
 
-  /** A system attribute counts neither among the ten nor for the size. */
+  /**
+   * Adds the trace header as a system attribute, which counts towards neither the ten attributes
+   * nor the size.
+   */
   private static void addTrace(
       OutboundMessage message, SendMessageBatchRequestEntry.Builder request) {
     Object trace = NativeHeader.valueOf(message.headers(), SqsBinding.TRACE.name());
@@ -132,7 +135,7 @@ final class EntryFactory {
         : SqsProjection.packedRaw(headers, encoded);
   }
 
-  /** A group brings no order here, but has SQS deal fairly with the others. */
+  /** Builds an entry for a standard queue, where a group gives fair queuing but no order. */
   private @Nullable BatchEntry unordered(
       Send send, ResolvedQueue queue, SendMessageBatchRequestEntry.Builder request, int bytes) {
     Duration delay = send.message().delay();
@@ -171,7 +174,10 @@ final class EntryFactory {
     return new BatchEntry(send, queue, group, request, bytes);
   }
 
-  /** A record without the template's values gets the usual id, which no other record shares. */
+  /**
+   * Returns the configured deduplication id. If the template has no value it is the default id,
+   * which no other record shares.
+   */
   private String deduplicationId(OutboundMessage message) {
     String id =
         config.deduplicationId() == null ? null : message.renderId(config.deduplicationId());
@@ -187,7 +193,7 @@ final class EntryFactory {
     return message.properties().text(MessageProperty.GROUP);
   }
 
-  /** A delay of 0 or less is a plain publish (DLY-1). */
+  /** Whether a delay is positive. Otherwise the message is a plain publish (DLY-1). */
   private static boolean isDelayed(Duration delay) {
     return !delay.isZero() && !delay.isNegative();
   }
@@ -214,7 +220,7 @@ final class EntryFactory {
     droppedHeaders += projection.dropped().size();
   }
 
-  /** How many headers did not travel. */
+  /** Returns the number of dropped headers. */
   long droppedHeaders() {
     return droppedHeaders;
   }

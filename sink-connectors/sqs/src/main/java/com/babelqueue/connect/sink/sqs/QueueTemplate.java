@@ -9,11 +9,11 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Checks the queue of a sink: its variables are known and, whatever they hold, it reads as a name,
+ * Validates the sink's queue template: its variables must be known, and it must render as a name,
  * URL or ARN. Errors never repeat the value, since a URL may hold a password. Stateless.
  */
 final class QueueTemplate {
-  /** Stands for what a record may hold; every part of a queue reference may hold it. */
+  /** A sample value for variables, which is valid in every part of a queue reference. */
   static final String SAMPLE = "1";
 
   private static final String FORM = new NameTemplate.Validator(TemplateVariables.ALL).toString();

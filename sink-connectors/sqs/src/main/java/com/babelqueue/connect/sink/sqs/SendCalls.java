@@ -14,22 +14,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps several batches in flight at once, as many as the {@link LinkCapacity} allows, on a small
- * pool. A thread of it makes a batch only when it is free to send it, so that batches are as full
- * as the load allows and none waits to fill.
+ * Keeps as many batches in flight as the {@link LinkCapacity} allows, on a small thread pool. A
+ * thread fills a batch only when it is free to send it, so batches are as full as the load allows
+ * and none lingers.
  *
- * <p>The first call that fails as a whole ends the work: nothing more is sent, so that nothing
- * overtakes, and what has no outcome is the engine's to repeat. The engine hears of it once the
- * other calls have ended, since it would abandon and so duplicate them. Messages are added by the
- * task's thread; outcomes come on the pool's threads.
+ * <p>The first call that fails as a whole ends the session: nothing more is sent, so that nothing
+ * overtakes, and the engine resends what has no outcome. The failure is reported once the other
+ * calls have ended, since the engine would abandon and so duplicate them. The task thread adds
+ * messages; the pool's threads report outcomes.
  */
 final class SendCalls implements AutoCloseable {
-  /** Before a throttled message is sent again; twice as long each time. */
+  /** The first pause before a throttled message is resent. It doubles each time. */
   private static final long FIRST_PAUSE_MILLIS = 20;
 
   private static final long LAST_PAUSE_MILLIS = 160;
 
-  /** With fewer calls in flight a message is sent at once, however empty its batch. */
+  /**
+   * The number of calls in flight below which a standard queue's batch is sent immediately, however
+   * empty.
+   */
   private static final int LIGHT_LOAD = 3;
 
   private final BatchCall call;
@@ -40,23 +43,23 @@ final class SendCalls implements AutoCloseable {
 
   private final Object lock = new Object();
 
-  /** Used under lock, so that the counters below agree with it. */
+  /** The waiting messages. Used under the lock, so that the counters below agree with them. */
   private final GroupedSends<BatchEntry> sends = new GroupedSends<>();
 
   /** How many threads of the pool send or are about to. Guarded by lock. */
   private int running;
 
-  /** How many of them are in a call. Guarded by lock. */
+  /** How many of the running threads are in a call. Guarded by lock. */
   private int sending;
 
   /** Guarded by lock. */
   private boolean closed;
 
-  /** What ended the work; null when nothing failed. Guarded by lock. */
+  /** The failure that ended the session, or null. Guarded by lock. */
   private @Nullable BrokerException failure;
 
   /**
-   * @param lost takes the failure that ends the work, once, on a thread of the pool
+   * @param lost receives the failure that ends the session, once, on a pool thread
    */
   SendCalls(
       BatchCall call, LinkCapacity link, SqsSinkConfig config, Consumer<BrokerException> lost) {
@@ -70,9 +73,9 @@ final class SendCalls implements AutoCloseable {
   }
 
   /**
-   * Takes messages of one call of the engine, in order. Does not wait for SQS.
+   * Queues the messages of one engine call, in order, without waiting for SQS.
    *
-   * @throws BrokerException the failure that has ended the work
+   * @throws BrokerException the failure that has ended the session
    */
   void add(List<BatchEntry> entries) throws BrokerException {
     synchronized (lock) {
@@ -84,14 +87,14 @@ final class SendCalls implements AutoCloseable {
     }
   }
 
-  /** Returns the messages that are in no call yet. */
+  /** Returns to the engine the messages that are in no call yet. */
   void returnUnsent() {
     synchronized (lock) {
       sends.returnUnsent();
     }
   }
 
-  /** As many as there are batches for. Called with the lock held. */
+  /** Starts as many threads as there are batches for. Called with the lock held. */
   private void startThreads() {
     int batches = maySend() ? sends.batches(SqsBinding.MAX_BATCH) : 0;
     boolean fifo = sends.anyNext(entry -> entry.queue().fifo());
@@ -104,7 +107,7 @@ final class SendCalls implements AutoCloseable {
     }
   }
 
-  /** Called with the lock held. */
+  /** Whether another call may start. Called with the lock held. */
   private boolean maySend() {
     return !closed && failure == null && link.free() > 0;
   }
@@ -127,10 +130,10 @@ final class SendCalls implements AutoCloseable {
   }
 
   /**
-   * Sends throttled messages again while their groups wait. To give them back would hold up the
-   * whole queue each time, and SQS may well throttle a tenth of all.
+   * Resends throttled messages while their groups wait. Returning them to the engine would stall
+   * the whole queue each time, and SQS may throttle a tenth of all messages.
    *
-   * @return those that have to go back all the same
+   * @return those that still failed
    */
   private List<Again> repeatThrottled(List<Again> failed) throws BrokerException {
     List<Again> again = failed;
@@ -143,13 +146,16 @@ final class SendCalls implements AutoCloseable {
         again = call.send(again.stream().map(Again::entry).toList());
       }
     } catch (InterruptedException e) {
-      // This is being closed, and nobody waits for an outcome.
+      // The session is closing, and nobody waits for an outcome.
       Thread.currentThread().interrupt();
     }
     return again;
   }
 
-  /** Null when this thread is not needed. The last one to leave reports a failure. */
+  /**
+   * Starts the next batch, or returns null if this thread is not needed. The last thread to leave
+   * reports any failure.
+   */
   private @Nullable Started next() {
     BrokerException toReport;
     synchronized (lock) {

@@ -20,36 +20,35 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends to SQS in batches, several of them at once (SQS-1 to SQS-3).
+ * Sends to SQS in concurrent batches (SQS-1 to SQS-3).
  *
- * <p><b>Order.</b> Standard queues have none. On a FIFO queue messages of a group are sent one
- * batch after the other, and what follows a message that SQS could not take waits until it has been
- * sent again. Inside one batch SQS decides about each message by itself: where it takes a later one
- * of a group and not an earlier one, the earlier one follows.
+ * <p><b>Order.</b> Standard queues have none. On a FIFO queue a group has one batch in flight at a
+ * time, and messages after a failed one wait until it is resent. Within a batch SQS decides on each
+ * message separately: if it accepts a group's later message but not an earlier one, they are
+ * reordered.
  *
- * <p><b>Duplicates.</b> A message whose outcome got lost is sent again. A FIFO queue swallows the
- * second one, by its deduplication id, if it comes within five minutes of the first; a standard
- * queue holds both.
+ * <p><b>Duplicates.</b> A message with an unknown outcome is resent. A FIFO queue drops the copy by
+ * its deduplication id within five minutes of the first; a standard queue keeps both.
  *
- * <p><b>Waiting.</b> {@link #send} does not wait for messages to be sent, only, when it meets a
- * queue's name for the first time, for the look-up of that queue; several are looked up at once.
+ * <p><b>Waiting.</b> {@link #send} waits only for the lookup of queues that it has not seen before,
+ * which run in parallel.
  *
- * <p>Called by the task's thread; outcomes are reported on this sender's own threads.
+ * <p>Called by the task thread; outcomes are reported on this sender's own threads.
  */
 final class SqsSender implements Sender {
   private static final EscapingLogger LOG = EscapingLogger.of(SqsSender.class);
 
-  /** The code for a queue that a record names and the user may not use. */
+  /** The reason code for a record that names a queue which the user may not use. */
   static final String FORBIDDEN = "forbidden";
 
   private final SqsSinkConfig config;
   private final Clock clock;
   private final EntryFactory factory;
 
-  /** The engine's factor on the timeout of a call. */
+  /** The engine's multiplier of a call's timeout. */
   private int timeoutFactor = 1;
 
-  /** Null while closed. */
+  /** The current session, or null while closed. */
   private @Nullable Session session;
 
   SqsSender(SqsSinkConfig config, Clock clock) {
@@ -74,8 +73,8 @@ final class SqsSender implements Sender {
   }
 
   /**
-   * Long, since giving up a send duplicates it. But shorter than the engine waits, or it would take
-   * the connection for lost each time.
+   * Returns a call's timeout. It is long, since abandoning a send duplicates it, but shorter than
+   * the engine's, which would treat the connection as lost.
    */
   private Duration callLimit() {
     long usual = config.settings().requestTimeout().toMillis();
@@ -100,7 +99,7 @@ final class SqsSender implements Sender {
     open.calls().add(entries);
   }
 
-  /** Null when there is none, which is reported here. */
+  /** Returns a send's queue, or null after reporting the send as failed. */
   private @Nullable ResolvedQueue queue(Session open, Send send) throws BrokerException {
     try {
       return open.destinations().find(send);
@@ -148,6 +147,6 @@ final class SqsSender implements Sender {
     }
   }
 
-  /** What lives between an open and a close. */
+  /** The resources of one connection. */
   private record Session(SqsClients clients, Destinations destinations, SendCalls calls) {}
 }

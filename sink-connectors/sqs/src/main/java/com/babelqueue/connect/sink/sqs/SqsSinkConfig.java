@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * it.
  */
 public final class SqsSinkConfig extends SinkConfig {
-  /** Means the queue's own attribute. */
+  /** The batch size that stands for the queue's {@code MaximumMessageSize}. */
   private static final int QUEUE_DECIDES = 0;
 
   static final Setting<String> QUEUE =
@@ -77,7 +77,7 @@ public final class SqsSinkConfig extends SinkConfig {
                   + "dead letters. Leaving it out is not the same as false: ordinary messages (message.format raw or auto) are then "
                   + "packed where needed, and envelopes are not.");
 
-  /** SQS's limit for all messages of one batch together. */
+  /** The batch size, whose maximum is SQS's limit for all messages of a batch together. */
   static final Setting<Integer> BATCH_BYTES =
       Setting.integer("sqs.batch.bytes", QUEUE_DECIDES, Range.between(0, 1024 * 1024))
           .low(
@@ -85,7 +85,7 @@ public final class SqsSinkConfig extends SinkConfig {
               "The most bytes of one batch of up to ten messages, attributes included; 0 means the queue's "
                   + "MaximumMessageSize. A larger message is sent alone.");
 
-  /** Hides a call to SQS of about 20 ms well enough for some 30,000 messages a second. */
+  /** The concurrency. Its default allows some 30,000 messages a second at about 20 ms a call. */
   static final Setting<Integer> SEND_THREADS =
       Setting.integer("sqs.send.threads", 64, Range.between(1, 256))
           .low(
@@ -93,7 +93,7 @@ public final class SqsSinkConfig extends SinkConfig {
               "How many batches are sent at the same time, if there are so many. A FIFO message group is never in two of "
                   + "them. A low sqs.max.connections reduces it.");
 
-  /** Every key of the connector. */
+  /** All settings of the connector. */
   public static final ConfigDef CONFIG_DEF = define();
 
   private final SqsSettings settings;
@@ -158,7 +158,10 @@ public final class SqsSinkConfig extends SinkConfig {
     return QUEUE.key();
   }
 
-  /** A name is one of this account's queues; an ARN would lead to any other. */
+  /**
+   * Reserves ARNs unless the template is one, since a record could otherwise reach another
+   * account's queues.
+   */
   @Override
   protected List<String> reservedNames() {
     return QUEUE.of(this).startsWith("arn:") ? List.of() : List.of("arn:*");
@@ -172,8 +175,8 @@ public final class SqsSinkConfig extends SinkConfig {
   }
 
   /**
-   * What the settings tell of where the queues are: the fixed one, or any one of a template that
-   * leaves region and server to no record.
+   * Returns a queue that shows the region and server: the fixed one, or a sample of the template.
+   * The list is empty if records choose those.
    */
   List<SqsQueue> places() {
     SqsQueue one = SqsQueue.parse(QUEUE.key(), destination.render(QueueTemplate.SAMPLE));
@@ -190,12 +193,12 @@ public final class SqsSinkConfig extends SinkConfig {
     return settings;
   }
 
-  /** Null where the queue's name is the group. */
+  /** Returns the message group's template, or null if it is not set. */
   @Nullable NameTemplate groupId() {
     return groupId;
   }
 
-  /** Null where each message gets the usual id. */
+  /** Returns the deduplication id's template, or null if it is not set. */
   @Nullable NameTemplate deduplicationId() {
     return deduplicationId;
   }

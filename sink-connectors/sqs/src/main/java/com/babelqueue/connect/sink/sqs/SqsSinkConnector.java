@@ -99,7 +99,10 @@ public final class SqsSinkConnector extends BridgeSinkConnector {
     }
   }
 
-  /** A topic's name may hold dots, which no queue's name does; transforms may change it. */
+  /**
+   * Reports topics that give an invalid queue name, as one with a dot does. Skipped with
+   * transforms, which may rename them.
+   */
   private static void checkTopics(SqsSinkConfig config, ConfigErrors problems) {
     if (config.hasTransforms()) {
       return;

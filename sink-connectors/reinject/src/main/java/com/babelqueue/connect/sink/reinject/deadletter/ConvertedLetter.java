@@ -29,15 +29,20 @@ final class ConvertedLetter {
   private static final String JSON_FRAME = "{\"schema\":{\"type\":\"bytes\",";
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** AWS Glue's version 3, its code 5 for zlib, and a schema's id. */
+  /** The length of AWS Glue's prefix: version 3, code 5 for zlib, and a schema id. */
   private static final int GLUE_FRAME_BYTES = 18;
 
-  /** A header alone must not decide how much heap a value takes. */
+  /**
+   * The limit on decompression, so that a header alone cannot decide how much heap a value takes.
+   */
   private static final int MAX_INFLATED_BYTES = 32 << 20;
 
   private ConvertedLetter() {}
 
-  /** The same record, unless JsonConverter wrote its headers: then with their plain text. */
+  /**
+   * Returns the record with plain-text headers if JsonConverter wrote them, and otherwise
+   * unchanged.
+   */
   static CarriedRecord withPlainHeaders(CarriedRecord stored) {
     String reason = stored.header(DeadLetterHeaders.REASON);
     if (reason == null || !(reason.startsWith("\"") || reason.startsWith("{\"schema\":"))) {
@@ -57,15 +62,15 @@ final class ConvertedLetter {
   }
 
   /**
-   * The record with the message's body as its value, and without the converter's headers.
+   * Returns the record with the message's body as its value, and without the converter's headers.
    *
-   * @return null where no converter has changed the value; a record without a value where the body
-   *     is not found in it
+   * @return null if no converter changed the value; a record without a value if the body is not
+   *     found
    */
   static @Nullable CarriedRecord original(CarriedRecord stored) {
     byte[] value = stored.value();
     Diagnosis why = Diagnosis.of(stored, null);
-    // What was read from Kafka is kept as it was there, even if that was a dead letter.
+    // A record that was read from Kafka stays unchanged, even if it was a dead letter.
     if (value == null
         || why.originTopic() != null
         || stored.header(DeadLetterHeaders.REASON) == null) {
@@ -113,12 +118,12 @@ final class ConvertedLetter {
   }
 
   /**
-   * The body of what a transform routed in an earlier release, or behind another project's source.
-   * Nothing describes it, so only a value that is exactly a known frame counts.
+   * Extracts the body of a record that a transform routed in an earlier release, or after another
+   * project's source. No header describes it, so the value must exactly match a known frame.
    */
   private static byte @Nullable [] ofRouted(byte[] value, String reason) {
     String start = new String(value, 0, Math.min(value.length, JSON_FRAME.length()), ISO_8859_1);
-    // A body that really is a JSON string is refused as no object.
+    // A body that really is a JSON string has the reason NOT_AN_OBJECT.
     if (start.equals(JSON_FRAME)
         || (start.startsWith("\"") && !reason.equals(Refusal.NOT_AN_OBJECT.code()))) {
       JsonNode json = json(value);
@@ -134,7 +139,7 @@ final class ConvertedLetter {
     return body == null ? avroBytes(value, 1 + Long.BYTES) : body;
   }
 
-  /** The rest of a value, if it begins with its own length as Avro writes it. */
+  /** Returns the rest of a value if an Avro length prefix matches it, and otherwise null. */
   private static byte @Nullable [] avroBytes(byte[] value, int from) {
     long zigzag = 0;
     for (int at = from; at < Math.min(value.length, from + 5); at++) {
@@ -148,7 +153,7 @@ final class ConvertedLetter {
     return null;
   }
 
-  /** The last string in a value, decoded; null unless it is Base64. */
+  /** Returns the last string in a value, Base64-decoded; null if there is no such string. */
   private static byte @Nullable [] base64(byte[] value) {
     String text = new String(value, ISO_8859_1);
     int end = text.lastIndexOf('"');
@@ -168,7 +173,7 @@ final class ConvertedLetter {
     }
   }
 
-  /** What AWS Glue's converter has compressed; any other value as it is. */
+  /** Decompresses a value of AWS Glue's converter, and returns any other unchanged. */
   private static byte[] inflated(byte[] value, int bodyBytes) {
     if (value.length <= GLUE_FRAME_BYTES || value[0] != 3 || value[1] != 5) {
       return value;

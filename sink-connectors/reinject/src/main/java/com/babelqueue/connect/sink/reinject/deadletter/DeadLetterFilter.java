@@ -8,7 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which dead letters an operator means. An empty list and a null time match all. Immutable.
+ * Selects dead letters. An empty list and a null time match all. Immutable.
  *
  * @param reasons each matches a {@link Diagnosis#reason} or a {@link Diagnosis#category}
  * @param queues each matches an origin with or without its broker
@@ -23,7 +23,7 @@ public record DeadLetterFilter(
     @Nullable Instant until) {
   public static final DeadLetterFilter ALL = of(List.of(), List.of(), List.of(), null, null);
 
-  /** Takes URNs and queues in which {@code *} stands for any text. */
+  /** Creates a filter. In URNs and queues, {@code *} matches any text. */
   public static DeadLetterFilter of(
       List<String> reasons,
       List<String> urns,

@@ -28,16 +28,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the records of one partition into dead letters, and joins those that a source wrote in
- * parts (POI-2). Parts come in order, but other records may lie between them, a producer may have
- * repeated one, and a source that crashed begins again with the first. For one thread.
+ * parts (POI-2). Parts come in order, but other records may lie between them, a producer may repeat
+ * one, and a crashed source restarts from the first. Not thread-safe.
  */
 public final class DeadLetterJoiner {
-  /** Each task of a source writes one at a time, so more than this are leftovers of crashes. */
+  /**
+   * The limit of unfinished dead letters. Each source task writes one at a time, so more are
+   * leftovers of crashes.
+   */
   private static final int MAX_OPEN = 64;
 
   private static final Pattern PART = Pattern.compile("([1-9]\\d{0,8})/([1-9]\\d{0,8})");
 
-  /** The key that a source makes up to keep the parts in one partition. */
+  /** The key that a source generates to keep the parts in one partition. */
   private static final Pattern MADE_UP_KEY = Pattern.compile("delivery-\\d+");
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -46,17 +49,19 @@ public final class DeadLetterJoiner {
   private final long maxBytes;
   private final Consumer<StoredDeadLetter> next;
 
-  /** A sink may have accepted an empty list as data. */
+  /** A scanner that accepts an empty list as data, as a sink may have done. */
   private final EnvelopeScanner scanner =
       new EnvelopeScanner(EnvelopeScanner.DEFAULT_MAX_DEPTH, true);
 
-  /** Oldest first, by what all parts of one dead letter have in common. */
+  /** The unfinished dead letters by {@link #identity}, oldest first. */
   private final Map<List<Object>, Parts> open = new LinkedHashMap<>();
 
   /**
-   * @param maxBytes how much of unfinished dead letters is kept in memory, and so the largest body
-   *     that is joined
-   * @param next takes each dead letter when its last record has been read
+   * Creates a joiner.
+   *
+   * @param maxBytes the memory limit for unfinished dead letters, and so the largest body that is
+   *     joined
+   * @param next receives each dead letter after its last record
    */
   public DeadLetterJoiner(
       TopicPartition partition, long maxBytes, Consumer<StoredDeadLetter> next) {
@@ -65,7 +70,7 @@ public final class DeadLetterJoiner {
     this.next = next;
   }
 
-  /** Takes the next record of the partition. A negative timestamp is none. */
+  /** Adds the partition's next record. A negative timestamp means none. */
   public void add(long offset, @Nullable Long timestamp, CarriedRecord stored) {
     CarriedRecord plain = ConvertedLetter.withPlainHeaders(stored);
     if (hasGeneratedKey(plain)) {
@@ -110,24 +115,30 @@ public final class DeadLetterJoiner {
     }
   }
 
-  /** A key converter may have put quotes or a schema around it. */
+  /**
+   * Whether the key contains the dead letter's id, which a key converter may have wrapped in quotes
+   * or a schema.
+   */
   private static boolean hasGeneratedKey(CarriedRecord record) {
     String id = record.header(DeadLetterHeaders.ID);
     byte[] key = record.key();
     return id != null && key != null && new String(key, UTF_8).contains(id);
   }
 
-  /** Gives out the dead letters whose remaining parts did not come. */
+  /** Emits the dead letters whose remaining parts did not arrive. */
   public void finish() {
     List.copyOf(open.keySet()).forEach(this::close);
   }
 
-  /** The first offset that belongs to no dead letter yet; {@code Long.MAX_VALUE} without one. */
+  /**
+   * Returns the first offset of an unfinished dead letter, or {@code Long.MAX_VALUE} if there is
+   * none.
+   */
   public long firstOpenOffset() {
     return open.isEmpty() ? Long.MAX_VALUE : open.values().iterator().next().offsets.get(0);
   }
 
-  /** Parts have the same id, or else the same key and headers. */
+  /** Returns what all parts of a dead letter share: the id, or else the key and headers. */
   private static List<Object> identity(CarriedRecord record, int count) {
     String id = record.header(DeadLetterHeaders.ID);
     if (id != null) {
@@ -145,7 +156,10 @@ public final class DeadLetterJoiner {
     return identity;
   }
 
-  /** Frees memory, oldest first: those are most likely never completed. */
+  /**
+   * Frees memory above the limit, from the oldest dead letters, which are the least likely to be
+   * completed.
+   */
   private void release(Parts newest) {
     if (newest.bytes > maxBytes) {
       newest.unload();
@@ -195,7 +209,9 @@ public final class DeadLetterJoiner {
     emit(offsets, written, message, size(message), State.WHOLE);
   }
 
-  /** A source does not load an oversized message of a stream, and only says where it is. */
+  /**
+   * Whether the record only points to an oversized stream message, which the source did not load.
+   */
   private static boolean isOnlyAPointer(CarriedRecord stored) {
     return "record_too_large".equals(stored.header(DeadLetterHeaders.REASON))
         && String.valueOf(stored.header(DeadLetterHeaders.DETAIL)).startsWith("Left at offset ");
@@ -221,7 +237,10 @@ public final class DeadLetterJoiner {
     return CarriedRecord.of(stored.key(), body, headers);
   }
 
-  /** An entry without a value stands for a header that the source could not read. */
+  /**
+   * Unpacks headers from a JSON list. It skips entries without a value, which the source could not
+   * read.
+   */
   private static void unpack(JsonNode list, List<Header> headers) {
     for (JsonNode entry : list) {
       JsonNode value = entry.get(1);
@@ -240,7 +259,7 @@ public final class DeadLetterJoiner {
     Envelope envelope = body == null ? null : scanner.scan(body);
     byte[] original = null;
     if (envelope != null && content.headers().stream().anyMatch(one -> Diagnosis.owns(one.key()))) {
-      // With headers that explain it, the body is the message's own unless they say otherwise.
+      // With error headers, the body is the original message unless they say otherwise.
       original = PoisonRecord.original(envelope, content.header(DeadLetterHeaders.ENCODING));
     } else if (envelope != null && envelope.isDeadLettered()) {
       // Whoever added the block may have accepted more than the contract asks for.
@@ -271,14 +290,14 @@ public final class DeadLetterJoiner {
     return record.value() == null ? 0 : record.value().length;
   }
 
-  /** How a record is in its topic; see {@link StoredDeadLetter}. */
+  /** A record's timestamp and converted form, as in {@link StoredDeadLetter}. */
   private record Written(@Nullable Long timestamp, @Nullable CarriedRecord converted) {
     Written withoutValue() {
       return new Written(timestamp, converted == null ? null : withoutBody(converted));
     }
   }
 
-  /** What has been read of one dead letter. */
+  /** The parts of one dead letter read so far. */
   private static final class Parts {
     private final Written written;
     private final CarriedRecord first;

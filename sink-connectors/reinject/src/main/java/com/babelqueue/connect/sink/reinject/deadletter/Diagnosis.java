@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
  * input.
  *
  * @param reason the most specific code, such as {@code missing_urn}; {@link #UNKNOWN} without one
- * @param category the reason as a {@code dead_letter} block has it (DL-4), such as {@code poison}
- * @param detail empty without one
+ * @param category the reason in a {@code dead_letter} block's terms (DL-4), such as {@code poison}
+ * @param detail the error's text; empty without one
  * @param origin where it was read, such as {@code sqs:orders} or {@code kafka:orders}; {@link
  *     #UNKNOWN} without one
- * @param messageId what the origin calls the message; empty without one
+ * @param messageId the message's id at its origin; empty without one
  */
 public record Diagnosis(
     String reason, String category, String detail, String origin, String messageId) {
@@ -40,7 +40,7 @@ public record Diagnosis(
   private static final String POISON = DeadLetter.Reason.POISON.text();
   private static final Diagnosis NONE = new Diagnosis(UNKNOWN, UNKNOWN, "", UNKNOWN, "");
 
-  /** How a sink puts reason and detail into one text. */
+  /** Matches a sink's error text, which has the reason and the detail. */
   private static final Pattern SINK_ERROR =
       Pattern.compile(
           "(?:The record at .{0,400}? cannot be sent: )?([\\w.:-]{1,100})(?: \\((.*?)\\)?)?",
@@ -49,7 +49,8 @@ public record Diagnosis(
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
-   * A record can have been a dead letter twice. Headers are appended, so the last one is newest.
+   * Returns the newest diagnosis of a record, which may have been dead-lettered twice. Headers are
+   * appended, so the last one counts.
    */
   static Diagnosis of(CarriedRecord record, @Nullable Envelope envelope) {
     List<Header> headers = record.headers();
@@ -94,7 +95,8 @@ public record Diagnosis(
             message.isEmpty() ? header.apply("exception.class.name") : message,
             topic.isEmpty() ? UNKNOWN : KAFKA + topic,
             offset.isEmpty() ? "" : header.apply("partition") + "-" + offset);
-    // Connect names the interface SinkTask as the class, so only the exception tells our sinks.
+    // Connect names the interface SinkTask as the class, so only the exception identifies our
+    // sinks.
     return inTask && header.apply("exception.class.name").endsWith(".DataException")
         ? plain.ofSink(message, POISON)
         : plain;
@@ -115,7 +117,10 @@ public record Diagnosis(
     return isBySink(envelope) ? plain.ofSink(error, category) : plain;
   }
 
-  /** The SDKs write an exception's message, which holds no code. */
+  /**
+   * Whether one of our sinks wrote the block. The SDKs write an exception's message, which has no
+   * reason code.
+   */
   static boolean isBySink(Envelope letter) {
     JsonNode block = block(letter);
     return block.path("lang").asText().equals("java")
@@ -138,7 +143,7 @@ public record Diagnosis(
       }
       return last;
     } catch (IOException e) {
-      // Beyond the parser's limits; the scanner has found the reason all the same.
+      // The body exceeds the parser's limits, but the scanner has already found the reason.
       return MissingNode.getInstance();
     }
   }
@@ -159,7 +164,7 @@ public record Diagnosis(
     return origin.substring(origin.indexOf(':') + 1);
   }
 
-  /** The Kafka topic that it was read from; null if it came from a queue, or does not say. */
+  /** Returns the Kafka topic that it was read from; null if the origin is a queue or unknown. */
   public @Nullable String originTopic() {
     return origin.startsWith(KAFKA) ? queue() : null;
   }

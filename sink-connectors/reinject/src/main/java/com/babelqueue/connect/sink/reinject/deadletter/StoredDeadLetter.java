@@ -10,14 +10,14 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One dead letter in its topic, with its parts joined. For one thread.
+ * One dead letter in its topic, with its parts joined. Not thread-safe.
  *
- * @param offsets of the records that hold it, ascending; several where it came in parts
+ * @param offsets the offsets of its records, ascending; several if it came in parts
  * @param timestamp when it was written, in ms since the epoch; null if the record has none
  * @param content key, body and headers; without a body unless it is {@link State#WHOLE}
- * @param bytes the size of the body, or of the parts that are there
+ * @param bytes the size of the body, or of the available parts
  * @param envelope what the scanner found in the stored body, acceptable or not; null without a body
- * @param converted the record as a typed source's converter wrote it, without a value where it is a
+ * @param converted the record as a typed source's converter wrote it, without a value if it is a
  *     part; null for all others
  */
 public record StoredDeadLetter(
@@ -31,21 +31,24 @@ public record StoredDeadLetter(
     Diagnosis diagnosis,
     @Nullable CarriedRecord converted) {
 
-  /** Whether the body is there. */
+  /** Whether the body is available. */
   public enum State {
     WHOLE,
-    /** All or some of it is not in the topic, or does not decode. */
+    /** The body is partly or wholly missing from the topic, or cannot be decoded. */
     INCOMPLETE,
     /** All parts are in the topic, but the reader did not keep that many bytes. */
     NOT_LOADED
   }
 
-  /** The offset of its first record, by which it is known. */
+  /** Returns the offset of its first record, which identifies it. */
   public long offset() {
     return offsets.get(0);
   }
 
-  /** As it goes back into its topic: in its converter's or its SDK's form, where it has one. */
+  /**
+   * Returns the record to copy back into the dead-letter topic, in its converter's or SDK's form if
+   * it has one.
+   */
   public CarriedRecord stored() {
     if (converted != null) {
       return converted;
@@ -55,14 +58,14 @@ public record StoredDeadLetter(
         : CarriedRecord.of(content.key(), envelope.body(), content.headers());
   }
 
-  /** Whether the body was taken out of a poison record, so that it returns as it is. */
+  /** Whether the body was extracted from a poison record, so that it is redriven unchanged. */
   public boolean isRestored() {
     return envelope != null && envelope.body() != content.value();
   }
 
   /**
-   * The sink whose dead letter it is; null if it names none. Headers are appended, so the last
-   * counts.
+   * Returns the sink that wrote this dead letter, or null if it names none. Headers are appended,
+   * so the last counts.
    */
   public @Nullable ReturnAddress owner() {
     ReturnAddress owner = null;
@@ -80,7 +83,7 @@ public record StoredDeadLetter(
     return owner;
   }
 
-  /** Null unless the body names one. */
+  /** Returns the body's URN, or null if it has none. */
   public @Nullable String urn() {
     return envelope == null ? null : envelope.urn();
   }
@@ -90,7 +93,7 @@ public record StoredDeadLetter(
     return content.headers().stream().filter(header -> !Diagnosis.owns(header.key())).toList();
   }
 
-  /** Its position, never its content. */
+  /** Returns the position, never the content. */
   @Override
   public String toString() {
     return "topic %s, partition %d, offset %d"

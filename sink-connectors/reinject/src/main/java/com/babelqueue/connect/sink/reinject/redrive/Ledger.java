@@ -4,11 +4,11 @@ import com.babelqueue.connect.broker.BrokerException;
 import java.util.List;
 
 /**
- * Which records of one dead-letter topic have been redriven, shared by all redrives of that topic.
- * For one thread.
+ * Tracks which records of one dead-letter topic have been redriven, across all its redrives. Not
+ * thread-safe.
  */
 public interface Ledger {
-  /** For a redrive without permission for a ledger: it knows nothing and excludes nobody. */
+  /** An empty ledger that locks nothing, for a redrive without permission for a real one. */
   Ledger NONE =
       new Ledger() {
         @Override
@@ -29,13 +29,16 @@ public interface Ledger {
   boolean contains(int partition, long offset);
 
   /**
-   * Keeps other redrives from writing records of a partition, and reads what they have recorded.
+   * Locks a partition against other redrives, and reads what they have recorded.
    *
-   * @return false while another one holds the lock
+   * @return false while another redrive holds the lock
    */
   boolean tryLock(int partition) throws BrokerException, InterruptedException;
 
-  /** Returns when the offsets are stored. May be repeated after a failure. */
+  /**
+   * Stores the redriven offsets synchronously, and releases the lock. May be retried after a
+   * failure.
+   */
   void recordAndUnlock(int partition, List<Long> offsets)
       throws BrokerException, InterruptedException;
 }

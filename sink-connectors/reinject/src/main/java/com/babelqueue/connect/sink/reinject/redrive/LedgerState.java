@@ -18,8 +18,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a ledger topic, and what follows from them in their order. Every reader comes to
- * the same result, so they need no other agreement about who holds a lock. For one thread.
+ * The state that results from a ledger topic's entries, in order. Every reader computes the same
+ * state, so locks need no other coordination. Not thread-safe.
  *
  * <p>A lock entry names the offset up to which its writer had read. It is granted unless another
  * lock was granted since. Its writer tries only when the previous lock was released or has expired.
@@ -42,7 +42,7 @@ final class LedgerState {
 
   private record Lock(String owner, long offset, long expires) {}
 
-  /** What is written to the ledger topic, which is compacted by key. */
+  /** A record of the ledger topic, which is compacted by key. */
   record Entry(String key, String value) {}
 
   LedgerState(TopicRange range, Clock clock) {
@@ -51,6 +51,8 @@ final class LedgerState {
   }
 
   /**
+   * Returns an entry that requests a partition's lock.
+   *
    * @param owner unique to this attempt
    * @param seen the offset of the first entry that the writer has not read
    */
@@ -60,7 +62,9 @@ final class LedgerState {
   }
 
   /**
-   * @param ranges the first and the last offset of each; ascending
+   * Returns an entry that records redriven offsets and unlocks.
+   *
+   * @param ranges the first and last offset of each range, ascending
    * @param owner whose lock this releases
    */
   Entry redriven(int partition, List<long[]> ranges, String owner) {
@@ -72,7 +76,7 @@ final class LedgerState {
     return new Entry(range.id() + "/" + partition + "/" + name, entry.toString());
   }
 
-  /** Runs of consecutive offsets. */
+  /** Groups offsets into consecutive ranges. */
   static List<long[]> ranges(List<Long> offsets) {
     List<long[]> ranges = new ArrayList<>();
     long[] last = null;
@@ -95,7 +99,7 @@ final class LedgerState {
   }
 
   /**
-   * Applies the next entry. What is no entry at all is ignored, so that it blocks no redrive.
+   * Applies the next entry. A malformed one is ignored, so that it blocks no redrive.
    *
    * @throws BrokerException for an entry of a later release, which may name redriven records
    */
@@ -134,7 +138,10 @@ final class LedgerState {
     }
   }
 
-  /** Offsets outside the range are deleted already, or are not part of this run. */
+  /**
+   * Marks offsets as redriven. It ignores those outside the range, which are deleted or not part of
+   * this run.
+   */
   void add(int partition, long first, long last) {
     long start = range.start(partition);
     long from = Math.max(first, start) - start;
@@ -150,13 +157,13 @@ final class LedgerState {
     return bits != null && index >= 0 && index < Integer.MAX_VALUE && bits.get((int) index);
   }
 
-  /** Null if the lock is released or has expired. */
+  /** Returns the lock's owner, or null if it is released or has expired. */
   @Nullable String holder(int partition) {
     Lock lock = locks.get(partition);
     return lock != null && clock.millis() < lock.expires() ? lock.owner() : null;
   }
 
-  /** Whether this attempt got the last lock, whatever the clocks say. */
+  /** Whether this attempt got the last lock, even if it has expired. */
   boolean wasGranted(int partition, String owner) {
     Lock lock = locks.get(partition);
     return lock != null && lock.owner().equals(owner);

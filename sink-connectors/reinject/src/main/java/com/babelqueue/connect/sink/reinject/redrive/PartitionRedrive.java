@@ -25,12 +25,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The redrive of one partition, in batches: lock the partition in the ledger, write the batch, and
- * when Kafka has it, record it in the ledger, which also unlocks. So a crash loses nothing, and
- * repeats one batch at most (RDV-5). For one thread.
+ * Redrives one partition in batches. It locks the partition in the ledger, writes a batch, and once
+ * Kafka has it, records it in the ledger, which also unlocks. So a crash loses nothing, and repeats
+ * one batch at most (RDV-5). Not thread-safe.
  */
 public final class PartitionRedrive {
-  /** The bound on duplicates that the manual states. */
+  /** The batch size, which is the documented limit on duplicates. */
   public static final int BATCH_RECORDS = 1_000;
 
   private static final long BATCH_BYTES = 8L * 1024 * 1024;
@@ -42,10 +42,10 @@ public final class PartitionRedrive {
   private final RecordWriter writer;
   private final DeadLetterJoiner joiner;
 
-  /** Selected and not written, in order. */
+  /** The selected dead letters that are not yet written, in order. */
   private final Deque<Write> waiting = new ArrayDeque<>();
 
-  /** Handed to the producer and not yet in the ledger, in order. */
+  /** The writes passed to the producer and not yet in the ledger, in order. */
   private final List<Write> batch = new ArrayList<>();
 
   /** Whether the lock was taken and not released. */
@@ -58,7 +58,7 @@ public final class PartitionRedrive {
 
   private long redriven;
 
-  /** What {@link #flush} has reached. */
+  /** The result of {@link #flush}. */
   public enum Progress {
     DONE,
     /** Kafka has not responded to every write yet. */
@@ -82,7 +82,7 @@ public final class PartitionRedrive {
     this.joiner = new DeadLetterJoiner(partition, largest, this::decide);
   }
 
-  /** Takes the next record of the partition; nothing is written before {@link #flush}. */
+  /** Adds the partition's next record. Nothing is written before {@link #flush}. */
   public void add(long offset, @Nullable Long timestamp, CarriedRecord record) {
     if (finished || offset >= end || run.isSpent()) {
       firstLeft = Math.min(firstLeft, offset);
@@ -90,7 +90,7 @@ public final class PartitionRedrive {
       return;
     }
     if (putsBack() && record.header(DeadLetterHeaders.PART) != null) {
-      // Joined, it could not be put back.
+      // A joined dead letter would be too large to copy back.
       putBack(
           Skip.TOO_LARGE, new RedriveReport.Example(partition, offset, Diagnosis.UNKNOWN), record);
     } else {
@@ -129,14 +129,17 @@ public final class PartitionRedrive {
     return redriven;
   }
 
-  /** The first offset that a later redrive has to read; {@code Long.MAX_VALUE} without one. */
+  /**
+   * Returns the first offset that a later redrive must read, or {@code Long.MAX_VALUE} if there is
+   * none.
+   */
   public long firstOpenOffset() {
     return Stream.concat(batch.stream(), waiting.stream())
         .mapToLong(write -> write.source.offset())
         .reduce(Math.min(firstLeft, joiner.firstOpenOffset()), Math::min);
   }
 
-  /** Gives the partition up; whoever gets it next decides again about what waits. */
+  /** Gives up the partition. Its next owner decides again about the pending dead letters. */
   public void abandon() {
     run.unselect(
         (int)
@@ -161,7 +164,10 @@ public final class PartitionRedrive {
     }
   }
 
-  /** Without a ledger only an offset says what is done, so nothing may stay behind it (RDV-4). */
+  /**
+   * Whether skipped dead letters are copied to the topic's end. Without a ledger only an offset
+   * marks progress, so none may stay before it (RDV-4).
+   */
   private boolean putsBack() {
     return ledger == Ledger.NONE && !run.isDryRun();
   }
@@ -183,10 +189,10 @@ public final class PartitionRedrive {
   }
 
   /**
-   * Writes what waits.
+   * Writes the waiting dead letters.
    *
    * @param limit how long to wait for the writes of one batch
-   * @throws BrokerException when a write failed; the next call repeats what is not written
+   * @throws BrokerException if a write failed; the next call retries what is unwritten
    */
   public Progress flush(Duration limit) throws BrokerException, InterruptedException {
     while (!isFlushed()) {
@@ -278,7 +284,7 @@ public final class PartitionRedrive {
     private final List<Long> offsets;
     private final ProducerRecord<byte[], byte[]> record;
 
-    /** The failure, if any; completed on the producer's thread. */
+    /** The write's failure, if any. Completed on the producer's thread. */
     private final CompletableFuture<Optional<BrokerException>> result = new CompletableFuture<>();
 
     Write(RedriveReport.Example source, List<Long> offsets, ProducerRecord<byte[], byte[]> record) {

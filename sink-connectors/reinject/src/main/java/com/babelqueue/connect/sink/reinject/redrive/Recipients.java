@@ -16,19 +16,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the sink that gets a redriven record (RDV-7). Other sinks skip it, so it is written only if
- * that one is seen reading the topic. For one thread.
+ * Finds the sink that gets a redriven record (RDV-7). Other sinks skip the record, so it is written
+ * only if that sink is seen reading the topic. Not thread-safe.
  */
 public final class Recipients {
-  /** In place of a sink's name: every reader of the topic. */
+  /** The sink name that stands for every reader of the topic. */
   public static final String ALL = "*";
 
-  /** People redrive right after they have changed the sink, whose tasks are then rejoining. */
+  /**
+   * How often a sink is looked up. Redrives often follow a change of the sink, whose tasks are then
+   * rejoining.
+   */
   private static final int LOOKUPS = 20;
 
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  /** What a dead letter names is untrusted input, and each unknown group costs that wait. */
+  /**
+   * How many sinks get repeated lookups. A dead letter is untrusted input, and each unknown group
+   * costs the full wait.
+   */
   private static final int PATIENT_FOR = 4;
 
   /** Asks Kafka for the topics that a consumer group reads now. */
@@ -42,7 +48,7 @@ public final class Recipients {
   }
 
   /**
-   * Who gets a record.
+   * The sink that gets a record.
    *
    * @param address null for every reader
    */
@@ -57,7 +63,7 @@ public final class Recipients {
   private final Set<String> warnings = new LinkedHashSet<>();
 
   /**
-   * Asks nothing yet.
+   * Creates an instance without contacting Kafka.
    *
    * @param chosen a sink's name or group, or {@link #ALL}; empty for the sink that each dead letter
    *     names
@@ -109,8 +115,8 @@ public final class Recipients {
   }
 
   /**
-   * Connect's own dead letters name the connector, and so only suggest its default group. Null if
-   * the sink is not found.
+   * Returns the running sink's address, or null if it is not found. Connect's own dead letters name
+   * only the connector, whose group may not be the default one.
    */
   private @Nullable ReturnAddress running(ReturnAddress named, String work)
       throws BrokerException, InterruptedException {
@@ -145,7 +151,9 @@ public final class Recipients {
     return found.size() == 1 ? found.get(0) : null;
   }
 
-  /** Null unless the group reads the work topic or a return topic of it. */
+  /**
+   * Returns a group's address, or null unless it reads the work topic or one of its return topics.
+   */
   private @Nullable ReturnAddress addressOf(String group, String work)
       throws BrokerException, InterruptedException {
     Set<String> read = groups.topicsOf(group);
@@ -153,7 +161,7 @@ public final class Recipients {
     return read.contains(address.topic()) ? address : null;
   }
 
-  /** Why records were left, or went to more sinks than their own. */
+  /** Returns warnings about records that were skipped, or reached other sinks too. */
   public List<String> warnings() {
     return List.copyOf(warnings);
   }

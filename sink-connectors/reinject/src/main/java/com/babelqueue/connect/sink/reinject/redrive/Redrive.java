@@ -14,11 +14,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a redrive over any number of partitions: decides what becomes of each dead letter, and
- * counts. For one thread.
+ * One run of a redrive over any number of partitions. It decides each dead letter's outcome, and
+ * counts the outcomes. Not thread-safe.
  */
 public final class Redrive {
-  /** What a producer buffers by default, and so the largest record that can be written at all. */
+  /** The largest record that can be written: the producer's default buffer. */
   private static final long MAX_RECORD_BYTES = 32L * 1024 * 1024;
 
   private final RedriveSelection selection;
@@ -28,7 +28,9 @@ public final class Redrive {
   private final Clock clock;
   private final RedriveReport report = new RedriveReport();
 
-  /** Redriven or about to be; what counts towards the maximum. */
+  /**
+   * The number of dead letters that are redriven or about to be, which counts towards the maximum.
+   */
   private long selected;
 
   public Redrive(
@@ -45,15 +47,18 @@ public final class Redrive {
   }
 
   /**
-   * Starts on a partition.
+   * Starts the redrive of a partition.
    *
-   * @param end the offset at which its work is over (RDV-1)
+   * @param end the offset at which it ends (RDV-1)
    */
   public PartitionRedrive open(TopicPartition partition, long end, Ledger ledger) {
     return new PartitionRedrive(this, partition, end, ledger, writer, largestBody());
   }
 
-  /** The most bytes that are joined: parts, whole and the producer's copy are in memory at once. */
+  /**
+   * Returns the size limit of a joined body. Its parts, the whole and the producer's copy are in
+   * memory at once.
+   */
   public static long largestBody() {
     return Math.min(MAX_RECORD_BYTES, Runtime.getRuntime().maxMemory() / 8);
   }
@@ -135,13 +140,16 @@ public final class Redrive {
     return new Decision(record, null);
   }
 
-  /** An empty list as data counts only where a consumer has accepted it, and so added a block. */
+  /**
+   * Whether a body is an envelope. An empty list as data counts only if a consumer has accepted it,
+   * and so added a block.
+   */
   private static boolean isEnvelope(Envelope scanned) {
     return scanned.isAcceptable()
         && (scanned.isDeadLettered() || scanned.body()[scanned.dataStart()] != '[');
   }
 
-  /** Takes back decisions to redrive that came to nothing. */
+  /** Stops counting selected dead letters that were not written after all. */
   void unselect(int count) {
     selected -= count;
   }

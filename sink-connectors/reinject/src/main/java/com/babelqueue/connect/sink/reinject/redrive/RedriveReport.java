@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
-/** What a redrive has done so far. Owned by the redrive's thread. */
+/** The results of a redrive so far. Owned by the redrive's thread. */
 public final class RedriveReport {
   private final Map<String, Long> redriven = new TreeMap<>();
   private final Map<String, Long> restored = new TreeMap<>();
@@ -18,7 +18,7 @@ public final class RedriveReport {
   private final Set<String> keyless = new TreeSet<>();
   private boolean repeats;
 
-  /** Where the first dead letter is that was skipped for a reason, and where it came from. */
+  /** The position and origin of the first dead letter that was skipped for a given reason. */
   public record Example(TopicPartition partition, long offset, String origin) {}
 
   void countWritten(String topic, boolean putBack) {
@@ -48,12 +48,15 @@ public final class RedriveReport {
     examples.putIfAbsent(why, letter);
   }
 
-  /** By target topic; in a dry run those that would be redriven. */
+  /** Returns the redriven counts by target topic; in a dry run, those that would be. */
   public Map<String, Long> redriven() {
     return Collections.unmodifiableMap(redriven);
   }
 
-  /** What a redrive without a ledger has copied to the end of its topic, by that topic. */
+  /**
+   * Returns, by topic, how many dead letters a redrive without a ledger has copied to the topic's
+   * end.
+   */
   public Map<String, Long> restored() {
     return Collections.unmodifiableMap(restored);
   }
@@ -66,7 +69,7 @@ public final class RedriveReport {
     return Collections.unmodifiableMap(skipped);
   }
 
-  /** For a reason that {@link #skipped} has. */
+  /** Returns an example for a reason, which must be in {@link #skipped}. */
   public Example example(Skip why) {
     return Objects.requireNonNull(examples.get(why));
   }

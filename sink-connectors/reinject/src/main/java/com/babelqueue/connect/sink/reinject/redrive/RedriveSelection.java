@@ -6,9 +6,9 @@ import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
 /**
  * Which dead letters a redrive returns. Immutable.
  *
- * @param format whether what is no envelope is returned too
+ * @param format whether messages other than envelopes are returned too
  * @param max how many at most; 0 for all (RDV-1)
- * @param again whether those are returned too that an earlier redrive has returned
+ * @param again whether to include those that an earlier redrive has returned
  * @param dryRun whether they are only counted
  */
 public record RedriveSelection(

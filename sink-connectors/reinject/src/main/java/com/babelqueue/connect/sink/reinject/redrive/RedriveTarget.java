@@ -17,19 +17,21 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a redriven record goes, and how it looks there. Immutable.
+ * The topic and form of redriven records. Immutable.
  *
- * @param topic the setting; empty for each record's own topic
+ * @param topic the configured topic; empty for each record's own
  * @param workTopics topics that a record may name
- * @param bypass whether the replay bypass is stamped (RDV-6)
+ * @param bypass whether the replay bypass header is added (RDV-6)
  * @param createdAt whether the timestamp is the envelope's (KFK-10) rather than now
  */
 public record RedriveTarget(
     String topic, Set<String> workTopics, boolean bypass, boolean createdAt) {
-  /** How the example sinks name their dead-letter topic, after the topic that they read. */
+  /**
+   * The suffix that the example sinks add to the consumed topic's name for their dead-letter topic.
+   */
   public static final String OF_SINK = ".sink";
 
-  /** What belongs to the delivery that failed. */
+  /** The headers that belong to the failed delivery. */
   private static final Set<String> OF_DELIVERY =
       Set.of(
           ContractHeaders.ATTEMPTS,
@@ -38,12 +40,13 @@ public record RedriveTarget(
           ContractHeaders.SINK,
           ContractHeaders.REPLAY_BYPASS);
 
-  /** A redriven envelope starts a new trace (HDR-9). */
+  /** The trace headers. A redriven envelope starts a new trace (HDR-9). */
   private static final Set<String> OF_TRACE =
       Set.of(ContractHeaders.TRACEPARENT, ContractHeaders.TRACESTATE);
 
   /**
-   * RDV-3, but only to topics that the operator means: a record cannot send itself just anywhere.
+   * Returns a dead letter's target topic (RDV-3). A record can choose only among the topics that
+   * the operator allows.
    *
    * @return null if none of these is known to be its own
    */
@@ -85,7 +88,10 @@ public record RedriveTarget(
     return original == null ? envelope.queue() : original;
   }
 
-  /** A message that is no envelope: key, body and its own headers, byte for byte. */
+  /**
+   * Builds the record for a message that is not an envelope: its key, body and own headers, byte
+   * for byte.
+   */
   ProducerRecord<byte[], byte[]> raw(StoredDeadLetter letter, String to) {
     List<Header> headers = new ArrayList<>(letter.messageHeaders());
     headers.removeIf(header -> OF_DELIVERY.contains(header.key()));
@@ -93,7 +99,8 @@ public record RedriveTarget(
   }
 
   /**
-   * An envelope without its block and its attempts, with the headers projected again (KFK-10).
+   * Builds the record for an envelope, without its block and attempts, and with newly projected
+   * headers (KFK-10).
    *
    * @param keepHeaders whether the message's other headers follow those
    * @param now in ms since the epoch; Kafka rejects a timestamp that is far ahead

@@ -17,7 +17,7 @@ public enum Skip {
     this.description = description;
   }
 
-  /** Completes "3 dead letters are ...". */
+  /** Returns the text that completes "3 dead letters are ...". */
   public String description() {
     return description;
   }

@@ -34,12 +34,15 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ledger of a dead-letter topic in a compacted topic beside it, {@code _orders.dlq.redriven}.
- * Group offsets could not hold it: they expire, and cannot say which records a filter left out. For
- * one thread.
+ * Stores a dead-letter topic's ledger in a compacted topic, such as {@code _orders.dlq.redriven}.
+ * Group offsets could not hold it: they expire, and cannot say which records a filter skipped. Not
+ * thread-safe.
  */
 public final class TopicLedger implements Ledger, AutoCloseable {
-  /** The metadata of a redrive connector's offsets where a ledger has what lies before them. */
+  /**
+   * The offset metadata with which a redrive connector shows that a ledger covers the earlier
+   * records.
+   */
   public static final String OFFSET_METADATA = "ledger/1";
 
   private static final int MAX_TOPIC_LENGTH = 249;
@@ -51,13 +54,16 @@ public final class TopicLedger implements Ledger, AutoCloseable {
   private final TopicRange range;
   private final LedgerState state;
 
-  /** Changes only before the topic is known to exist. */
+  /** The ledger topic's partition. It changes only before the topic is known to exist. */
   private TopicPartition log;
 
-  /** This redrive's last attempt to lock each partition. */
+  /** The owner id of this redrive's last lock attempt, by partition. */
   private final Map<Integer, String> owners = new HashMap<>();
 
-  /** Null while the topic does not exist, and after a refused login or a timeout. */
+  /**
+   * The ledger's consumer; null while the topic is missing, and after an authentication failure or
+   * a timeout.
+   */
   private @Nullable Consumer<byte[], byte[]> consumer;
 
   /** Whether the topic is known to exist. */
@@ -83,8 +89,8 @@ public final class TopicLedger implements Ledger, AutoCloseable {
   }
 
   /**
-   * The name where the cluster refuses {@link #topicOf}, as Event Hubs does any that begins with an
-   * underscore. Both have the same length.
+   * Returns the ledger's name for clusters that refuse {@link #topicOf}, as Event Hubs does for a
+   * leading underscore. Both names have the same length.
    */
   static String fallbackTopicOf(String deadLetterTopic) {
     return "bq." + shortened(deadLetterTopic) + ".ledger";
@@ -101,7 +107,7 @@ public final class TopicLedger implements Ledger, AutoCloseable {
     return topicOf(deadLetterTopic).length() == MAX_TOPIC_LENGTH;
   }
 
-  /** Reads what has been redriven of a range. A ledger that does not exist is empty. */
+  /** Reads which offsets of a range have been redriven. A missing ledger is empty. */
   public static TopicLedger read(
       KafkaAdmin kafka, RecordWriter writer, TopicRange range, Clock clock)
       throws BrokerException, InterruptedException {
@@ -131,7 +137,7 @@ public final class TopicLedger implements Ledger, AutoCloseable {
       if (!isForbidden(e)) {
         throw e;
       }
-      // Where the usual name is legal, nobody grants access to the other one.
+      // If the usual name is legal, nobody grants access to the fallback.
       return Optional.empty();
     }
   }
@@ -170,8 +176,9 @@ public final class TopicLedger implements Ledger, AutoCloseable {
   }
 
   /**
-   * A failure that can pass, or that depends on the user, would split the ledger in two. Event Hubs
-   * never takes the usual name, and does not document its error.
+   * Whether a failure may be a refusal of the topic's name. Falling back after a temporary or
+   * user-specific failure would split the ledger in two. Event Hubs never accepts the usual name,
+   * and does not document its error.
    */
   private boolean mayRefuseTheName(@Nullable Throwable failure) {
     return kafka.isEventHubs()
@@ -189,11 +196,11 @@ public final class TopicLedger implements Ledger, AutoCloseable {
   }
 
   /**
-   * Takes over from a redrive connector without a ledger, such as one of release 1.0.0. Each record
-   * before its offsets was either redriven or copied to the end of the topic.
+   * Imports the progress of a redrive connector without a ledger, such as one of release 1.0.0.
+   * Each record before its offsets was either redriven or copied to the end of the topic.
    *
-   * @param store false to change only what this object knows
-   * @return whether the group has offsets of that kind in this topic
+   * @param store false to update only the in-memory state
+   * @return whether the group has such offsets in this topic
    */
   public boolean takeOver(String group, boolean store)
       throws BrokerException, InterruptedException {
@@ -269,7 +276,10 @@ public final class TopicLedger implements Ledger, AutoCloseable {
     ranges.forEach(run -> state.add(partition, run[0], run[1]));
   }
 
-  /** A topic that was just created takes a moment, so outages are retried until the timeout. */
+  /**
+   * Writes an entry synchronously. Outages are retried until the timeout, since a new topic takes a
+   * moment to become ready.
+   */
   private void append(LedgerState.Entry entry) throws BrokerException, InterruptedException {
     ProducerRecord<byte[], byte[]> record =
         new ProducerRecord<>(

@@ -14,13 +14,14 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * The offsets that a topic held at one moment. Immutable.
  *
- * @param id tells the topic from others that had its name, whose offsets meant other records
+ * @param id distinguishes the topic from earlier ones of that name, whose offsets meant other
+ *     records
  * @param starts the first offset of each partition
- * @param ends the offset behind the last committed record of each partition
+ * @param ends the offset after the last committed record of each partition
  */
 public record TopicRange(String topic, String id, List<Long> starts, List<Long> ends) {
   /**
-   * Asks Kafka.
+   * Reads a topic's current range.
    *
    * @return empty if there is no such topic
    */
@@ -39,8 +40,8 @@ public record TopicRange(String topic, String id, List<Long> starts, List<Long> 
     return Optional.of(
         new TopicRange(
             topic,
-            // In a ledger of its own even the zero id means this topic, and releases have stored
-            // it.
+            // In an unshared ledger even the zero id identifies this topic, and earlier releases
+            // have stored it.
             TopicLedger.mayBeShared(topic)
                 ? PartitionIds.ofTopic(description)
                 : description.topicId().toString(),
@@ -63,17 +64,17 @@ public record TopicRange(String topic, String id, List<Long> starts, List<Long> 
     return partitions(topic, ends.size());
   }
 
-  /** 0 for a partition that did not exist yet. */
+  /** Returns a partition's first offset, or 0 if it did not exist yet. */
   public long start(int partition) {
     return partition >= 0 && partition < starts.size() ? starts.get(partition) : 0;
   }
 
-  /** 0 for a partition that did not exist yet. */
+  /** Returns a partition's end offset, or 0 if it did not exist yet. */
   public long end(int partition) {
     return partition >= 0 && partition < ends.size() ? ends.get(partition) : 0;
   }
 
-  /** How many offsets there are; a few may belong to no record. */
+  /** Returns the number of offsets, a few of which may have no record. */
   public long size() {
     return IntStream.range(0, ends.size()).mapToLong(i -> end(i) - start(i)).sum();
   }
