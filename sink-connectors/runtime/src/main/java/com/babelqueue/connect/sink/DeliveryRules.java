@@ -52,7 +52,7 @@ final class DeliveryRules {
               + READ_COMMITTED
               + " with "
               + SinkConfig.DELIVERY
-              + ", or what an aborted transaction wrote arrives too");
+              + ", or the records of aborted transactions are sent too");
     }
   }
 

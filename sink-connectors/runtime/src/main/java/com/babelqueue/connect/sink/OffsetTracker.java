@@ -41,7 +41,7 @@ public final class OffsetTracker {
     Partition partition = partitions.computeIfAbsent(origin.partition(), name -> new Partition());
     if (origin.offset() <= partition.highest) {
       LOG.warn(
-          "{} comes after offset {}: the consumer went back, and so does this task",
+          "{} comes after offset {}: the consumer has rewound, so the task sends the records from there on",
           origin,
           partition.highest);
       // Records before this offset stay open.

@@ -195,7 +195,7 @@ final class RecordProcessor {
     try {
       return mapper.map(record, origin);
     } catch (RuntimeException e) {
-      LOG.error("Task {} cannot make a message of the record at {}", task, origin, e);
+      LOG.error("Task {} cannot create a message from the record at {}", task, origin, e);
       return new MessageMappingResult.Errant(
           new RecordError(
               RecordError.INTERNAL,

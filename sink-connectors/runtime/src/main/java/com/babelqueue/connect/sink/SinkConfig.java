@@ -47,9 +47,9 @@ public abstract class SinkConfig extends BridgeConfig {
 
   public static final Setting<Integer> MAX_IN_FLIGHT_MESSAGES =
       inFlightMessagesSetting(
-          "The most messages one task has sent and not yet seen confirmed. After a lost connection at most so "
-              + "many arrive twice; after a crash also those confirmed since the last commit of offsets, "
-              + "which follows after 5000 records divided by tasks.max, or after this many if that is more. "
+          "The limit of unconfirmed messages per task, and so of duplicates after a lost"
+              + " connection. A crash also repeats those confirmed since the last offset commit. A"
+              + " task commits after this many records, or 5000/tasks.max if that is more. "
               + "The default is 10000 on Service Bus, Pulsar and Redis.");
 
   public static final Setting<Long> MAX_IN_FLIGHT_BYTES =
@@ -63,7 +63,7 @@ public abstract class SinkConfig extends BridgeConfig {
       Setting.integer("max.messages.per.second", 0, Range.atLeast(0))
           .low(
               "Rate limit",
-              "The most messages that each task sends in a second, so that a replay does not flood a queue; 0 for no limit.");
+              "The limit of messages per second for each task, so that a replay does not flood a queue; 0 for no limit.");
 
   public static final Setting<Duration> SEND_TIMEOUT =
       Setting.number("send.timeout.ms", 30_000, Range.atLeast(100))
@@ -82,15 +82,17 @@ public abstract class SinkConfig extends BridgeConfig {
               "How long in ms a queue, exchange or topic may refuse every message. After that, each"
                   + " record that was routed there dynamically gets one more attempt and is then "
                   + "dead-lettered. A fixed destination may stay full or busy indefinitely; one that does"
-                  + " not exist fails the task after this time. Other destinations are not held up. If connections keep ending with one message for so long, a later one is tried first; see docs/delivery.md.");
+                  + " not exist fails the task after this time. Other destinations continue until the backlog is"
+                  + " full (20000 records by default); then the partition waits. If one message keeps breaking the"
+                  + " connection for this long, a later one is tried first; see docs/delivery.md.");
 
   public static final Setting<Delivery> DELIVERY =
       Setting.oneOf(Keys.DELIVERY, Delivery.AT_LEAST_ONCE)
           .medium(
               "Delivery guarantee",
-              "How often a record may arrive: at-least-once (twice after a crash or a lost connection), "
-                  + "effectively-once (once, as long as the broker remembers what it has) or exactly-once. Each "
-                  + "broker can keep some of these promises, see docs/exactly-once.md. All but the first need "
+              "How often a record may arrive. at-least-once allows duplicates after a crash or a lost"
+                  + " connection; effectively-once prevents them within the broker's deduplication window. Support"
+                  + " varies by broker; see docs/exactly-once.md. effectively-once and exactly-once need "
                   + "consumer.override.isolation.level=read_committed, and on Redis, Pulsar and Artemis "
                   + KafkaSettings.BOOTSTRAP_SERVERS
                   + ".");
@@ -99,7 +101,8 @@ public abstract class SinkConfig extends BridgeConfig {
       Setting.oneOf(Keys.NULL_VALUES, NullValues.SKIP)
           .medium(
               "Records without a value",
-              "What happens to a record with a null value (a tombstone): skip, dead-letter, fail, or send (a message without a body, with the record's key in the header mq_key)."
+              "What happens to a record with a null value (a tombstone). send delivers a"
+                  + " message without a body, with the record's key in the header mq_key."
                   + " With message.format raw or auto, a record that a source made of a message without a"
                   + " body (header mq_body_kind=null) is always sent.");
 
@@ -116,9 +119,9 @@ public abstract class SinkConfig extends BridgeConfig {
               Map.of("dead-letter-topic", PoisonPolicy.DEAD_LETTER))
           .high(
               "Poison records",
-              "What happens to a record that should be an envelope and is not an acceptable one, or"
-                  + " that the version gate refuses: dead-letter (also written dead-letter-topic), fail "
-                  + "(stop the task) or forward (send the value and headers only). For ordinary messages "
+              "What happens to a record that is not an acceptable envelope, or that the version"
+                  + " gate refuses. forward sends only the value and headers, fail stops the task, and"
+                  + " dead-letter-topic equals dead-letter. For ordinary messages "
                   + "set message.format instead.");
 
   public static final Setting<List<String>> RETRY_TIERS =
@@ -127,25 +130,23 @@ public abstract class SinkConfig extends BridgeConfig {
               "Retry tiers",
               "The delays after which a delivery that the broker refused is retried, such as "
                   + "5s,30s,5m,30m. The record waits in <topic>.retry.<n>, where 1 is the shortest, and "
-                  + "the re-injection connector, with the same list, brings it back. Empty: it is resent "
+                  + "the re-injection connector, with the same list, brings it back. If empty, it is resent "
                   + "at once, before anything else to its destination. Needs kafka.bootstrap.servers.");
 
   public static final Setting<Integer> MAX_ATTEMPTS =
       Setting.integer("max.attempts", 3, Range.atLeast(1))
           .medium(
               "Attempts",
-              "How often a delivery may be refused; the last time the record goes to the dead-letter topic. Counts only "
-                  + "with "
+              "The number of refused deliveries after which a record is dead-lettered. Applies only with "
                   + RETRY_TIERS
                   + ".");
 
   public static final Setting<String> DEAD_LETTER_TOPIC =
       deadLetterTopicSetting(
           DEAD_LETTER_VARIABLES,
-          "The topic for records that can never be sent, or not within their attempts: a name, or a template with "
-              + "${topic}. Written only with "
+          "The topic for records that cannot be sent or run out of attempts; it may contain ${topic}. Needs "
               + KafkaSettings.BOOTSTRAP_SERVERS
-              + "; without it Connect's own errors.* settings decide about such records.");
+              + "; otherwise Connect's errors.* settings apply.");
 
   public static final Setting<List<String>> WORK_TOPICS =
       Setting.list(
@@ -156,9 +157,8 @@ public abstract class SinkConfig extends BridgeConfig {
                   SinkConfig::checkWorkTopics))
           .low(
               "Work topics",
-              "Topics that any record may name in its header bq-original-topic as the one it belongs to, so that its "
-                  + "retries and dead letters go to the topics named after that one. A record that names none of "
-                  + "them belongs to the topic it was read from.");
+              "The topics that a record may name as its origin in the header bq-original-topic. Its retry and"
+                  + " dead-letter topics are then named after that origin, and otherwise after the topic it was read from.");
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(
@@ -245,7 +245,7 @@ public abstract class SinkConfig extends BridgeConfig {
         throw new ConfigException(
             setting,
             topic,
-            "is no work topic: a name that Kafka takes, and no retry or dead-letter topic");
+            "must be a legal Kafka topic name, and not a retry or dead-letter topic");
       }
     }
   }
@@ -275,8 +275,8 @@ public abstract class SinkConfig extends BridgeConfig {
     KafkaSettings.addTo(
         retries,
         "",
-        "to which the connector itself writes retries and dead letters; empty: it writes none, and records that can never be sent are handled according to "
-            + "Connect's errors.* settings");
+        "to which the connector itself writes retries and dead letters; if empty, it"
+            + " writes none, and Connect's errors.* settings handle unsendable records");
   }
 
   private static void headers(ConfigDef def) {
@@ -364,7 +364,7 @@ public abstract class SinkConfig extends BridgeConfig {
     if (!kafka().isPresent() && !keepsFaultyRecords()) {
       problems.accept(
           setting,
-          "lets records choose where they go, so faulty records need a way out: set "
+          "routes by record content, so errant records need a dead-letter topic: set "
               + KafkaSettings.BOOTSTRAP_SERVERS
               + ", or errors.tolerance=all and errors.deadletterqueue.topic.name");
     }

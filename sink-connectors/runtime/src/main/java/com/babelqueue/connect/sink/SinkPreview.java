@@ -27,7 +27,8 @@ public class SinkPreview {
 
   /** Returns a sentence that says what the preview cannot know without the broker. */
   protected String unknown() {
-    return "This plugin does not say what its sender makes of a message, so the broker's own fields, an envelope's headers and the broker's limits are left out.";
+    return "This plugin has no preview of its sender, so the broker's own fields,"
+        + " an envelope's headers and the broker's limits are left out.";
   }
 
   /**

@@ -49,24 +49,23 @@ public final class ArtemisSinkConfig extends SinkConfig {
           .low(
               "Message group",
               "The message group (JMSXGroupID), usually ${key}: one consumer at a time gets all messages"
-                  + " of a group, in order. Overrides the message's own group unless a variable has no value.");
+                  + " of a group, in order. If a variable has no value, the message keeps its own group.");
 
   private static final Setting<Integer> PRIORITY =
       Setting.integer("artemis.priority", Message.DEFAULT_PRIORITY, Range.between(0, 9))
           .low(
               "Priority",
-              "The priority of all messages, from 0 to 9; higher ones are delivered first. If set, it"
-                  + " overrides the message's own priority. Leaving it out is not the same as 4: each message"
-                  + " then keeps its own priority, and gets 4 only if it has none.");
+              "The priority of all messages; higher ones are delivered first. If set, it"
+                  + " overrides the message's own priority. Leaving it out is not the"
+                  + " same as 4: only messages without a priority then get 4.");
 
   private static final Setting<Long> TIME_TO_LIVE =
       Setting.number("artemis.time.to.live.ms", 0, Range.atLeast(0))
           .low(
               "Time to live",
-              "After how many ms, counted from the end of its delay, an unconsumed message expires; 0 for never. The broker then moves it to"
+              "The time in ms after its delay until an unconsumed message expires; 0 for never. The broker then moves it to"
                   + " the expiry-address, or drops it if there is none. If set, it overrides the message's own"
-                  + " time to live. Leaving it out is not the same as 0: each message then keeps its own time"
-                  + " to live, and one without never expires.");
+                  + " time to live. Leaving it out is not the same as 0: each message then keeps its own, if any.");
 
   static final Setting<Boolean> CORE_IDS =
       Setting.flag("artemis.core.message.ids", true)

@@ -39,6 +39,7 @@ public final class ArtemisSinkPreview extends SinkPreview {
 
   @Override
   protected String unknown() {
-    return "The broker is taken to be Artemis and not ActiveMQ Classic, and the queue to exist. The id for duplicate detection, which depends on the Kafka cluster, is left out.";
+    return "The preview assumes that the broker is Artemis, not ActiveMQ Classic, and that the queue"
+        + " exists. The id for duplicate detection, which depends on the Kafka cluster, is left out.";
   }
 }

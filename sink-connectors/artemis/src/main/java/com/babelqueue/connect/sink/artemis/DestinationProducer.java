@@ -122,7 +122,7 @@ final class DestinationProducer {
       if (ArtemisFailures.isOtherKind(e)) {
         throw e;
       }
-      LOG.debug("Queue {} cannot be looked into", name, e);
+      LOG.debug("Cannot browse queue {}", name, e);
     }
   }
 

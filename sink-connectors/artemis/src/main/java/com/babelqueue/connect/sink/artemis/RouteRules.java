@@ -150,7 +150,7 @@ final class RouteRules {
               ? "write " + named.qualifiedName()
               : "write queue://" + name.name() + ", or set artemis.routing.type=anycast";
       if (!isTopic) {
-        throw refusal(name.name() + " is a queue and no topic; " + remedy);
+        throw refusal(name.name() + " is a queue, not a topic; " + remedy);
       }
       // An earlier sink with this mistake has turned the address into a topic too.
       findings.accept(
@@ -193,7 +193,7 @@ final class RouteRules {
     findings.accept(
         Finding.warning(
             SETTING,
-            "The address %s gives messages to others than the queue %s"
+            "The address %s also routes messages to queues other than %s"
                 .formatted(name.address(), named.name()),
             "If that queue is to get them all, write " + named.qualifiedName() + "."));
   }

@@ -81,7 +81,7 @@ final class Routes {
     }
     // The runtime has checked only the name as written, not the resolved one.
     if (!route.name().equals(written) && config.isReserved(route.name())) {
-      throw BrokerException.unusable(SETTING, route.name() + " is the broker's own", null);
+      throw BrokerException.unusable(SETTING, route.name() + " is reserved by the broker", null);
     }
     if (known.size() == MOST_REMEMBERED) {
       known.remove(known.keySet().iterator().next());
@@ -169,7 +169,7 @@ final class Routes {
       throw failure;
     }
     mayAsk = false;
-    LOG.debug("This is what the broker says", failure);
+    LOG.debug("The broker refused a queue lookup", failure);
     findings.accept(
         Finding.warning(
             SETTING,

@@ -69,10 +69,10 @@ public final class PulsarSinkConfig extends SinkConfig {
       Setting.oneOf("pulsar.batching", BatchingMode.TOPIC)
           .medium(
               "Batches",
-              "Which messages travel in one batch: topic (those that follow one another, so that the topic keeps their "
-                  + "order), key (those of one key, for consumers of Key_Shared subscriptions, which would get whole "
-                  + "batches of mixed keys otherwise; order is kept for each key only) or none. No message waits for a "
-                  + "fuller batch. Other settings of the client's producer pass through, such as "
+              "How messages are batched. topic batches consecutive messages and keeps their order."
+                  + " key batches by key and keeps only each key's order; use it for Key_Shared"
+                  + " subscriptions, whose consumers would otherwise get batches of mixed keys. No message"
+                  + " waits for a fuller batch. Other producer settings pass through, such as "
                   + PassThrough.PRODUCER.prefix()
                   + "compressionType.");
 

@@ -148,7 +148,7 @@ final class TopicProducer {
    */
   void open(Duration limit) throws BrokerException {
     if (producer == null) {
-      producer = session.clients().await(making, limit, "making a producer for " + topic);
+      producer = session.clients().await(making, limit, "creating a producer for " + topic);
       session.clients().failures().prove();
       stored = key.isNamed() ? producer.getLastSequenceId() : -1;
     }
@@ -326,10 +326,8 @@ final class TopicProducer {
               "too_large",
               "a body of "
                   + send.message().body().length
-                  + " bytes, with what goes with it, is larger"
-                  + " than topic "
-                  + topic
-                  + " takes");
+                  + " bytes, with its key and properties, exceeds the size limit of topic "
+                  + topic);
       case DELAY -> reject(send, "delay", "topic " + topic + " does not allow so long a delay");
       default -> reject(send, "not_allowed", "the policies of topic " + topic + " forbid it");
     }

@@ -79,7 +79,8 @@ final class PropertySettings {
         (name, template) -> {
           String fixed = template.render(variable -> null);
           if (!KNOWN.containsKey(name)) {
-            problems.accept(PREFIX + name, "is none of the properties that can be set: " + names());
+            problems.accept(
+                PREFIX + name, "is not a property that can be set; use one of: " + names());
           } else if (fixed != null) {
             try {
               set(new BasicProperties.Builder(), name, fixed);
@@ -115,14 +116,13 @@ final class PropertySettings {
       throws UnfitMessageException {
     if (RabbitMqProjection.isTooLong(value)) {
       throw new UnfitMessageException(
-          RabbitMqProjection.ILLEGAL, PREFIX + name + " gives more than 255 bytes");
+          RabbitMqProjection.ILLEGAL, PREFIX + name + " is longer than 255 bytes");
     }
     try {
       Objects.requireNonNull(KNOWN.get(name), "was checked").set(properties, value);
     } catch (NumberFormatException e) {
       throw new UnfitMessageException(
-          RabbitMqProjection.ILLEGAL,
-          PREFIX + name + " gives no number that the property can have");
+          RabbitMqProjection.ILLEGAL, PREFIX + name + " is not a number in the property's range");
     }
   }
 

@@ -84,7 +84,9 @@ final class PublishSession {
     channel.listen(
         topology::isGone,
         // Treating the returned message's confirm as a success would lose it.
-        () -> lost.accept(failures.inUse("a returned message is none that was published", null)),
+        () ->
+            lost.accept(
+                failures.inUse("the broker returned a message that matches no publish", null)),
         signal -> lost.accept(judged(signal)));
     connection.addBlockedListener(new Alarms());
   }
@@ -200,7 +202,8 @@ final class PublishSession {
     // The task thread and the client's may both see the shutdown, but only one finds the messages.
     isOfMessages |= refusal.isPresent() && channel.unconfirmed().forbidden(refusal.get());
     if (isOfMessages) {
-      return failures.inUse("the broker closed the channel over messages that it forbids", failure);
+      return failures.inUse(
+          "the broker closed the channel because the user may not publish some messages", failure);
     }
     return failures.publishing(
         config.destinationSetting(), config.destination().isFixed(), failure);

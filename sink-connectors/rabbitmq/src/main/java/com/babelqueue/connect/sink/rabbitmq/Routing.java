@@ -97,7 +97,7 @@ final class Routing {
       throws BrokerException, UnfitMessageException {
     if (config.delayMode() == DelayMode.NONE) {
       throw new UnfitMessageException(
-          DELAY, "no delay is kept with " + RabbitMqSinkConfig.DELAY + "=none");
+          DELAY, "messages cannot be delayed with " + RabbitMqSinkConfig.DELAY + "=none");
     }
     long ms = delay.toMillis();
     if (ms > MAX_DELAY_MS) {

@@ -168,8 +168,7 @@ final class Topology {
     }
     if (!queues.hasRoomFor(name)) {
       throw new UnfitMessageException(
-          Routing.DELAY,
-          "queue " + name + " would be one more than " + RabbitMqSinkConfig.DELAY_QUEUES_MAX);
+          Routing.DELAY, "queue " + name + " would exceed " + RabbitMqSinkConfig.DELAY_QUEUES_MAX);
     }
     try {
       // A message that expires into a missing queue is lost.
@@ -275,7 +274,7 @@ final class Topology {
     try (Channel channel = failures.channelOf(connection)) {
       config.declaration().apply(channel, queue, RabbitMqSinkConfig.QUEUE.key(), failures);
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
-      throw failures.inUse("cannot look for queue " + queue, e);
+      throw failures.inUse("cannot check queue " + queue, e);
     }
   }
 

@@ -179,7 +179,7 @@ class ListPush {
     } else if (said.contains("invalid bulk length")) {
       throw BrokerException.misconfigured(
           RedisSinkConfig.MAX_ELEMENT_BYTES.key(),
-          "the server takes no element as large as one of those for list " + list,
+          "the server's size limit is too low for an element of list " + list,
           refusal);
     } else if (said.contains("exhausted the last possible ID")) {
       sends.forEach(send -> send.unroutable("no_stream", "stream " + list + " has no ids left"));

@@ -37,9 +37,9 @@ public final class RedisSinkConfig extends SinkConfig {
           .medium(
               "Write frames",
               "Whether a message with headers is pushed inside a __bq_frame, the only way a list can"
-                  + " carry them; otherwise the headers are dropped. A message without headers is always"
-                  + " the bare body. Leaving it out is not the same as true: envelopes are then framed, and"
-                  + " ordinary messages (message.format raw or auto) are not.");
+                  + " carry them; otherwise the headers are dropped. A message without headers is"
+                  + " never framed. Leaving it out is not the same as true: envelopes are then"
+                  + " framed, and ordinary messages (message.format raw or auto) are not.");
 
   /** The largest element. The default is that of the server's {@code proto-max-bulk-len}. */
   static final Setting<Integer> MAX_ELEMENT_BYTES =

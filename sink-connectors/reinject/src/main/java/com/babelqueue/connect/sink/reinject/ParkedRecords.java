@@ -201,7 +201,7 @@ final class ParkedRecords {
         && partitions.get(parked.partition().at()) == parked.partition()) {
       fault =
           ConnectErrors.fatal(
-              "The record at " + parked + " stays there: " + cause.getMessage(), cause);
+              "The record at " + parked + " cannot be returned: " + cause.getMessage(), cause);
     }
   }
 

@@ -160,7 +160,7 @@ final class RedriveEngine implements TaskEngine {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw ConnectErrors.fatal(task + " is being torn down", e);
+      throw ConnectErrors.fatal(task + " was interrupted", e);
     }
   }
 

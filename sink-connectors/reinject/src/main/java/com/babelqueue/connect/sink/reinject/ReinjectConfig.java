@@ -117,7 +117,7 @@ final class ReinjectConfig extends RotatableConfig {
 
   private static final Setting<Integer> REDRIVE_MAX =
       Setting.integer("redrive.max", 0, Range.atLeast(0))
-          .medium("How many", "The most dead letters that each task redrives; 0 for all.");
+          .medium("How many", "How many dead letters each task redrives at most; 0 for all.");
 
   private static final Setting<Boolean> REDRIVE_DRY_RUN =
       Setting.flag("redrive.dry.run", false)

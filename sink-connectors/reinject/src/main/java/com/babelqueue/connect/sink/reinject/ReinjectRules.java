@@ -71,10 +71,15 @@ final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
       } else if (retry.get().tier() > parsed.tiers().count()) {
         problems.add(
             Keys.TOPICS,
-            topic + " is beyond the " + parsed.tiers().count() + " of " + ReinjectConfig.TIERS);
+            topic
+                + " is beyond the "
+                + parsed.tiers().count()
+                + " tiers of "
+                + ReinjectConfig.TIERS);
       } else if (RetryTopic.isParked(retry.get().workTopic())) {
         problems.add(
-            Keys.TOPICS, topic + " belongs to " + retry.get().workTopic() + ", no work topic");
+            Keys.TOPICS,
+            topic + " belongs to " + retry.get().workTopic() + ", which is not a work topic");
       } else {
         expected.addAll(parsed.tiers().topics(retry.get().workTopic()));
       }
@@ -83,7 +88,9 @@ final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
     if (!expected.isEmpty()) {
       problems.add(
           Keys.TOPICS,
-          "lacks " + String.join(", ", expected) + ": what is parked there would never come back");
+          "lacks "
+              + String.join(", ", expected)
+              + ": records that wait there would never be retried");
     }
   }
 

@@ -63,7 +63,7 @@ final class Reinjection {
                         ReinjectConfig.TIERS
                             + ": topic "
                             + partition.topic()
-                            + " is no retry topic of the "
+                            + " is not a retry topic of the "
                             + tiers.count()
                             + " tiers"));
     CarriedRecord carried = CarriedRecord.of(record);

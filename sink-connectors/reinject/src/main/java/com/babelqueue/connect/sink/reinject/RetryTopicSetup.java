@@ -44,7 +44,7 @@ final class RetryTopicSetup {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw ConnectErrors.fatal("Interrupted while looking at retry topics", e);
+      throw ConnectErrors.fatal("Interrupted while checking retry topics", e);
     }
   }
 
@@ -96,7 +96,7 @@ final class RetryTopicSetup {
 
   private static void sawNothing(ReinjectConfig config, BrokerException cause) {
     LOG.warn(
-        "Connector {} could not look at its retry topics: {}",
+        "Connector {} could not check its retry topics: {}",
         config.connectorName(),
         cause.getMessage());
   }
@@ -105,7 +105,7 @@ final class RetryTopicSetup {
       ReinjectConfig config, List<String> withCreateTime, Set<String> missingWork) {
     if (!missingWork.isEmpty()) {
       LOG.warn(
-          "Connector {}: Kafka has no topic {}; records that go there are kept until it has",
+          "Connector {}: Kafka has no topic {}; records for it are kept until it is created",
           config.connectorName(),
           missingWork);
     }

@@ -41,7 +41,7 @@ class ReinjectSinkConnectorTest {
     "topics, 'orders.retry.1,orders.retry.2,orders', topics, 'orders is not named'",
     "topics, 'orders.retry.1,orders.retry.2,orders.retry.3', topics, 'orders.retry.3 is beyond'",
     "topics, orders.retry.1, topics, 'lacks orders.retry.2'",
-    "topics, 'orders.dlq.retry.1,orders.dlq.retry.2', topics, 'no work topic'",
+    "topics, 'orders.dlq.retry.1,orders.dlq.retry.2', topics, 'not a work topic'",
     "work.topics, orders.dlq, work.topics, loop",
     "work.topics, orders.retry.1, work.topics, loop",
     "redrive.max, 5, redrive.max, mode=redrive",

@@ -207,7 +207,7 @@ public final class KafkaWrites {
       return;
     }
     LOG.warn(
-        "Task {} writes the record at {} as it was read to {}, without a reason: {}",
+        "Task {} writes the record at {} to {} unchanged, since it is too large with the error details: {}",
         task,
         write.origin(),
         smaller.topic(),
@@ -223,7 +223,7 @@ public final class KafkaWrites {
 
   private static ConnectException refused(Write write, BrokerException failure) {
     return ConnectErrors.fatal(
-        "Kafka does not take it, see " + write.setting() + ": " + failure.getMessage(), failure);
+        "Kafka refuses the record, see " + write.setting() + ": " + failure.getMessage(), failure);
   }
 
   /** Stops tracking a write, and returns whether it was tracked. */

@@ -36,7 +36,7 @@ public record WorkTopic(String name, String consumed) {
     String named = new RetryTopic(name, tier).name();
     String target = TopicTemplate.isLegal(named) ? named : new RetryTopic(consumed, tier).name();
     if (!TopicTemplate.isLegal(target)) {
-      throw noTarget(origin, target, SinkConfig.RETRY_TIERS.key(), "no name that Kafka takes");
+      throw noTarget(origin, target, SinkConfig.RETRY_TIERS.key(), "not a legal topic name");
     }
     return target;
   }
@@ -47,8 +47,7 @@ public record WorkTopic(String name, String consumed) {
     String target =
         TopicTemplate.isLegal(named) && !named.equals(consumed) ? named : template.render(consumed);
     if (!TopicTemplate.isLegal(target)) {
-      throw noTarget(
-          origin, target, SinkConfig.DEAD_LETTER_TOPIC.key(), "no name that Kafka takes");
+      throw noTarget(origin, target, SinkConfig.DEAD_LETTER_TOPIC.key(), "not a legal topic name");
     }
     if (target.equals(consumed)) {
       throw noTarget(
@@ -66,7 +65,7 @@ public record WorkTopic(String name, String consumed) {
             + target
             + ", which "
             + setting
-            + " makes, is "
+            + " gives, is "
             + error);
   }
 }

@@ -76,7 +76,7 @@ public final class HeaderTypes {
         if (value == null) {
           return new RecordError(
               RecordError.HEADER_TYPE,
-              "header %s is no %s, which %s says"
+              "header %s is not a valid %s, as %s requires"
                   .formatted(header.name(), EnumSetting.text(type), SETTING));
         }
         headers.set(i, new NativeHeader(header.name(), value));

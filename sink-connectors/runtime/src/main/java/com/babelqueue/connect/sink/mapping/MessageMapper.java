@@ -254,7 +254,7 @@ public final class MessageMapper {
     if (delay == MessageDelay.UNREADABLE) {
       String given = set == null ? ContractHeaders.DELAY : MessageDelay.SETTING.key();
       RecordError error =
-          new RecordError(RecordError.DELAY, given + " is no number of milliseconds");
+          new RecordError(RecordError.DELAY, given + " is not a number of milliseconds");
       return new MessageMappingResult.Errant(error, envelope, attempts);
     }
     Consumer<NameTemplate> noGroup = template -> missingGroups.warn(template, origin, variables);

@@ -20,8 +20,8 @@ public final class MessageDelay {
       Setting.text("message.delay.ms", null, ValueCheck.ofText(FORM, MessageDelay::check))
           .low(
               "Message delay",
-              "How long in ms the broker holds each message back, counted from the send, such as 30000 or ${header.wait}."
-                  + " Overrides the record's bq-delay unless a variable has no value; 0 or empty sends at once. See docs/messages.md.");
+              "How long in ms the broker delays each message, counted from the send, such as 30000 or ${header.wait}."
+                  + " Overrides the record's bq-delay if all variables have values; 0 or empty sends at once. See docs/messages.md.");
 
   /** The longest text that surely fits a long. */
   private static final int MAX_DIGITS = 18;

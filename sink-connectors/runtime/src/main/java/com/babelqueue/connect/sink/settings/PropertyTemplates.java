@@ -45,7 +45,7 @@ public final class PropertyTemplates {
                   describe(property)
                       + " Overrides the record's "
                       + property.header()
-                      + " unless a variable has no value; empty leaves that out."));
+                      + " if all variables have values; empty omits the property."));
     }
     section.add(MessageDelay.SETTING);
   }

@@ -39,17 +39,16 @@ public final class ServiceBusSinkConfig extends SinkConfig {
                   ServiceBusSinkConfig::checkEntity))
           .high(
               "Queue or topic",
-              "The queue or topic to send to, or a template that names one for each record. A"
-                  + " missing entity fails the task; with a template it makes the record errant"
-                  + " instead.");
+              "The queue or topic to send to, or a template. A"
+                  + " missing entity fails the task; with a template, the record is dead-lettered instead.");
 
   static final Setting<String> SESSION_ID =
       Setting.text("servicebus.session.id", null, new NameTemplate.Validator(VARIABLES))
           .medium(
               "Session",
               "The session id of each message, usually ${key}. Entities with sessions require"
-                  + " one and keep the order within it. A record without a value for a variable is"
-                  + " sent without a session id.");
+                  + " one and keep the order within it. If a variable has no value,"
+                  + " the message keeps its own group (mq_group), if any.");
 
   static final Setting<String> PARTITION_KEY =
       Setting.text("servicebus.partition.key", null, new NameTemplate.Validator(VARIABLES))
@@ -63,17 +62,17 @@ public final class ServiceBusSinkConfig extends SinkConfig {
       Setting.text("servicebus.time.to.live.ms", null, new NameTemplate.Validator(VARIABLES))
           .low(
               "Time to live",
-              "After how many ms a message expires that nobody has received: a number, or a template such as "
-                  + "${header.ttl}. The entity's own limit holds where it is shorter, or a record has no such value. "
+              "The time in ms until an unreceived message expires: a number, or a template such as ${header.ttl}. If a"
+                  + " variable has no value, the message keeps its own. The entity's limit applies if shorter. "
                   + "An expired message is lost unless the entity dead-letters on expiration.");
 
   static final Setting<String> TO =
       Setting.text("servicebus.to", null, new NameTemplate.Validator(VARIABLES))
-          .low("To", "The field To of each message, which rules of subscriptions can filter on.");
+          .low("To", "The To field of each message, which subscription rules can filter on.");
 
   static final Setting<String> REPLY_TO =
       Setting.text("servicebus.reply.to", null, new NameTemplate.Validator(VARIABLES))
-          .low("Reply to", "The field ReplyTo of each message: where its consumer is to answer.");
+          .low("Reply to", "The ReplyTo field of each message: the address for replies.");
 
   /**
    * The batch size. Its maximum is that of a Premium namespace, even if single messages may be
@@ -131,7 +130,7 @@ public final class ServiceBusSinkConfig extends SinkConfig {
       }
       if (entity.subscription() != null) {
         throw new ConfigException(
-            setting, text, "is a subscription, which is read; name the topic to write to");
+            setting, text, "is a subscription, which can only be read; name the topic to write to");
       }
     }
   }

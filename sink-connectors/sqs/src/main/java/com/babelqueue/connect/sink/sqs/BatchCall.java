@@ -127,7 +127,7 @@ final class BatchCall {
       if (response.successful().contains(id)) {
         entry.send().sent();
       } else if (failure == null) {
-        again.add(new Again(entry, "SQS did not say what became of it"));
+        again.add(new Again(entry, "SQS returned no result for the message"));
       } else if (Boolean.TRUE.equals(failure.senderFault())
           && !SqsFailures.isOfQueue(failure.code())) {
         reject(entry, failure.code());

@@ -100,7 +100,7 @@ final class Destinations implements AutoCloseable {
     LookUp known = known(destination);
     if (known == null) {
       Future<LookUp> begun = underWay.remove(destination);
-      known = begun == null ? lookUp(destination) : CallPool.answer(begun, "looking for a queue");
+      known = begun == null ? lookUp(destination) : CallPool.answer(begun, "looking up a queue");
       if (cache.size() >= MAX_CACHED) {
         cache.clear();
       }

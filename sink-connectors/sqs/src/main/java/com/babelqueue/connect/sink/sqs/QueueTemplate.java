@@ -33,7 +33,7 @@ final class QueueTemplate {
     if (template.render(name -> name.equals(SinkConfig.VARIABLE_URN) ? null : SAMPLE) == null) {
       throw new ConfigException(
           setting
-              + ": a URN has colons, which no queue's name has; take ${meta.queue}, or ${topic} with the"
+              + ": a URN has colons, which a queue name cannot contain; use ${meta.queue}, or ${topic} with the"
               + " transform RouteByUrn");
     }
     SqsQueue.parse(setting, template.render(SAMPLE));

@@ -35,8 +35,8 @@ public final class SqsSinkConfig extends SinkConfig {
       Setting.text("sqs.queue", NO_DEFAULT_VALUE, QueueTemplate.VALIDATOR)
           .high(
               "Queue",
-              "The queue to write to, by name, URL or ARN, or a template that names one for each record. If the queue does "
-                  + "not exist, a template's record becomes a dead letter, and a fixed name fails the task.");
+              "The queue to write to: a name, URL, ARN or template. A missing queue fails"
+                  + " the task; with a template, the record is dead-lettered instead.");
 
   static final Setting<String> GROUP_ID =
       Setting.text("sqs.message.group.id", null, new NameTemplate.Validator(VARIABLES))
@@ -63,9 +63,8 @@ public final class SqsSinkConfig extends SinkConfig {
       Setting.flag("sqs.content.based.deduplication", false)
           .low(
               "Content-based deduplication",
-              "On FIFO queues, whether SQS makes the deduplication id from the body, which the queue must allow. "
-                  + "Without it see sqs.message.deduplication.id. Either way SQS drops a second message with the same id within five "
-                  + "minutes.");
+              "On FIFO queues, whether SQS derives the deduplication id from the body, and so drops an equal body"
+                  + " within five minutes. The queue must allow it. Otherwise sqs.message.deduplication.id applies.");
 
   static final Setting<Boolean> PACK =
       Setting.flag("sqs.pack", false)
@@ -74,8 +73,8 @@ public final class SqsSinkConfig extends SinkConfig {
               "Whether to carry what SQS refuses: more than ten attributes, empty values, illegal names and characters, and "
                   + "binary bodies, which are sent as Base64. The attribute bq-packed describes them, and this project's SQS "
                   + "source restores them; other consumers do not. With false, such headers are dropped and such bodies become "
-                  + "dead letters. Leaving it out is not the same as false: ordinary messages (message.format raw or auto) are then "
-                  + "packed where needed, and envelopes are not.");
+                  + "dead letters. Leaving it out is not the same as false: ordinary messages"
+                  + " (message.format raw or auto) are then packed where needed, and envelopes are not.");
 
   /** The batch size, whose maximum is SQS's limit for all messages of a batch together. */
   static final Setting<Integer> BATCH_BYTES =
@@ -90,8 +89,8 @@ public final class SqsSinkConfig extends SinkConfig {
       Setting.integer("sqs.send.threads", 64, Range.between(1, 256))
           .low(
               "Send threads",
-              "How many batches are sent at the same time, if there are so many. A FIFO message group is never in two of "
-                  + "them. A low sqs.max.connections reduces it.");
+              "The limit of concurrent batches, which a low sqs.max.connections"
+                  + " reduces. A FIFO message group is in only one batch at a time.");
 
   /** All settings of the connector. */
   public static final ConfigDef CONFIG_DEF = define();

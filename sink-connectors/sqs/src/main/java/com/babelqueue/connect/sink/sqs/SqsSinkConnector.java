@@ -49,7 +49,7 @@ public final class SqsSinkConnector extends BridgeSinkConnector {
         && !SqsSinkConfig.QUEUE.of(config).endsWith(".fifo")) {
       problems.add(
           SinkConfig.DELIVERY.key(),
-          "needs FIFO queues, since others keep duplicates: "
+          "needs FIFO queues, since standard queues do not deduplicate: "
               + SqsSinkConfig.QUEUE
               + " must end with .fifo");
     }
@@ -121,7 +121,7 @@ public final class SqsSinkConnector extends BridgeSinkConnector {
       } catch (ConfigException e) {
         problems.add(
             SqsSinkConfig.QUEUE.key(),
-            "is no valid queue name for topic "
+            "is not a valid queue name for topic "
                 + topic.strip()
                 + "; rename the topic with a transform such as RegexRouter");
         return;

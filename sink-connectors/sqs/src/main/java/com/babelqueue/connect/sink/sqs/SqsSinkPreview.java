@@ -57,6 +57,6 @@ public final class SqsSinkPreview extends SinkPreview {
 
   @Override
   protected String unknown() {
-    return "The queue is taken to exist, and to accept messages of up to 1 MiB.";
+    return "The preview assumes that the queue exists, and accepts messages of up to 1 MiB.";
   }
 }
