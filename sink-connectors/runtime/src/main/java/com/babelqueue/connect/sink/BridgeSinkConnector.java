@@ -184,11 +184,11 @@ public abstract class BridgeSinkConnector extends SinkConnector {
       boolean byTopic =
           !destination.takesMoreThan(Set.of(SinkConfig.VARIABLE_TOPIC))
               && !ConnectorSettings.of(parsed).transforms().mayRoute();
+      List<String> topics = byTopic ? parsed.topics() : List.of();
       List<String> names =
           destination.isFixed()
               ? List.of(destination.render(""))
-              : parsed.topics().stream()
-                  .filter(any -> byTopic)
+              : topics.stream()
                   .map(topic -> destination.render(RetryTopic.workTopicOf(topic.strip())))
                   .distinct()
                   .toList();

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
 import com.babelqueue.connect.broker.metrics.WorkerMetrics;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.config.PluginVersion;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -74,7 +75,7 @@ public abstract class BridgeSinkTask extends SinkTask {
     kafka = open(config);
     tolerant = ConnectorSettings.of(config).toleratesErrors();
     keepsErrantRecords = config.keepsFaultyRecords();
-    losses = new LossLog(config.connectorName() + "-" + config.taskId(), metrics);
+    losses = new LossLog(TaskSettings.name(config), metrics);
     skipped = new ErrorCounter(config.connectorName(), config.taskId(), "total-record-errors");
     if (config.hasTransforms()) {
       read =
@@ -108,7 +109,7 @@ public abstract class BridgeSinkTask extends SinkTask {
       return null;
     }
     try {
-      return KafkaWriter.open(config.kafka(), config.connectorName() + "-" + config.taskId());
+      return KafkaWriter.open(config.kafka(), TaskSettings.name(config));
     } catch (BrokerException e) {
       throw ConnectErrors.fatal(e.getMessage(), e);
     }

@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.internal.ConsumedCluster;
@@ -51,7 +52,7 @@ final class ClusterGuard {
   }
 
   private String namedCluster() throws BrokerException {
-    String client = config.connectorName() + "-" + config.taskId() + "-cluster";
+    String client = TaskSettings.name(config) + "-cluster";
     try (KafkaAdmin kafka = KafkaAdmin.forTask(config.kafka(), client, System::nanoTime)) {
       return kafka.clusterId();
     } catch (InterruptedException e) {

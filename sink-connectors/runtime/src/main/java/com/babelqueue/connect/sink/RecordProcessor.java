@@ -110,7 +110,7 @@ final class RecordProcessor {
     for (Arrival arrival : arrived) {
       String id =
           arrival.mapped() instanceof MessageMappingResult.Message sendable
-              ? DuplicateDetection.idOf(sendable.message())
+              ? sendable.message().idempotencyKey()
               : null;
       if (id != null) {
         ids.add(id);
@@ -123,11 +123,12 @@ final class RecordProcessor {
   Backlog waiting() {
     Backlog waiting = new Backlog(0, 0);
     for (Arrival arrival : arrived) {
-      boolean isMessage = arrival.mapped() instanceof MessageMappingResult.Message;
       waiting =
           waiting.plus(
               1,
-              isMessage ? ((MessageMappingResult.Message) arrival.mapped()).message().size() : 0);
+              arrival.mapped() instanceof MessageMappingResult.Message sendable
+                  ? sendable.message().size()
+                  : 0);
     }
     return waiting;
   }

@@ -230,11 +230,15 @@ public abstract class SinkConfig extends BridgeConfig {
   }
 
   private static ConfigDef addTo(ConfigDef def, Setting<Integer> inFlight) {
-    messages(def);
-    flow(def, inFlight);
-    failure(def);
+    messagesSection(def).add(JsonStyle.SETTING);
+    PropertyTemplates.addTo(new ConfigSection(def, "Message properties"));
+    ConnectionKeys.addTo(
+        new ConfigSection(def, "Flow")
+            .add(inFlight, MAX_IN_FLIGHT_BYTES, MAX_RATE, DELIVERY, SEND_TIMEOUT));
+    new ConfigSection(def, "Failure").add(POISON_POLICY, REFUSED_TIMEOUT, NULL_VALUES, SKIP_EMPTY);
     retries(def);
-    headers(def);
+    new ConfigSection(def, "Headers")
+        .add(HEADERS_INCLUDE, HEADERS_EXCLUDE, HeaderRenames.SETTING, HeaderTemplate.SETTING);
     return IdempotencySettings.define(def);
   }
 
@@ -250,22 +254,6 @@ public abstract class SinkConfig extends BridgeConfig {
     }
   }
 
-  private static void messages(ConfigDef def) {
-    messagesSection(def).add(JsonStyle.SETTING);
-    PropertyTemplates.addTo(new ConfigSection(def, "Message properties"));
-  }
-
-  private static void flow(ConfigDef def, Setting<Integer> inFlight) {
-    ConfigSection flow =
-        new ConfigSection(def, "Flow")
-            .add(inFlight, MAX_IN_FLIGHT_BYTES, MAX_RATE, DELIVERY, SEND_TIMEOUT);
-    ConnectionKeys.addTo(flow);
-  }
-
-  private static void failure(ConfigDef def) {
-    new ConfigSection(def, "Failure").add(POISON_POLICY, REFUSED_TIMEOUT, NULL_VALUES, SKIP_EMPTY);
-  }
-
   private static void retries(ConfigDef def) {
     ConfigSection retries =
         new ConfigSection(def, "Retries and dead letters")
@@ -277,11 +265,6 @@ public abstract class SinkConfig extends BridgeConfig {
         "",
         "to which the connector itself writes retries and dead letters; if empty, it"
             + " writes none, and Connect's errors.* settings handle unsendable records");
-  }
-
-  private static void headers(ConfigDef def) {
-    new ConfigSection(def, "Headers")
-        .add(HEADERS_INCLUDE, HEADERS_EXCLUDE, HeaderRenames.SETTING, HeaderTemplate.SETTING);
   }
 
   /**

@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.kafka.RecordWriter;
 import com.babelqueue.connect.broker.metrics.SinkPause;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.broker.retry.Reconnector;
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.errors.ErrantRecords;
@@ -100,7 +101,7 @@ final class SinkEngine {
       Clock clock,
       LongSupplier ticker,
       DoubleSupplier random) {
-    this.task = config.connectorName() + "-" + config.taskId();
+    this.task = TaskSettings.name(config);
     this.context = context;
     this.losses = sender.lossDetection();
     this.cluster = new ClusterGuard(config, context);
@@ -399,7 +400,7 @@ final class SinkEngine {
         .waiting()
         .minus(pipeline.blocked())
         .plus(processor.waiting())
-        .plus(new Backlog(writes.records(), writes.bytes()));
+        .plus(writes.records(), writes.bytes());
   }
 
   /** Waits for an outcome and applies it, or returns false on a timeout. */

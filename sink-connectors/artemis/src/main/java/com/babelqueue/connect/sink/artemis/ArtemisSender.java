@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.artemis.OutboundHeaders;
 import com.babelqueue.connect.broker.artemis.OutboundHeadersMXBean;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
 import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.Send;
@@ -74,8 +75,7 @@ final class ArtemisSender implements Sender {
   ArtemisSender(ArtemisSinkConfig config, LongSupplier ticker) {
     this.ticker = ticker;
     this.config = config;
-    this.connections =
-        new ArtemisConnections(config.broker(), config.connectorName() + "-" + config.taskId());
+    this.connections = new ArtemisConnections(config.broker(), TaskSettings.name(config));
   }
 
   @Override

@@ -17,6 +17,7 @@ import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.RecordOrigin;
 import com.babelqueue.connect.sink.Send;
@@ -117,8 +118,7 @@ final class SendingConnection {
             connection,
             SinkConfig.DELIVERY.key(),
             "keeps no ids by which it could drop duplicates");
-        partitions =
-            PartitionIds.open(config.kafka(), config.connectorName() + "-" + config.taskId());
+        partitions = PartitionIds.open(config.kafka(), TaskSettings.name(config));
       }
       opened =
           new SendingConnection(

@@ -194,8 +194,7 @@ public final class PulsarSinkConfig extends SinkConfig {
    * @throws ConfigException if it is not a persistent topic
    */
   String fixedTopic() {
-    String name = TOPIC.of(this);
-    return PulsarTopic.parse(TOPIC.key(), name).fullName();
+    return PulsarTopic.parse(TOPIC.key(), TOPIC.of(this)).fullName();
   }
 
   @Override

@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.kafka.PartitionIds;
 import com.babelqueue.connect.broker.pulsar.PulsarClients;
 import com.babelqueue.connect.broker.pulsar.PulsarTopic;
 import com.babelqueue.connect.broker.pulsar.SendRefusal;
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.RecordOrigin;
 import com.babelqueue.connect.sink.Send;
@@ -86,7 +87,7 @@ final class SendingSession {
     config.keys().load();
     PartitionIds partitions =
         config.deduplicatesByOffset()
-            ? PartitionIds.open(config.kafka(), config.connectorName() + "-" + config.taskId())
+            ? PartitionIds.open(config.kafka(), TaskSettings.name(config))
             : null;
     PulsarClients clients = config.clients();
     PulsarClient client =

@@ -2,9 +2,7 @@ package com.babelqueue.connect.sink.reinject;
 
 import com.babelqueue.connect.sink.reinject.Reinjection.Decision;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -83,16 +81,12 @@ final class ParkedPartition {
   }
 
   private void putBack() {
-    List<Parked> failed = new ArrayList<>();
-    for (Parked parked : writing) {
+    while (!writing.isEmpty()) {
+      Parked parked = writing.removeLast();
       if (parked.state == State.FAILED) {
         parked.state = State.WAITING;
-        failed.add(parked);
+        waiting.push(parked);
       }
-    }
-    writing.clear();
-    for (int i = failed.size() - 1; i >= 0; i--) {
-      waiting.push(failed.get(i));
     }
     failing = false;
   }

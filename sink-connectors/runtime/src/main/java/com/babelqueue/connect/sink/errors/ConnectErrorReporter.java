@@ -86,8 +86,7 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
 
   @Override
   public Future<?> take(ErrantRecord errant) {
-    String where = "The record at " + errant.origin() + " cannot be sent: ";
-    String message = where + errant.error();
+    String message = "The record at " + errant.origin() + " cannot be sent: " + errant.error();
     if (reporter == null) {
       throw ConnectErrors.fatal("Task " + task + " stops. " + message + ". " + remedy);
     }

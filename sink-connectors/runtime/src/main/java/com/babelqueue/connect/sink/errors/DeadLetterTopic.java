@@ -34,8 +34,6 @@ final class DeadLetterTopic implements ErrantRecordHandler {
       Set.of(
           ContractHeaders.TRACEPARENT, ContractHeaders.TRACESTATE, ContractHeaders.REPLAY_BYPASS);
 
-  private static final String BROKER = "kafka";
-
   private final SinkConfig config;
   private final TopicTemplate template;
   private final List<String> workTopics;
@@ -121,7 +119,7 @@ final class DeadLetterTopic implements ErrantRecordHandler {
     RecordOrigin origin = errant.origin();
     carried.set(DeadLetterHeaders.REASON, errant.error().reason());
     carried.set(DeadLetterHeaders.DETAIL, errant.error().detail());
-    carried.set(DeadLetterHeaders.ORIGIN, BROKER + ":" + origin.partition().topic());
+    carried.set(DeadLetterHeaders.ORIGIN, "kafka:" + origin.partition().topic());
     return carried.set(
         DeadLetterHeaders.MESSAGE_ID, origin.partition().partition() + "-" + origin.offset());
   }

@@ -103,7 +103,7 @@ public final class ErrantRecords {
   }
 
   /** Whether a converter decodes the records, so that only Connect still has their bytes. */
-  private static boolean decodes(SinkConfig config) {
+  static boolean decodes(SinkConfig config) {
     return ConverterRules.firstDecoding(ConnectorSettings.of(config)).isPresent();
   }
 

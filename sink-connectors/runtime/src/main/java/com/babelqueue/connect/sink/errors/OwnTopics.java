@@ -2,7 +2,6 @@ package com.babelqueue.connect.sink.errors;
 
 import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.sink.SinkConfig;
@@ -33,9 +32,7 @@ public final class OwnTopics {
 
   public OwnTopics(SinkConfig config) {
     String regex = ConnectorSettings.of(config).text(Keys.TOPICS_REGEX);
-    boolean writes =
-        config.kafka().isPresent()
-            && ConverterRules.firstDecoding(ConnectorSettings.of(config)).isEmpty();
+    boolean writes = config.kafka().isPresent() && !ErrantRecords.decodes(config);
     this.read = regex.isBlank() || !writes ? null : pattern(regex);
     this.deadLetters = config.deadLetterTopic();
   }
@@ -63,14 +60,12 @@ public final class OwnTopics {
   private Optional<String> workTopicOfDeadLetters(String topic) {
     String name = deadLetters.render(MARK);
     int mark = name.indexOf(MARK);
-    if (mark < 0) {
+    int behind = name.length() - name.lastIndexOf(MARK) - 1;
+    if (mark < 0 || topic.length() <= mark + behind) {
       return Optional.empty();
     }
-    int behind = name.length() - name.lastIndexOf(MARK) - 1;
-    return topic.length() > mark + behind
-        ? Optional.of(topic.substring(mark, topic.length() - behind))
-            .filter(work -> deadLetters.render(work).equals(topic))
-        : Optional.empty();
+    String work = topic.substring(mark, topic.length() - behind);
+    return deadLetters.render(work).equals(topic) ? Optional.of(work) : Optional.empty();
   }
 
   /**

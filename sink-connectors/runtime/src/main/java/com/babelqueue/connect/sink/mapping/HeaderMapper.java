@@ -17,12 +17,13 @@ import com.babelqueue.connect.sink.SinkConfig;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Date;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  * HDR-6, KFK-5). Immutable.
  */
 public final class HeaderMapper {
-  /** The headers that Kafka's binding owns. Delays and tiers are not forwarded (HDR-3, CON-5). */
-  private static final Set<String> OWNED = owned();
 
   /** The headers that retry topics and delays add to any record. */
   private static final Set<String> RETRY =
@@ -43,6 +42,11 @@ public final class HeaderMapper {
           ContractHeaders.DELAY,
           ContractHeaders.ORIGINAL_TOPIC,
           ContractHeaders.SINK);
+
+  /** The headers that Kafka's binding owns. Delays and tiers are not forwarded (HDR-3, CON-5). */
+  private static final Set<String> OWNED =
+      Stream.concat(ContractHeaders.PROJECTED.stream(), RETRY.stream())
+          .collect(Collectors.toUnmodifiableSet());
 
   private final HeaderFilter filter;
   private final Set<String> bookkeeping;
@@ -56,14 +60,6 @@ public final class HeaderMapper {
     this.bookkeeping = BookkeepingHeaders.except(SinkConfig.HEADERS_INCLUDE.of(config));
     this.ofConverters = new ConverterHeaders(config);
     this.renames = new HeaderRenames(config);
-  }
-
-  private static Set<String> owned() {
-    Set<String> names = new HashSet<>(ContractHeaders.PROJECTED);
-    names.add(ContractHeaders.DELAY);
-    names.add(ContractHeaders.ORIGINAL_TOPIC);
-    names.add(ContractHeaders.SINK);
-    return Set.copyOf(names);
   }
 
   /** Whether a name is one that Kafka's binding owns. */

@@ -8,7 +8,6 @@ import com.babelqueue.connect.envelope.AsciiWhitespace;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.logging.EscapingLogger;
-import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.SinkMetrics;
 import java.time.Duration;
 import java.util.Collection;
@@ -61,11 +60,6 @@ public final class DuplicateDetection {
     return deduplicator != null;
   }
 
-  /** A message's idempotency key; null if it has none, and so is always sent. */
-  public static @Nullable String idOf(OutboundMessage message) {
-    return message.idempotencyKey();
-  }
-
   /**
    * Looks up the ids of the messages that are to be admitted next.
    *
@@ -89,7 +83,7 @@ public final class DuplicateDetection {
    *     {@link #failed} returns it
    */
   boolean admit(PendingMessage pending) {
-    String id = idOf(pending.message);
+    String id = pending.message.idempotencyKey();
     if (deduplicator == null || id == null) {
       return true;
     }
@@ -125,7 +119,7 @@ public final class DuplicateDetection {
    * @return the waiting messages with the same id, in order, which must be admitted again
    */
   List<PendingMessage> succeeded(PendingMessage pending) {
-    String id = idOf(pending.message);
+    String id = pending.message.idempotencyKey();
     if (deduplicator == null || id == null) {
       return List.of();
     }
@@ -141,7 +135,7 @@ public final class DuplicateDetection {
    * @return the waiting message with the same id to send instead, or null
    */
   @Nullable PendingMessage failed(PendingMessage pending) {
-    String id = idOf(pending.message);
+    String id = pending.message.idempotencyKey();
     PendingMessage next = deduplicator == null || id == null ? null : deduplicator.failed(id);
     if (next != null) {
       waitingBytes -= next.size;

@@ -155,9 +155,7 @@ public final class SendPipeline {
 
   /** Returns the backlog that waits to be sent. */
   public Backlog waiting() {
-    return queues
-        .backlog()
-        .plus(new Backlog(duplicates.waitingMessages(), duplicates.waitingBytes()));
+    return queues.backlog().plus(duplicates.waitingMessages(), duplicates.waitingBytes());
   }
 
   /** The backlog of the destinations that refuse messages or do not respond. */

@@ -100,9 +100,9 @@ final class Suspects {
 
   /** Puts back the messages that a trial skipped, and returns whether there were any. */
   boolean release() {
-    boolean any = !aside.isEmpty();
+    boolean hadTrial = hasTrial();
     aside.stream().filter(pending -> !pending.settled).forEach(queues::add);
     aside.clear();
-    return any;
+    return hadTrial;
   }
 }

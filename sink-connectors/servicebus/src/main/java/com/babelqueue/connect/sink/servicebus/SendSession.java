@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
 import com.babelqueue.connect.broker.servicebus.ServiceBusFailures;
 import com.babelqueue.connect.broker.servicebus.ServiceBusFailures.Undelivered;
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.sink.GroupedSends;
 import com.babelqueue.connect.sink.Send;
 import java.util.LinkedHashMap;
@@ -61,7 +62,7 @@ final class SendSession implements AutoCloseable {
     this.clients = clients;
     this.failures = config.failures();
     this.lost = lost;
-    String name = "babelqueue-servicebus-" + config.connectorName() + "-" + config.taskId();
+    String name = "babelqueue-servicebus-" + TaskSettings.name(config);
     this.thread = Executors.newSingleThreadExecutor(work -> LogContext.thread(work, name));
   }
 

@@ -4,6 +4,7 @@ import static com.babelqueue.connect.broker.sqs.SqsFailures.isThrottling;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.CallPool;
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.broker.sqs.LinkCapacity;
 import com.babelqueue.connect.broker.sqs.SqsBinding;
 import com.babelqueue.connect.sink.GroupedSends;
@@ -67,9 +68,7 @@ final class SendCalls implements AutoCloseable {
     this.link = link;
     this.config = config;
     this.lost = lost;
-    this.pool =
-        CallPool.of(
-            config.sendThreads(), "sqs-send-" + config.connectorName() + "-" + config.taskId());
+    this.pool = CallPool.of(config.sendThreads(), "sqs-send-" + TaskSettings.name(config));
   }
 
   /**

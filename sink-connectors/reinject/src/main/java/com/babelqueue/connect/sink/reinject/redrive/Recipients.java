@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -139,7 +138,10 @@ public final class Recipients {
     String connector = named.connector();
     List<ReturnAddress> found = new ArrayList<>();
     for (String group : connector == null ? Set.<String>of() : connectors.groupsOf(connector)) {
-      Optional.ofNullable(addressOf(group, work)).ifPresent(found::add);
+      ReturnAddress address = addressOf(group, work);
+      if (address != null) {
+        found.add(address);
+      }
     }
     if (found.size() > 1) {
       warnings.add(
