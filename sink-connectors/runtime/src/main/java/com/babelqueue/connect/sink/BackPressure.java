@@ -16,13 +16,13 @@ import org.apache.kafka.connect.sink.SinkTaskContext;
  * nothing. Owned by the task thread.
  */
 final class BackPressure {
-  private static final int MORE_BLOCKED = 10;
+  private static final int BLOCKED_FACTOR = 10;
 
   /**
    * The cap on messages for blocked destinations. Each takes about a kilobyte beyond its counted
    * bytes.
    */
-  private static final int MOST_BLOCKED = 20_000;
+  private static final int MAX_BLOCKED = 20_000;
 
   private final SinkTaskContext context;
   private final int maxMessages;
@@ -42,7 +42,7 @@ final class BackPressure {
   BackPressure(SinkTaskContext context, SinkConfig config, SinkMetrics metrics) {
     this.context = context;
     this.maxMessages = SinkConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
-    this.maxBlocked = Math.max(maxMessages, Math.min(MOST_BLOCKED, MORE_BLOCKED * maxMessages));
+    this.maxBlocked = Math.max(maxMessages, Math.min(MAX_BLOCKED, BLOCKED_FACTOR * maxMessages));
     this.maxBytes = config.flowingBytes();
     this.maxBlockedBytes = config.blockedBytes();
     this.severalDestinations = config.chooser() != Chooser.SETTING;
@@ -59,7 +59,7 @@ final class BackPressure {
   void update(Backlog flowing, Backlog blocked, Predicate<String> isBlocked) {
     List<TopicPartition> free =
         deferred.entrySet().stream()
-            .filter(one -> !isFull(twice(blocked)) || !isBlocked.test(one.getValue()))
+            .filter(entry -> !isFull(twice(blocked)) || !isBlocked.test(entry.getValue()))
             .map(Map.Entry::getKey)
             .toList();
     forget(free);
@@ -72,7 +72,10 @@ final class BackPressure {
     } else if (paused && hasCapacityFor(twice(flowing), blocked)) {
       paused = false;
       context.resume(
-          array(context.assignment().stream().filter(one -> !deferred.containsKey(one)).toList()));
+          array(
+              context.assignment().stream()
+                  .filter(partition -> !deferred.containsKey(partition))
+                  .toList()));
     }
     Intake reading = metrics.blocked.equals(Stall.NONE) ? Intake.RECEIVING : Intake.BLOCKED;
     metrics.intake(paused || !deferred.isEmpty() ? Intake.BOUND_REACHED : reading);
@@ -114,9 +117,7 @@ final class BackPressure {
     // limit.
     return flowing.messages() < maxMessages
         && flowing.bytes() + Math.max(0, blocked.bytes() - maxBlockedBytes) < maxBytes
-        && (severalDestinations
-            ? blocked.messages() < maxBlocked + MOST_BLOCKED
-            : !isFull(blocked));
+        && (severalDestinations ? blocked.messages() < maxBlocked + MAX_BLOCKED : !isFull(blocked));
   }
 
   /** Pauses or resumes newly assigned partitions like the others, whatever Connect remembers. */

@@ -82,9 +82,9 @@ final class DeliveryRules {
             config.kafka(), config.connectorName() + "-offsets", Duration.ofSeconds(10))) {
       return kafka.committed(group).entrySet().stream()
           .anyMatch(
-              one ->
-                  Objects.requireNonNullElse(offsets.get(one.getKey()), Long.MAX_VALUE)
-                      < one.getValue().offset());
+              entry ->
+                  Objects.requireNonNullElse(offsets.get(entry.getKey()), Long.MAX_VALUE)
+                      < entry.getValue().offset());
     } catch (BrokerException e) {
       // Without the permission, skipping ahead must stay possible.
       return false;

@@ -39,7 +39,7 @@ final class RecordProcessor {
   private final SinkMetrics metrics;
 
   /** The topics of {@link MessageMappingResult.Aside} that were already logged. */
-  private final Set<String> aside = new HashSet<>();
+  private final Set<String> loggedOwnTopics = new HashSet<>();
 
   /** The accepted records that await {@link #admit}. */
   private final Deque<Arrival> arrived = new ArrayDeque<>();
@@ -177,7 +177,7 @@ final class RecordProcessor {
               origin);
         }
         metrics.ofOtherSinks.increment();
-      } else if (aside.add(origin.partition().topic())) {
+      } else if (loggedOwnTopics.add(origin.partition().topic())) {
         LOG.warn(
             "Task {} skips the records of {}, which it wrote there itself; change {} so that it does not match"
                 + " that topic",

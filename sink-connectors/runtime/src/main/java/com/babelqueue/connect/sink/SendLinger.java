@@ -14,15 +14,15 @@ import java.util.function.LongSupplier;
  */
 final class SendLinger {
 
-  private static final long LONGEST = NextCall.SOON.toNanos();
+  private static final long MAX_NANOS = NextCall.SOON.toNanos();
 
   /**
    * The factor that shortens each linger, since it is unknown how long a response has been waiting.
    */
-  private static final double SHORTER = 7.0 / 8;
+  private static final double SHRINK_FACTOR = 7.0 / 8;
 
   /** The gap in ns that counts as idle. Connect delivers available records sooner than this. */
-  private static final long PAUSE = Duration.ofMillis(1).toNanos();
+  private static final long IDLE_NANOS = Duration.ofMillis(1).toNanos();
 
   private final SenderConnection connection;
   private final SendPipeline pipeline;
@@ -45,7 +45,7 @@ final class SendLinger {
   /** Records that a send of this many messages has just returned. */
   void sent(int messages) {
     sentAt = ticker.getAsLong();
-    if (messages == 1 && sentAt - readAt > PAUSE) {
+    if (messages == 1 && sentAt - readAt > IDLE_NANOS) {
       nanos = 0;
     }
   }
@@ -66,7 +66,7 @@ final class SendLinger {
       pipeline.readAnswers();
       readAt = ticker.getAsLong();
       long roundTrip = Math.min(nanos, begun - sentAt) + readAt - begun;
-      nanos = Math.min(LONGEST, (long) (roundTrip * SHORTER));
+      nanos = Math.min(MAX_NANOS, (long) (roundTrip * SHRINK_FACTOR));
     }
     return true;
   }

@@ -195,7 +195,7 @@ public abstract class SinkConfig extends BridgeConfig {
    * The minimum of each part of the byte limit. A heap easily holds several, and a smaller part
    * would hold few messages.
    */
-  private static final long UNDIVIDED_BYTES = 4L << 20;
+  private static final long MIN_PART_BYTES = 4L << 20;
 
   private final List<String> topics;
   private final String group;
@@ -373,7 +373,7 @@ public abstract class SinkConfig extends BridgeConfig {
 
   private long partOfBytes(int parts) {
     long whole = MAX_IN_FLIGHT_BYTES.of(this);
-    return Math.max(Math.min(whole, UNDIVIDED_BYTES), whole / parts);
+    return Math.max(Math.min(whole, MIN_PART_BYTES), whole / parts);
   }
 
   public final Delivery delivery() {

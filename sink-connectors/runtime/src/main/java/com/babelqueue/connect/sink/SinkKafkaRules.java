@@ -44,7 +44,7 @@ final class SinkKafkaRules {
       String regex = ConnectorSettings.of(parsed).text(Keys.TOPICS_REGEX);
       new OwnTopics(parsed)
           .example(List.of(OwnTopics.sample(regex)))
-          .ifPresent(topic -> problems.add(Keys.TOPICS_REGEX, goesRound(topic)));
+          .ifPresent(topic -> problems.add(Keys.TOPICS_REGEX, loopProblem(topic)));
     } else if (parsed.retryTiers().count() > 0) {
       problems.add(
           SinkConfig.RETRY_TIERS.key(),
@@ -86,7 +86,7 @@ final class SinkKafkaRules {
     }
   }
 
-  private static String goesRound(String topic) {
+  private static String loopProblem(String topic) {
     return "also matches "
         + topic
         + ", to which the connector writes: it would read its own records. Exclude such topics, for example"
@@ -129,7 +129,7 @@ final class SinkKafkaRules {
                       : topics.factsForWriter(topic));
       Optional<String> read = new OwnTopics(parsed).example(existing);
       if (read.isPresent()) {
-        throw BrokerException.misconfigured(Keys.TOPICS_REGEX, goesRound(read.get()), null);
+        throw BrokerException.misconfigured(Keys.TOPICS_REGEX, loopProblem(read.get()), null);
       }
     } catch (BrokerException e) {
       throw e.isRetriable()

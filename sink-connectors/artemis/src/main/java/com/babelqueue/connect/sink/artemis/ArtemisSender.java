@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
 final class ArtemisSender implements Sender {
   private static final EscapingLogger LOG = EscapingLogger.of(ArtemisSender.class);
 
-  private static final int MOST_PATIENCE = 4;
+  private static final int MAX_TIMEOUT_FACTOR = 4;
 
   /** Limits the logged warnings, since records may name any number of destinations. */
-  private static final int MOST_WARNINGS = 100;
+  private static final int MAX_WARNINGS = 100;
 
   private final ArtemisSinkConfig config;
   private final ArtemisConnections connections;
@@ -49,7 +49,7 @@ final class ArtemisSender implements Sender {
   private final OutboundHeaders headers = new OutboundHeaders();
 
   /** The multiplier of the send timeout. */
-  private int patience = 1;
+  private int timeoutFactor = 1;
 
   /**
    * The current connection, or null while closed. Used by the task thread, and finally by the
@@ -80,7 +80,8 @@ final class ArtemisSender implements Sender {
 
   @Override
   public void open(Consumer<BrokerException> lost) throws BrokerException {
-    connection = SendingConnection.open(config, connections, headers, this::warn, lost, patience);
+    connection =
+        SendingConnection.open(config, connections, headers, this::warn, lost, timeoutFactor);
     try {
       connection.attachFixed(true, ticker.getAsLong());
     } catch (BrokerException | RuntimeException e) {
@@ -107,7 +108,7 @@ final class ArtemisSender implements Sender {
 
   private void warn(Finding finding) {
     if (finding.severity() != Finding.Severity.NOTE
-        && warned.size() < MOST_WARNINGS
+        && warned.size() < MAX_WARNINGS
         && warned.add(finding)) {
       LOG.warn("{}", finding.line());
     }
@@ -119,7 +120,7 @@ final class ArtemisSender implements Sender {
    */
   @Override
   public void patience(int times) {
-    patience = Math.min(times, MOST_PATIENCE);
+    timeoutFactor = Math.min(times, MAX_TIMEOUT_FACTOR);
   }
 
   @Override

@@ -76,7 +76,7 @@ public final class ArtemisSinkConfig extends SinkConfig {
                   + " AMQP: they see the same id only when it is sent as text.");
 
   /** The maximum time to live. The client adds it to the current time, which must not overflow. */
-  private static final long LONGEST_TIME_TO_LIVE = Long.MAX_VALUE / 2;
+  private static final long MAX_TIME_TO_LIVE = Long.MAX_VALUE / 2;
 
   /** All settings, for validation and for the generated reference. */
   public static final ConfigDef CONFIG_DEF = define();
@@ -103,7 +103,7 @@ public final class ArtemisSinkConfig extends SinkConfig {
     this.priority = props.containsKey(PRIORITY.key()) ? PRIORITY.of(this) : null;
     this.timeToLive =
         props.containsKey(TIME_TO_LIVE.key())
-            ? Math.min(TIME_TO_LIVE.of(this), LONGEST_TIME_TO_LIVE)
+            ? Math.min(TIME_TO_LIVE.of(this), MAX_TIME_TO_LIVE)
             : null;
     this.group = TemplateVariables.in(this, GROUP_ID.key());
   }

@@ -17,7 +17,7 @@ public final class ArtemisSinkPreview extends SinkPreview {
   protected void project(SinkConfig config, PreviewedSend send) {
 
     ArtemisSinkConfig artemis = (ArtemisSinkConfig) config;
-    if (!SendingConnection.isTakable(artemis, false, send)) {
+    if (!SendingConnection.isSendable(artemis, false, send)) {
       return;
     }
     OutboundMessage message = send.message();

@@ -220,11 +220,11 @@ final class DestinationProducer {
     @Override
     public void onException(Message message, Exception failure) {
       pending.decrementAndGet();
-      String said = String.valueOf(failure.getMessage());
+      String detail = String.valueOf(failure.getMessage());
       switch (ArtemisFailures.undelivered(failure)) {
-        case FULL -> send.refused("queue_full", said);
-        case REFUSED -> send.refused("refused", said);
-        case TOO_LARGE -> send.rejected("too_large", said);
+        case FULL -> send.refused("queue_full", detail);
+        case REFUSED -> send.refused("refused", detail);
+        case TOO_LARGE -> send.rejected("too_large", detail);
         case NO_DESTINATION, FORBIDDEN -> destinationFailed(failure);
         case TIMED_OUT ->
             losses.report(

@@ -47,14 +47,16 @@ final class RouteRules {
       return toQualified(name, type);
     }
     List<QueueDescription> receivers =
-        lookup.queuesOf(name.address()).stream().filter(one -> one.routingType() == type).toList();
+        lookup.queuesOf(name.address()).stream()
+            .filter(queue -> queue.routingType() == type)
+            .toList();
     QueueDescription named = lookup.queue(name.queue()).orElse(null);
     if (!receivers.isEmpty()) {
       if (type == ANYCAST && named != null && !named.address().equals(name.address())) {
         findings.accept(QueueLookup.ambiguous(SETTING, named, receivers.get(0)));
       } else if (type == ANYCAST
           && named != null
-          && receivers.stream().anyMatch(one -> !one.name().equals(named.name()))) {
+          && receivers.stream().anyMatch(queue -> !queue.name().equals(named.name()))) {
         warnOfOthers(name, named);
       }
       return toQueues(name.name(), receivers);

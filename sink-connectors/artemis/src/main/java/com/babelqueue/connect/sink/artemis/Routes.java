@@ -30,9 +30,9 @@ final class Routes {
    * How long a route is cached, in ns. Producers are not notified when their queue moves to another
    * address.
    */
-  private static final long LIFE = Duration.ofSeconds(30).toNanos();
+  private static final long TTL_NANOS = Duration.ofSeconds(30).toNanos();
 
-  private static final int MOST_REMEMBERED = 10_000;
+  private static final int MAX_CACHED = 10_000;
 
   private final ArtemisSinkConfig config;
   private final JmsConnection connection;
@@ -41,7 +41,7 @@ final class Routes {
   /** The cached routes by name as written, oldest first. */
   private final Map<String, Found> known = new LinkedHashMap<>();
 
-  private boolean mayAsk;
+  private boolean lookupsEnabled;
 
   /** The ticker's value at the last {@link #renewAll}; null before the first. */
   private @Nullable Long renewedAt;
@@ -53,7 +53,7 @@ final class Routes {
     this.config = config;
     this.connection = connection;
     this.findings = findings;
-    this.mayAsk = !ArtemisConnections.isClassic(connection);
+    this.lookupsEnabled = !ArtemisConnections.isClassic(connection);
   }
 
   /**
@@ -67,7 +67,7 @@ final class Routes {
     Found before = known.get(written);
     if (before != null
         && !before.isCurrent(now)
-        && (renewedAt == null || now - renewedAt >= LIFE)) {
+        && (renewedAt == null || now - renewedAt >= TTL_NANOS)) {
       renewAll(now);
       before = known.get(written);
     }
@@ -83,7 +83,7 @@ final class Routes {
     if (!route.name().equals(written) && config.isReserved(route.name())) {
       throw BrokerException.unusable(SETTING, route.name() + " is reserved by the broker", null);
     }
-    if (known.size() == MOST_REMEMBERED) {
+    if (known.size() == MAX_CACHED) {
       known.remove(known.keySet().iterator().next());
     }
     Found found = new Found(route, now);
@@ -98,24 +98,24 @@ final class Routes {
    */
   private void renewAll(long now) throws JMSException {
     renewedAt = now;
-    if (!mayAsk) {
+    if (!lookupsEnabled) {
       return;
     }
     try {
       List<DestinationName> names =
           known.entrySet().stream()
-              .flatMap(one -> Stream.of(one.getKey(), one.getValue().route().name()))
+              .flatMap(entry -> Stream.of(entry.getKey(), entry.getValue().route().name()))
               .map(name -> new DestinationName(null, name))
               .toList();
       lookup().preloadWithAddresses(names);
-      for (Map.Entry<String, Found> one : known.entrySet()) {
-        Route old = one.getValue().route();
+      for (Map.Entry<String, Found> cached : known.entrySet()) {
+        Route old = cached.getValue().route();
         if (!lookup().queuesOf(new DestinationName(null, old.name()).address()).isEmpty()) {
-          confirm(one.getKey(), old).ifPresent(route -> one.setValue(new Found(route, now)));
+          confirm(cached.getKey(), old).ifPresent(route -> cached.setValue(new Found(route, now)));
         }
       }
     } catch (JMSException e) {
-      stopAsking(e);
+      disableLookups(e);
     }
   }
 
@@ -136,22 +136,22 @@ final class Routes {
   /** Warns if the user may not look up routes. Call {@link #endLookups} afterwards. */
   void checkPermission() throws JMSException {
     try {
-      if (mayAsk) {
+      if (lookupsEnabled) {
         lookup();
       }
     } catch (JMSException e) {
-      stopAsking(e);
+      disableLookups(e);
     }
   }
 
   /** Looks up a route, or returns null if the broker does not permit lookups. */
   private @Nullable Route lookUp(String written) throws JMSException, BrokerException {
     try {
-      return mayAsk
+      return lookupsEnabled
           ? new RouteRules(lookup(), config.routingType(), findings).route(written)
           : null;
     } catch (JMSException e) {
-      stopAsking(e);
+      disableLookups(e);
       return null;
     }
   }
@@ -164,11 +164,11 @@ final class Routes {
   }
 
   /** Disables lookups and warns if the broker refused one. Rethrows any other failure. */
-  private void stopAsking(JMSException failure) throws JMSException {
+  private void disableLookups(JMSException failure) throws JMSException {
     if (!ManagementClient.isRefusal(failure)) {
       throw failure;
     }
-    mayAsk = false;
+    lookupsEnabled = false;
     LOG.debug("The broker refused a queue lookup", failure);
     findings.accept(
         Finding.warning(
@@ -214,7 +214,7 @@ final class Routes {
    */
   record Found(Route route, long at) {
     boolean isCurrent(long now) {
-      return now - at < LIFE;
+      return now - at < TTL_NANOS;
     }
   }
 }

@@ -43,16 +43,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class SendingConnection {
   /** The limit of open producers, exceeded only by those that await confirmations. */
-  private static final int MOST_PRODUCERS = 50;
+  private static final int MAX_PRODUCERS = 50;
 
   /** The maximum delay. AMQP gives delivery times as a signed 64-bit number of ms. */
-  private static final Duration LONGEST_DELAY = Duration.ofDays(100 * 365L);
+  private static final Duration MAX_DELAY = Duration.ofDays(100 * 365L);
 
   /** The duplicate-detection property. Artemis drops a message whose id it has already seen. */
   private static final String DUPLICATE_ID = "_AMQ_DUPL_ID";
 
   /** The shortest timeout in ms; zero would mean no limit. */
-  private static final long NO_TIME = 1;
+  private static final long MIN_TIMEOUT_MS = 1;
 
   private final ArtemisSinkConfig config;
   private final ArtemisFailures failures;
@@ -89,7 +89,7 @@ final class SendingConnection {
    *
    * @param findings receives findings about destinations, on the task thread
    * @param lost receives the first asynchronous failure
-   * @param patience the multiplier of the send timeout
+   * @param timeoutFactor the multiplier of the send timeout
    */
   static SendingConnection open(
       ArtemisSinkConfig config,
@@ -97,13 +97,13 @@ final class SendingConnection {
       OutboundHeaders headers,
       Consumer<Finding> findings,
       Consumer<BrokerException> lost,
-      int patience)
+      int timeoutFactor)
       throws BrokerException {
     Losses losses = new Losses(connections.failures(), lost);
     JmsConnection connection =
         connections.open(
             factory -> {
-              factory.setSendTimeout(patience * SinkConfig.SEND_TIMEOUT.of(config).toMillis());
+              factory.setSendTimeout(timeoutFactor * SinkConfig.SEND_TIMEOUT.of(config).toMillis());
               // Browsers only check that a queue exists, and must not fetch messages.
               JmsDefaultPrefetchPolicy nothing = new JmsDefaultPrefetchPolicy();
               nothing.setQueueBrowserPrefetch(0);
@@ -195,7 +195,7 @@ final class SendingConnection {
         send.retry(DestinationProducer.NO_CREDIT);
       } else if (refusals.containsKey(message.destination())) {
         send.refused("refused", refusals.get(message.destination()));
-      } else if (isTakable(config, isClassic(), send)) {
+      } else if (isSendable(config, isClassic(), send)) {
         DestinationProducer producer = producer(send, refusals, now);
         if (producer != null && !transmit(producer, send)) {
           withoutCredit.add(message.destination());
@@ -205,7 +205,7 @@ final class SendingConnection {
   }
 
   /** Whether the broker can accept a message. If not, this rejects it. */
-  static boolean isTakable(ArtemisSinkConfig config, boolean classic, Send send) {
+  static boolean isSendable(ArtemisSinkConfig config, boolean classic, Send send) {
     OutboundMessage message = send.message();
     if (message.destination().isBlank()) {
       send.rejected("destination", "the queue name is blank");
@@ -221,8 +221,8 @@ final class SendingConnection {
           "the queue name has a comma, which ActiveMQ Classic takes for a list of queues");
       return false;
     }
-    if (message.delay() != null && message.delay().compareTo(LONGEST_DELAY) > 0) {
-      send.rejected("delay", "longer than " + LONGEST_DELAY.toDays() + " days");
+    if (message.delay() != null && message.delay().compareTo(MAX_DELAY) > 0) {
+      send.rejected("delay", "longer than " + MAX_DELAY.toDays() + " days");
       return false;
     }
     if (message.isRaw() && !message.headers().stream().allMatch(SendingConnection::isWellFormed)) {
@@ -305,7 +305,7 @@ final class SendingConnection {
   }
 
   private void closeIdleProducers() {
-    int tooMany = producers.size() - MOST_PRODUCERS + 1;
+    int tooMany = producers.size() - MAX_PRODUCERS + 1;
     if (tooMany <= 0) {
       return;
     }
@@ -395,7 +395,7 @@ final class SendingConnection {
   void close() {
     if (losses.ignore()) {
       // Each session would wait for confirmations that cannot arrive.
-      connection.setCloseTimeout(NO_TIME);
+      connection.setCloseTimeout(MIN_TIMEOUT_MS);
     }
     ArtemisConnections.close(connection);
     if (partitions != null) {

@@ -14,7 +14,7 @@ final class BatchBounds {
    * @param alone whether it needs a batch to itself
    * @return whether it starts a new batch
    */
-  boolean isOverWith(int size, boolean alone) {
+  boolean startsNewBatch(int size, boolean alone) {
     boolean over = alone || messages >= PulsarSinkConfig.BATCH_MESSAGES || bytes + size > BYTES;
     if (over) {
       messages = 0;

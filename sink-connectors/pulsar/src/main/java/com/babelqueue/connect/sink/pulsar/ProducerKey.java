@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ProducerKey(String topic, @Nullable String name, @Nullable TopicPartition from) {
   /** Returns the key of an unnamed producer, without deduplication. */
-  static ProducerKey anyone(String topic) {
+  static ProducerKey unnamed(String topic) {
     return new ProducerKey(topic, null, null);
   }
 

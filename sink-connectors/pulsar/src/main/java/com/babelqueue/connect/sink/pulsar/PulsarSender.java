@@ -30,7 +30,7 @@ final class PulsarSender implements Sender {
   private final PulsarSinkConfig config;
   private final Clock clock;
 
-  private int patience = 1;
+  private int timeoutFactor = 1;
 
   /**
    * The current session, or null while closed. Used by the task thread, and finally by the closing
@@ -47,7 +47,7 @@ final class PulsarSender implements Sender {
   @Override
   public void open(Consumer<BrokerException> lost) throws BrokerException {
     close();
-    session = SendingSession.open(config, clock, lost, patience);
+    session = SendingSession.open(config, clock, lost, timeoutFactor);
   }
 
   @Override
@@ -57,7 +57,7 @@ final class PulsarSender implements Sender {
 
   @Override
   public void patience(int times) {
-    patience = times;
+    timeoutFactor = times;
   }
 
   /** Returns true: messages that follow a failure are retried; see {@link TopicProducer#send}. */

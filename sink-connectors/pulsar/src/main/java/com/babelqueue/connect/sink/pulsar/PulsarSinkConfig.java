@@ -83,7 +83,7 @@ public final class PulsarSinkConfig extends SinkConfig {
   static final int BATCH_MESSAGES = 1_000;
 
   /** A publish delay in ms so long that only a flush ends a batch. */
-  private static final int NEVER = 60_000;
+  private static final int UNTIL_FLUSH_MS = 60_000;
 
   /**
    * The default of {@code max.in.flight.messages}. It covers a latency of 20 ms at the rate at
@@ -232,12 +232,16 @@ public final class PulsarSinkConfig extends SinkConfig {
    * what is in flight. The client times out before the engine does, so that it reports the cause.
    *
    * @param batched whether messages may share batches
-   * @param patience the multiplier of the send timeout
+   * @param timeoutFactor the multiplier of the send timeout
    */
   ProducerBuilder<byte[]> producer(
-      PulsarClient client, ProducerKey key, Schema<byte[]> schema, boolean batched, int patience) {
+      PulsarClient client,
+      ProducerKey key,
+      Schema<byte[]> schema,
+      boolean batched,
+      int timeoutFactor) {
     long sendTimeout =
-        Math.min(Integer.MAX_VALUE, patience * SEND_TIMEOUT.of(this).toMillis() / 4 * 3);
+        Math.min(Integer.MAX_VALUE, timeoutFactor * SEND_TIMEOUT.of(this).toMillis() / 4 * 3);
     ProducerBuilder<byte[]> builder =
         client
             .newProducer(schema)
@@ -263,7 +267,7 @@ public final class PulsarSinkConfig extends SinkConfig {
     return batched
         ? builder
             .batchingMaxBytes(BATCH_BYTES)
-            .batchingMaxPublishDelay(key.isNamed() ? NEVER : 10, TimeUnit.MILLISECONDS)
+            .batchingMaxPublishDelay(key.isNamed() ? UNTIL_FLUSH_MS : 10, TimeUnit.MILLISECONDS)
         : builder;
   }
 

@@ -50,7 +50,7 @@ final class SendingSession {
 
   private final TopicProducers producers;
   private final Consumer<BrokerException> lost;
-  private final int patience;
+  private final int timeoutFactor;
 
   /** The failure that ended the session, or null. Set by the reporting thread. */
   private final AtomicReference<BrokerException> loss = new AtomicReference<>();
@@ -65,9 +65,9 @@ final class SendingSession {
       @Nullable PartitionIds partitions,
       Clock clock,
       Consumer<BrokerException> lost,
-      int patience) {
+      int timeoutFactor) {
     this.partitions = partitions;
-    this.patience = patience;
+    this.timeoutFactor = timeoutFactor;
     this.config = config;
     this.clients = clients;
     this.client = client;
@@ -78,11 +78,11 @@ final class SendingSession {
   /**
    * Connects, and opens the topic's producer if the topic is fixed.
    *
-   * @param patience the multiplier of the send timeout
+   * @param timeoutFactor the multiplier of the send timeout
    * @throws BrokerException if the cluster is unreachable or refuses the settings
    */
   static SendingSession open(
-      PulsarSinkConfig config, Clock clock, Consumer<BrokerException> lost, int patience)
+      PulsarSinkConfig config, Clock clock, Consumer<BrokerException> lost, int timeoutFactor)
       throws BrokerException {
     config.keys().load();
     PartitionIds partitions =
@@ -93,7 +93,7 @@ final class SendingSession {
     PulsarClient client =
         PulsarSinkConfig.TOPIC_CREATE.of(config) ? clients.open() : clients.openForExistingTopics();
     SendingSession session =
-        new SendingSession(config, clients, client, partitions, clock, lost, patience);
+        new SendingSession(config, clients, client, partitions, clock, lost, timeoutFactor);
     boolean done = false;
     try {
       session.prepare();
@@ -108,7 +108,7 @@ final class SendingSession {
 
   private void prepare() throws BrokerException {
     if (isFixed()) {
-      producers.of(ProducerKey.anyone(config.fixedTopic())).open(OPEN_LIMIT);
+      producers.of(ProducerKey.unnamed(config.fixedTopic())).open(OPEN_LIMIT);
     } else if (config.reach(clients, client, OPEN_LIMIT)) {
       clients.failures().prove();
     }
@@ -130,12 +130,12 @@ final class SendingSession {
     Map<String, String> topics = new HashMap<>();
     Map<ProducerKey, TopicProducer> used = new HashMap<>();
     for (Send send : sends) {
-      String topic = topics.computeIfAbsent(send.message().destination(), any -> topic(send));
+      String topic = topics.computeIfAbsent(send.message().destination(), ignored -> topic(send));
       if (topic != null) {
         byTopic
             .computeIfAbsent(
                 used.computeIfAbsent(producer(topic, send), producers::of),
-                any -> new ArrayList<>())
+                ignored -> new ArrayList<>())
             .add(send);
       }
     }
@@ -154,7 +154,7 @@ final class SendingSession {
   private ProducerKey producer(String topic, Send send)
       throws BrokerException, InterruptedException {
     if (partitions == null) {
-      return ProducerKey.anyone(topic);
+      return ProducerKey.unnamed(topic);
     }
     RecordOrigin origin = send.origin();
     return new ProducerKey(
@@ -193,10 +193,11 @@ final class SendingSession {
    *
    * @throws BrokerException if the cluster does not respond
    */
-  void awaitAnswers(CompletableFuture<Void> answers, String topic)
+  void awaitOutcomes(CompletableFuture<Void> outcomes, String topic)
       throws BrokerException, InterruptedException {
     try {
-      answers.get(patience * SinkConfig.SEND_TIMEOUT.of(config).toMillis(), TimeUnit.MILLISECONDS);
+      outcomes.get(
+          timeoutFactor * SinkConfig.SEND_TIMEOUT.of(config).toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       LOG.debug("Topic {} refused some messages", topic, e);
     } catch (TimeoutException e) {
@@ -205,8 +206,8 @@ final class SendingSession {
   }
 
   /** Returns the multiplier of the send timeout. */
-  int patience() {
-    return patience;
+  int timeoutFactor() {
+    return timeoutFactor;
   }
 
   PulsarSinkConfig config() {

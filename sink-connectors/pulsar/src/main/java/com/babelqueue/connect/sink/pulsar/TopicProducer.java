@@ -39,7 +39,7 @@ final class TopicProducer {
   private final String topic;
   private final boolean batched;
   private final TopicSchemas schemas;
-  private final CompletableFuture<Producer<byte[]>> making;
+  private final CompletableFuture<Producer<byte[]>> creation;
 
   /** The client's producer, or null until {@link #open} has succeeded. */
   private @Nullable Producer<byte[]> producer;
@@ -53,7 +53,7 @@ final class TopicProducer {
   private @Nullable EncodedSchema lastSchema;
 
   /** Completes when every send so far has its outcome. */
-  private CompletableFuture<Void> answered = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Void> allOutcomes = CompletableFuture.completedFuture(null);
 
   /** The pending close, or null until the producer is retired. */
   private @Nullable CompletableFuture<Void> closing;
@@ -62,7 +62,7 @@ final class TopicProducer {
   private long lastUsed;
 
   /** Whether this producer must be replaced. Set by any thread. */
-  private volatile boolean worn;
+  private volatile boolean unusable;
 
   /** Whether a batch was refused, possibly for just one of its messages. Any thread. */
   private volatile boolean batchRefused;
@@ -75,13 +75,13 @@ final class TopicProducer {
       ProducerKey key,
       boolean batched,
       TopicSchemas schemas,
-      CompletableFuture<Producer<byte[]>> making) {
+      CompletableFuture<Producer<byte[]>> creation) {
     this.schemas = schemas;
     this.session = session;
     this.key = key;
     this.topic = key.topic();
     this.batched = batched;
-    this.making = making;
+    this.creation = creation;
   }
 
   /**
@@ -97,11 +97,11 @@ final class TopicProducer {
             ? CompletableFuture.completedFuture(List.of())
             : session.client().getPartitionsForTopic(key.topic(), false);
     TopicSchemas schemas = new TopicSchemas(session, key.topic());
-    CompletableFuture<Producer<byte[]>> making =
+    CompletableFuture<Producer<byte[]>> creation =
         free.handle((done, failure) -> null)
-            .thenCompose(any -> found)
+            .thenCompose(ignored -> found)
             .thenCompose(
-                any ->
+                ignored ->
                     session
                         .config()
                         .producer(
@@ -109,18 +109,18 @@ final class TopicProducer {
                             key,
                             schemas.ofProducer(),
                             batched,
-                            session.patience())
+                            session.timeoutFactor())
                         .createAsync());
-    return new TopicProducer(session, key, batched, schemas, making);
+    return new TopicProducer(session, key, batched, schemas, creation);
   }
 
   /** Whether the producer's creation has succeeded or failed. */
   boolean isReady() {
-    return making.isDone();
+    return creation.isDone();
   }
 
-  boolean isWorn() {
-    return worn;
+  boolean isUnusable() {
+    return unusable;
   }
 
   /** Whether this producer's replacement may batch messages. */
@@ -129,7 +129,7 @@ final class TopicProducer {
   }
 
   boolean isIdle() {
-    return answered.isDone();
+    return allOutcomes.isDone();
   }
 
   /** Returns the time of the last use, in ms. */
@@ -148,7 +148,7 @@ final class TopicProducer {
    */
   void open(Duration limit) throws BrokerException {
     if (producer == null) {
-      producer = session.clients().await(making, limit, "creating a producer for " + topic);
+      producer = session.clients().await(creation, limit, "creating a producer for " + topic);
       session.clients().failures().prove();
       stored = key.isNamed() ? producer.getLastSequenceId() : -1;
     }
@@ -166,7 +166,7 @@ final class TopicProducer {
       open(limit);
       return Optional.empty();
     } catch (BrokerException e) {
-      worn = true;
+      unusable = true;
       Optional<SendRefusal> refusal = SendRefusal.of(e);
       if (refusal.isEmpty() || (session.isFixed() && refusal.get() != SendRefusal.QUOTA)) {
         throw e;
@@ -216,9 +216,9 @@ final class TopicProducer {
       return;
     }
     if (key.isNamed()) {
-      keepInStep(send.message(), choice.schema());
+      awaitPreviousBatch(send.message(), choice.schema());
     }
-    if (worn) {
+    if (unusable) {
       send.retry("an earlier message of topic " + topic + " failed");
       return;
     }
@@ -227,7 +227,7 @@ final class TopicProducer {
     if (alone) {
       flush();
     }
-    CompletableFuture<MessageId> answer =
+    CompletableFuture<MessageId> outcome =
         PulsarMessages.send(Objects.requireNonNull(producer), send, choice, key.isNamed())
             .whenComplete(
                 (id, failure) -> {
@@ -237,7 +237,7 @@ final class TopicProducer {
                     failed(send, failure);
                   }
                 });
-    answered = CompletableFuture.allOf(answered, answer);
+    allOutcomes = CompletableFuture.allOf(allOutcomes, outcome);
     if (alone) {
       flush();
     }
@@ -247,14 +247,14 @@ final class TopicProducer {
    * Waits for all outcomes if the message starts a new batch. Pulsar confirms as a duplicate any
    * sequence id up to the last stored one, so no later batch may be stored after a refused one.
    */
-  private void keepInStep(OutboundMessage next, @Nullable EncodedSchema schema)
+  private void awaitPreviousBatch(OutboundMessage next, @Nullable EncodedSchema schema)
       throws BrokerException, InterruptedException {
     // A batch has one schema, and the client batches nothing while it asks for a schema's version.
     boolean otherSchema = !Objects.equals(schema, lastSchema);
     lastSchema = schema;
-    if (batch.isOverWith(next.size(), otherSchema || !mayHaveHadCompany(next))) {
+    if (batch.startsNewBatch(next.size(), otherSchema || !mayShareBatch(next))) {
       flush();
-      session.awaitAnswers(answered, topic);
+      session.awaitOutcomes(allOutcomes, topic);
     }
   }
 
@@ -283,22 +283,22 @@ final class TopicProducer {
     SendRefusal refusal = SendRefusal.of(failure).orElse(null);
     boolean ofTopic = refusal == SendRefusal.DESTINATION || refusal == SendRefusal.FORBIDDEN;
     if (refusal == null || (ofTopic && session.isFixed())) {
-      worn = true;
+      unusable = true;
       session.lost(session.clients().failures().judge("sending to " + topic, failure));
     } else if (refusal == SendRefusal.QUOTA) {
-      worn = true;
+      unusable = true;
       overQuota(send);
     } else if (ofTopic) {
-      worn = true;
+      unusable = true;
       refuse(send, refusal);
-    } else if (mayHaveHadCompany(send.message())) {
+    } else if (mayShareBatch(send.message())) {
       unbatch(send, refusal);
     } else {
       reject(send, refusal);
     }
   }
 
-  private boolean mayHaveHadCompany(OutboundMessage message) {
+  private boolean mayShareBatch(OutboundMessage message) {
     return batched && !PulsarProjection.isDelay(message.delay()) && !isLarge(message);
   }
 
@@ -307,7 +307,7 @@ final class TopicProducer {
   }
 
   private void unbatch(Send send, SendRefusal refusal) {
-    worn = true;
+    unusable = true;
     if (!batchRefused) {
       batchRefused = true;
       LOG.warn(
@@ -339,7 +339,7 @@ final class TopicProducer {
    */
   private void reject(Send send, String reason, String detail) {
     if (key.isNamed()) {
-      worn = true;
+      unusable = true;
     }
     send.rejected(reason, detail);
   }
@@ -361,9 +361,9 @@ final class TopicProducer {
    */
   CompletableFuture<Void> retire() {
     if (closing == null) {
-      worn = true;
+      unusable = true;
       retired = true;
-      closing = making.thenCompose(Producer::closeAsync);
+      closing = creation.thenCompose(Producer::closeAsync);
     }
     return closing;
   }

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
  */
 final class TopicProducers {
   /** The limit of open producers, exceeded only by those with messages in flight. */
-  static final int MOST_IDLE = 100;
+  static final int MAX_IDLE = 100;
 
   static final Duration IDLE_LIMIT = Duration.ofMinutes(5);
 
@@ -32,7 +32,7 @@ final class TopicProducers {
   /** Returns a producer, which may not be ready yet. An unusable one is replaced. */
   TopicProducer of(ProducerKey key) {
     TopicProducer producer = producers.get(key);
-    if (producer == null || producer.isWorn()) {
+    if (producer == null || producer.isUnusable()) {
       boolean batched =
           PulsarSinkConfig.BATCHING.of(session.config()) != BatchingMode.NONE
               && (producer == null || producer.mayBatch());
@@ -52,7 +52,7 @@ final class TopicProducers {
     Iterator<TopicProducer> eldest = producers.values().iterator();
     while (eldest.hasNext()) {
       TopicProducer producer = eldest.next();
-      boolean tooMany = producers.size() > MOST_IDLE;
+      boolean tooMany = producers.size() > MAX_IDLE;
       if (!tooMany && producer.lastUsed() > longAgo) {
         return;
       }

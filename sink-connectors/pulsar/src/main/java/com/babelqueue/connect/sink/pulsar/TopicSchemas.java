@@ -37,7 +37,7 @@ final class TopicSchemas {
    * The schema properties that change what the bytes mean. The broker ignores properties when it
    * compares schemas.
    */
-  private static final List<String> DECISIVE =
+  private static final List<String> ENCODING_PROPERTIES =
       List.of(PAIR_ENCODING, "key.schema.type", "value.schema.type");
 
   private final SendingSession session;
@@ -148,7 +148,7 @@ final class TopicSchemas {
         stored
             .orElseThrow(() -> BrokerException.outage(doing + ": the topic is unavailable", null))
             .getProperties();
-    for (String name : DECISIVE) {
+    for (String name : ENCODING_PROPERTIES) {
       if (!Objects.equals(properties.get(name), info.getProperties().get(name))) {
         return Choice.refused(refused + "it has one with another " + name + "; use another topic");
       }

@@ -133,7 +133,9 @@ final class DelayQueueDeclaration {
       declareExpiring(name, type);
       return true;
     } catch (BrokerException e) {
-      if (RabbitMqFailures.unmet(e).filter(said -> said.contains("arg '" + TYPE)).isPresent()) {
+      if (RabbitMqFailures.unmet(e)
+          .filter(errorText -> errorText.contains("arg '" + TYPE))
+          .isPresent()) {
         return false;
       }
       throw e;

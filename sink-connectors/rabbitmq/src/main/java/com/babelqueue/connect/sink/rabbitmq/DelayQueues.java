@@ -15,12 +15,12 @@ import java.util.function.LongSupplier;
  */
 final class DelayQueues {
   /** How long a queue outlives its last declaration, in addition to its delay. */
-  private static final long KEPT_MS = Duration.ofHours(2).toMillis();
+  private static final long EXPIRY_MARGIN_MS = Duration.ofHours(2).toMillis();
 
   /** The time after which a queue is redeclared before the next message. */
-  private static final long DECLARED_FOR_MS = Duration.ofHours(1).toMillis();
+  private static final long RENEW_AFTER_MS = Duration.ofHours(1).toMillis();
 
-  private final int most;
+  private final int limit;
   private final boolean expire;
   private final LongSupplier millis;
   private final Map<String, Declared> declared = new HashMap<>();
@@ -29,25 +29,25 @@ final class DelayQueues {
   boolean isClassicDisabled;
 
   /**
-   * @param most the maximum number of delay queues at a time
+   * @param limit the maximum number of delay queues at a time
    * @param expire whether unused queues delete themselves
    * @param millis a monotonic clock in ms
    */
-  DelayQueues(int most, boolean expire, LongSupplier millis) {
-    this.most = most;
+  DelayQueues(int limit, boolean expire, LongSupplier millis) {
+    this.limit = limit;
     this.expire = expire;
     this.millis = millis;
   }
 
   /** Returns the {@code x-expires} of the queue for this delay. */
   static long expiresAfter(long delayMs) {
-    return delayMs + KEPT_MS;
+    return delayMs + EXPIRY_MARGIN_MS;
   }
 
   /** Whether a queue was declared recently enough to outlive another message. */
   boolean isReady(String name) {
     Declared last = declared.get(name);
-    return last != null && !last.stale && millis.getAsLong() - last.at < DECLARED_FOR_MS;
+    return last != null && !last.stale && millis.getAsLong() - last.at < RENEW_AFTER_MS;
   }
 
   /**
@@ -60,10 +60,10 @@ final class DelayQueues {
   }
 
   /** Whether this queue is already known, or fits within the limit. */
-  boolean hasRoomFor(String name) {
+  boolean hasCapacityFor(String name) {
     long now = millis.getAsLong();
     declared.values().removeIf(queue -> expire && now - queue.at > expiresAfter(queue.delayMs));
-    return declared.containsKey(name) || declared.size() < most;
+    return declared.containsKey(name) || declared.size() < limit;
   }
 
   /** Returns the queue to publish to: the named one, or its substitute. */

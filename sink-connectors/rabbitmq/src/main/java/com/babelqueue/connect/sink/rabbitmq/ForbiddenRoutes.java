@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ForbiddenRoutes {
   /** The maximum number of remembered refusals. When it is reached, all are forgotten. */
-  private static final int MOST = 100;
+  private static final int MAX_REFUSALS = 100;
 
   private final RabbitMqFailures failures;
 
@@ -35,7 +35,7 @@ final class ForbiddenRoutes {
   }
 
   void add(String refusal) {
-    if (refusals.size() >= MOST) {
+    if (refusals.size() >= MAX_REFUSALS) {
       refusals.clear();
     }
     refusals.add(refusal);

@@ -126,9 +126,9 @@ final class PropertySettings {
     }
   }
 
-  private static int number(String text, int least, int most) {
+  private static int number(String text, int min, int max) {
     int number = Integer.parseInt(text);
-    if (number < least || number > most) {
+    if (number < min || number > max) {
       throw new NumberFormatException("out of range");
     }
     return number;

@@ -39,10 +39,10 @@ final class PublishChannel {
    * Registers the listeners. Call this before the first publish.
    *
    * @param gone receives the name of a queue that a publish found missing
-   * @param astray runs if a returned message matches no publish
+   * @param unmatched runs if a returned message matches no publish
    * @param ended receives an unrequested shutdown, immediately if it has already happened
    */
-  void listen(Consumer<String> gone, Runnable astray, Consumer<ShutdownSignalException> ended) {
+  void listen(Consumer<String> gone, Runnable unmatched, Consumer<ShutdownSignalException> ended) {
     channel.addConfirmListener(unconfirmed::confirmed, unconfirmed::refused);
     channel.addReturnListener(
         message -> {
@@ -50,7 +50,7 @@ final class PublishChannel {
             gone.accept(message.getRoutingKey());
           }
           if (!unconfirmed.returned(message)) {
-            astray.run();
+            unmatched.run();
           }
         });
     channel.addShutdownListener(

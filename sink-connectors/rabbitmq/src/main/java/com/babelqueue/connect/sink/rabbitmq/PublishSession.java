@@ -43,7 +43,7 @@ final class PublishSession {
   private final Routing routing;
 
   /** Whether the channel was closed because of forbidden messages. Any thread. */
-  private volatile boolean isOfMessages;
+  private volatile boolean closedByForbiddenRoute;
 
   /** Why the broker has blocked the connection, or null. Written by the client's thread. */
   private volatile @Nullable String blocked;
@@ -82,12 +82,12 @@ final class PublishSession {
   /** Registers the listeners. Call this before the first publish. */
   void listen() {
     channel.listen(
-        topology::isGone,
+        topology::markMissing,
         // Treating the returned message's confirm as a success would lose it.
         () ->
             lost.accept(
                 failures.inUse("the broker returned a message that matches no publish", null)),
-        signal -> lost.accept(judged(signal)));
+        signal -> lost.accept(classify(signal)));
     connection.addBlockedListener(new Alarms());
   }
 
@@ -158,7 +158,7 @@ final class PublishSession {
     try {
       channel.publish(send, route, properties);
     } catch (IOException | ShutdownSignalException e) {
-      throw judged(e);
+      throw classify(e);
     }
   }
 
@@ -195,13 +195,13 @@ final class PublishSession {
     return properties.builder().headers(headers).build();
   }
 
-  private BrokerException judged(Throwable failure) {
+  private BrokerException classify(Throwable failure) {
     sizes.learn(failure);
     Optional<String> refusal = failures.forbidden(failure).filter(this::isChosenByRecords);
     refusal.ifPresent(forbidden::add);
     // The task thread and the client's may both see the shutdown, but only one finds the messages.
-    isOfMessages |= refusal.isPresent() && channel.unconfirmed().forbidden(refusal.get());
-    if (isOfMessages) {
+    closedByForbiddenRoute |= refusal.isPresent() && channel.unconfirmed().forbidden(refusal.get());
+    if (closedByForbiddenRoute) {
       return failures.inUse(
           "the broker closed the channel because the user may not publish some messages", failure);
     }

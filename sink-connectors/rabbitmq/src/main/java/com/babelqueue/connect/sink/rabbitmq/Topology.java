@@ -68,7 +68,7 @@ final class Topology {
     if (fixed != null && !config.toExchange()) {
       applyDeclaration(fixed);
     }
-    lookForExchanges();
+    checkExchanges();
   }
 
   /**
@@ -82,20 +82,20 @@ final class Topology {
     if (fixed != null && !config.toExchange()) {
       config.declaration().probe(connection, fixed, RabbitMqSinkConfig.QUEUE.key(), failures);
     }
-    lookForExchanges();
+    checkExchanges();
   }
 
   private @Nullable String fixedDestination() {
     return config.destination().isFixed() ? config.destination().render("") : null;
   }
 
-  private void lookForExchanges() throws BrokerException {
+  private void checkExchanges() throws BrokerException {
     String fixed = fixedDestination();
     if (fixed != null && config.toExchange()) {
-      lookForExchange(fixed, RabbitMqSinkConfig.EXCHANGE.key());
+      checkExchange(fixed, RabbitMqSinkConfig.EXCHANGE.key());
     }
     if (config.delayMode() == DelayMode.EXCHANGE) {
-      lookForExchange(config.delayExchange(), RabbitMqSinkConfig.DELAY_EXCHANGE.key());
+      checkExchange(config.delayExchange(), RabbitMqSinkConfig.DELAY_EXCHANGE.key());
       // The broker logs this check as an error.
       if (config.declaration().asks() && !ConnectionKeys.isStatusCheck(config)) {
         requireDelayed(config.delayExchange());
@@ -104,7 +104,7 @@ final class Topology {
   }
 
   /** Records that a queue was deleted or has expired. Any thread. */
-  void isGone(String queue) {
+  void markMissing(String queue) {
     if (gone.size() < MAX_KNOWN) {
       gone.add(queue);
     }
@@ -128,7 +128,7 @@ final class Topology {
         throw e;
       }
       known.remove("queue " + queue);
-      throw ofChoice(e, RabbitMqSinkConfig.QUEUE.key(), RabbitMqProjection.ILLEGAL);
+      throw blameDestination(e, RabbitMqSinkConfig.QUEUE.key(), RabbitMqProjection.ILLEGAL);
     }
   }
 
@@ -143,10 +143,10 @@ final class Topology {
       return;
     }
     try {
-      lookForExchange(exchange, RabbitMqSinkConfig.EXCHANGE.key());
+      checkExchange(exchange, RabbitMqSinkConfig.EXCHANGE.key());
     } catch (BrokerException e) {
       known.remove("exchange " + exchange);
-      throw ofChoice(e, RabbitMqSinkConfig.EXCHANGE.key(), NO_EXCHANGE);
+      throw blameDestination(e, RabbitMqSinkConfig.EXCHANGE.key(), NO_EXCHANGE);
     }
   }
 
@@ -166,7 +166,7 @@ final class Topology {
     if (!wasDeleted && queues.isReady(name)) {
       return target.queue();
     }
-    if (!queues.hasRoomFor(name)) {
+    if (!queues.hasCapacityFor(name)) {
       throw new UnfitMessageException(
           Routing.DELAY, "queue " + name + " would exceed " + RabbitMqSinkConfig.DELAY_QUEUES_MAX);
     }
@@ -181,8 +181,8 @@ final class Topology {
               new DelayQueueDeclaration(
                   () -> failures.channelOf(connection), failures, queue, delayMs));
     } catch (BrokerException e) {
-      throw ofRecord(
-          ofRecord(e, RabbitMqSinkConfig.QUEUE.key(), Routing.DELAY),
+      throw blameRecord(
+          blameRecord(e, RabbitMqSinkConfig.QUEUE.key(), Routing.DELAY),
           RabbitMqSinkConfig.DELAY.key(),
           Routing.DELAY);
     }
@@ -239,7 +239,7 @@ final class Topology {
         return;
       }
       known.remove("binding " + queue);
-      throw ofRecord(failure, RabbitMqSinkConfig.QUEUE.key(), Routing.DELAY);
+      throw blameRecord(failure, RabbitMqSinkConfig.QUEUE.key(), Routing.DELAY);
     }
   }
 
@@ -250,7 +250,7 @@ final class Topology {
    * @return the failure, if it names another setting or none
    * @throws UnfitMessageException if it names this setting
    */
-  private static BrokerException ofRecord(BrokerException failure, String setting, String reason)
+  private static BrokerException blameRecord(BrokerException failure, String setting, String reason)
       throws UnfitMessageException {
     if (setting.equals(failure.setting())) {
       throw new UnfitMessageException(reason, failure.getMessage());
@@ -259,15 +259,15 @@ final class Topology {
   }
 
   /**
-   * Works like {@link #ofRecord}, and also blames the record for a lasting failure of its
+   * Works like {@link #blameRecord}, and also blames the record for a lasting failure of its
    * destination, such as a missing permission.
    */
-  private static BrokerException ofChoice(BrokerException failure, String setting, String reason)
-      throws UnfitMessageException {
+  private static BrokerException blameDestination(
+      BrokerException failure, String setting, String reason) throws UnfitMessageException {
     if (failure.isOfPlace() && !failure.isRetriable()) {
       throw new UnfitMessageException(reason, failure.getMessage());
     }
-    return ofRecord(failure, setting, reason);
+    return blameRecord(failure, setting, reason);
   }
 
   private void applyDeclaration(String queue) throws BrokerException {
@@ -278,7 +278,7 @@ final class Topology {
     }
   }
 
-  private void lookForExchange(String exchange, String setting) throws BrokerException {
+  private void checkExchange(String exchange, String setting) throws BrokerException {
     try (Channel channel = failures.channelOf(connection)) {
       channel.exchangeDeclarePassive(exchange);
     } catch (IOException | TimeoutException | ShutdownSignalException e) {

@@ -112,21 +112,21 @@ final class UnconfirmedPublishes {
   /**
    * Reports as unroutable the messages whose missing permission closed the channel.
    *
-   * @param said the broker's error text; see {@link
+   * @param errorText the broker's error text; see {@link
    *     com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures#forbidden}
    * @return whether there were any
    */
-  boolean forbidden(String said) {
+  boolean forbidden(String errorText) {
     List<Publish> found = new ArrayList<>();
     synchronized (lock) {
       for (Publish publish : publishes.values()) {
-        if (publish.route.isNamedIn(said)) {
+        if (publish.route.isNamedIn(errorText)) {
           found.add(publish);
         }
       }
       publishes.values().removeAll(found);
     }
-    found.forEach(publish -> publish.send.unroutable("forbidden", said));
+    found.forEach(publish -> publish.send.unroutable("forbidden", errorText));
     return !found.isEmpty();
   }
 

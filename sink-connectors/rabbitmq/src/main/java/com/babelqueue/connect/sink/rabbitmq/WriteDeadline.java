@@ -48,7 +48,7 @@ final class WriteDeadline implements AutoCloseable {
     // A periodic check costs less than a timer for each of the many writes.
     ScheduledFuture<?> unused =
         timer.scheduleWithFixedDelay(
-            this::look, PRECISION.toMillis(), PRECISION.toMillis(), TimeUnit.MILLISECONDS);
+            this::checkDeadline, PRECISION.toMillis(), PRECISION.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   void watch(Socket opened) {
@@ -70,14 +70,14 @@ final class WriteDeadline implements AutoCloseable {
     }
   }
 
-  private void look() {
+  private void checkDeadline() {
     long due = end.get();
     if (due != NONE && System.nanoTime() - due > 0 && end.compareAndSet(due, NONE)) {
-      cut();
+      closeSocket();
     }
   }
 
-  private void cut() {
+  private void closeSocket() {
     Socket watched = socket;
     if (watched == null) {
       return;

@@ -21,12 +21,12 @@ class DelayQueuesTest {
     queues.add("b", new Target("b", true), 600 * MINUTE);
     queues.reconnected();
 
-    assertThat(queues.hasRoomFor("a")).isTrue();
-    assertThat(queues.hasRoomFor("c")).isFalse();
+    assertThat(queues.hasCapacityFor("a")).isTrue();
+    assertThat(queues.hasCapacityFor("c")).isFalse();
     now += DelayQueues.expiresAfter(MINUTE) + 1;
-    assertThat(queues.hasRoomFor("c")).isTrue();
+    assertThat(queues.hasCapacityFor("c")).isTrue();
     queues.add("c", new Target("c", true), MINUTE);
-    assertThat(queues.hasRoomFor("a")).isFalse();
+    assertThat(queues.hasCapacityFor("a")).isFalse();
   }
 
   @Test
@@ -69,6 +69,6 @@ class DelayQueuesTest {
     lasting.add("a", new Target("a", true), MINUTE);
     now += DelayQueues.expiresAfter(MINUTE) + 1;
 
-    assertThat(lasting.hasRoomFor("b")).isFalse();
+    assertThat(lasting.hasCapacityFor("b")).isFalse();
   }
 }

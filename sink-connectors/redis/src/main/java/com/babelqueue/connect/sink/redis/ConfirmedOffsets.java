@@ -34,19 +34,19 @@ final class ConfirmedOffsets {
   static final String FORMAT = "redis/";
 
   private static final String VERSION = FORMAT + 1;
-  private static final int MOST_QUEUES = 1_000;
+  private static final int MAX_QUEUES = 1_000;
 
   /**
    * The length limit of the queue list: a quarter of Kafka's default {@code
    * offset.metadata.max.bytes}.
    */
-  private static final int MOST_CHARACTERS = 1_000;
+  private static final int MAX_CHARACTERS = 1_000;
 
   /**
    * The length limit of id and queues on Event Hubs, which allows 1,024 in all, a stall report
    * included.
    */
-  private static final int MOST_ON_EVENT_HUBS = 300;
+  private static final int MAX_CHARACTERS_ON_EVENT_HUBS = 300;
 
   private static final long NONE = -1;
 
@@ -102,15 +102,15 @@ final class ConfirmedOffsets {
 
   /** Returns the checkpoint, which is empty before the first confirmation. */
   String checkpoint() {
-    return checkpoint(MOST_CHARACTERS);
+    return checkpoint(MAX_CHARACTERS);
   }
 
   /** Returns a checkpoint with fewer queues, to fit the limit of Event Hubs. */
   String checkpointForEventHubs() {
-    return checkpoint(MOST_ON_EVENT_HUBS - id.length());
+    return checkpoint(MAX_CHARACTERS_ON_EVENT_HUBS - id.length());
   }
 
-  private String checkpoint(int mostCharacters) {
+  private String checkpoint(int maxCharacters) {
     if (id.isEmpty()) {
       return "";
     }
@@ -126,7 +126,7 @@ final class ConfirmedOffsets {
               + range.first
               + ":"
               + range.last;
-      if (listed.length() + word.length() <= mostCharacters) {
+      if (listed.length() + word.length() <= maxCharacters) {
         listed.append(word);
       } else {
         forgotten = Math.max(forgotten, range.last);
@@ -157,7 +157,7 @@ final class ConfirmedOffsets {
         before == null
             ? new Range(first, last)
             : new Range(Math.min(before.first, first), Math.max(before.last, last)));
-    if (queues.size() > MOST_QUEUES) {
+    if (queues.size() > MAX_QUEUES) {
       Map.Entry<String, Range> oldest = queues.entrySet().iterator().next();
       forgottenUpTo = Math.max(forgottenUpTo, oldest.getValue().last);
       queues.remove(oldest.getKey());

@@ -24,7 +24,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
  */
 class ListPush {
   /** The error codes of transient server states that leave the connection usable. */
-  private static final Set<String> PASSING =
+  private static final Set<String> TRANSIENT_ERRORS =
       Set.of("OOM", "MISCONF", "NOREPLICAS", "BUSY", "TRYAGAIN");
 
   private static final String WRONG_TYPE = "WRONGTYPE";
@@ -172,16 +172,16 @@ class ListPush {
 
   private void refused(JedisDataException refusal, boolean fixed, RedisFailures failures)
       throws BrokerException {
-    String said = RedisFailures.text(refusal);
-    String code = said.split(" ", 2)[0];
-    if (PASSING.contains(code)) {
-      sends.forEach(send -> send.retry(said));
-    } else if (said.contains("invalid bulk length")) {
+    String errorText = RedisFailures.text(refusal);
+    String code = errorText.split(" ", 2)[0];
+    if (TRANSIENT_ERRORS.contains(code)) {
+      sends.forEach(send -> send.retry(errorText));
+    } else if (errorText.contains("invalid bulk length")) {
       throw BrokerException.misconfigured(
           RedisSinkConfig.MAX_ELEMENT_BYTES.key(),
           "the server's size limit is too low for an element of list " + list,
           refusal);
-    } else if (said.contains("exhausted the last possible ID")) {
+    } else if (errorText.contains("exhausted the last possible ID")) {
       sends.forEach(send -> send.unroutable("no_stream", "stream " + list + " has no ids left"));
     } else if (!fixed && code.equals("CROSSSLOT")) {
       String detail = "the braces in the name " + list + " put its keys into several hash slots";

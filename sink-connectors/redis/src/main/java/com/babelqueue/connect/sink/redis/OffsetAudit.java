@@ -165,46 +165,45 @@ final class OffsetAudit implements LossDetection {
       return Map.of();
     }
     NodeConnections open = Objects.requireNonNull(nodes);
-    List<Question> questions = new ArrayList<>();
+    List<Query> queries = new ArrayList<>();
     List<Gap> gaps = new ArrayList<>();
     try {
       for (Map.Entry<TopicPartition, ConfirmedOffsets> partition : partitions.entrySet()) {
         for (String queue : partition.getValue().queues()) {
-          Question question =
-              new Question(partition.getKey(), partition.getValue(), queue, open.holding(queue));
-          question.node.sendCommand(command(question));
-          questions.add(question);
+          Query query =
+              new Query(partition.getKey(), partition.getValue(), queue, open.holding(queue));
+          query.node.sendCommand(command(query));
+          queries.add(query);
         }
       }
-      for (Question question : questions) {
-        compare(question, open, gaps);
+      for (Query query : queries) {
+        compare(query, open, gaps);
       }
     } catch (JedisException e) {
       throw failed(e);
     }
     open.verifyMaster();
-    dueAt = ticker.getAsLong() + INTERVAL.toNanos() * (1 + questions.size() / OFFSETS_PER_INTERVAL);
+    dueAt = ticker.getAsLong() + INTERVAL.toNanos() * (1 + queries.size() / OFFSETS_PER_INTERVAL);
     Map<TopicPartition, Long> lost = new HashMap<>();
     for (Gap gap : gaps) {
-      accept(gap).ifPresent(from -> lost.merge(gap.question.partition, from, Math::min));
+      accept(gap).ifPresent(from -> lost.merge(gap.query.partition, from, Math::min));
     }
     return Map.copyOf(lost);
   }
 
-  private CommandArguments command(Question question) {
+  private CommandArguments command(Query query) {
     return new CommandArguments(Command.HGET)
-        .add(config.offsetsKey(question.queue))
-        .add(question.confirmed.id());
+        .add(config.offsetsKey(query.queue))
+        .add(query.confirmed.id());
   }
 
-  private void compare(Question question, NodeConnections open, List<Gap> gaps)
-      throws BrokerException {
+  private void compare(Query query, NodeConnections open, List<Gap> gaps) throws BrokerException {
     Object reply;
     try {
       try {
-        reply = question.node.getOne();
+        reply = query.node.getOne();
       } catch (JedisAskDataException moving) {
-        reply = open.asking(moving.getTargetNode()).executeCommand(command(question));
+        reply = open.asking(moving.getTargetNode()).executeCommand(command(query));
       }
     } catch (JedisDataException e) {
       if (failed(e).isOfPlace()) {
@@ -214,21 +213,21 @@ final class OffsetAudit implements LossDetection {
       throw e;
     }
     Long stored = reply == null ? null : Long.valueOf(new String((byte[]) reply, UTF_8));
-    ConfirmedOffsets confirmed = question.confirmed;
-    if (stored == null || stored < confirmed.expected(confirmed.id(), question.queue)) {
-      gaps.add(new Gap(question, stored));
+    ConfirmedOffsets confirmed = query.confirmed;
+    if (stored == null || stored < confirmed.expected(confirmed.id(), query.queue)) {
+      gaps.add(new Gap(query, stored));
     }
   }
 
   private OptionalLong accept(Gap gap) {
-    Question question = gap.question;
-    OptionalLong from = question.confirmed.lost(question.queue, gap.stored);
+    Query query = gap.query;
+    OptionalLong from = query.confirmed.lost(query.queue, gap.stored);
     if (from.isEmpty()) {
       LOG.warn(
           "Redis no longer has the offsets of {} for queue {}: it was emptied or replaced. Nothing"
               + " is sent again; to replay records, reset the connector's offsets",
-          question.partition,
-          question.queue);
+          query.partition,
+          query.queue);
     }
     return from;
   }
@@ -237,8 +236,8 @@ final class OffsetAudit implements LossDetection {
     return failures.inUse("reading the stored offsets", RedisSinkConfig.QUEUE.key(), e);
   }
 
-  private record Question(
+  private record Query(
       TopicPartition partition, ConfirmedOffsets confirmed, String queue, Connection node) {}
 
-  private record Gap(Question question, @Nullable Long stored) {}
+  private record Gap(Query query, @Nullable Long stored) {}
 }

@@ -43,15 +43,15 @@ final class StreamTransaction {
     this.entries = entries;
     this.support = support;
     long sum = 0;
-    int most = 0;
+    int maxArguments = 0;
     for (List<byte[]> entry : entries) {
-      most = Math.max(most, entry.size());
+      maxArguments = Math.max(maxArguments, entry.size());
       for (byte[] argument : entry) {
         sum += argument.length;
       }
     }
     this.bytes = sum;
-    this.largestCommand = most;
+    this.largestCommand = maxArguments;
   }
 
   long bytes() {

@@ -109,7 +109,7 @@ final class ParkedRecords {
     long now = clock.millis();
     Collections.rotate(turns, 1);
     for (ParkedPartition partition : turns) {
-      while (fault == null && hasRoom() && isDue(partition.next(), now)) {
+      while (fault == null && hasCapacity() && isDue(partition.next(), now)) {
         begin(partition.begin());
         // A topic that fails at once blocks for seconds: the next record must not try it too.
         applyResults();
@@ -118,7 +118,7 @@ final class ParkedRecords {
     settle();
   }
 
-  private boolean hasRoom() {
+  private boolean hasCapacity() {
     return writes < MAX_WRITES && (writeBytes < MAX_WRITE_BYTES || writes == 0);
   }
 

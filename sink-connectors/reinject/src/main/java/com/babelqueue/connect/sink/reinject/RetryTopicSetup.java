@@ -21,7 +21,7 @@ final class RetryTopicSetup {
   private static final EscapingLogger LOG = EscapingLogger.of(RetryTopicSetup.class);
 
   /** The number of retries, between which the delay doubles. */
-  private static final int MOST_RETRIES = 9;
+  private static final int MAX_RETRIES = 9;
 
   private RetryTopicSetup() {}
 
@@ -35,7 +35,7 @@ final class RetryTopicSetup {
     Backoff backoff = Backoff.of(config, () -> 0);
     try {
       BrokerException failure = attempt(config);
-      while (failure != null && failure.isRetriable() && backoff.failures() < MOST_RETRIES) {
+      while (failure != null && failure.isRetriable() && backoff.failures() < MAX_RETRIES) {
         Thread.sleep(backoff.next().toMillis());
         failure = attempt(config);
       }
@@ -61,12 +61,12 @@ final class RetryTopicSetup {
         LOG.warn("Connector {} has no topic {} to read", config.connectorName(), missing);
       }
       wanted.removeAll(missing);
-      look(config, wanted, topics);
+      check(config, wanted, topics);
     } catch (BrokerException e) {
       if (config.createsTopics()) {
         return e;
       }
-      sawNothing(config, e);
+      warnOfFailedCheck(config, e);
     }
     return null;
   }
@@ -85,16 +85,16 @@ final class RetryTopicSetup {
   }
 
   /** Logs warnings about the topics. A failed check does not keep the connector from starting. */
-  private static void look(ReinjectConfig config, List<String> retryTopics, KafkaAdmin topics)
+  private static void check(ReinjectConfig config, List<String> retryTopics, KafkaAdmin topics)
       throws InterruptedException {
     try {
       warn(config, topics.withCreateTime(retryTopics), topics.missing(config.workTopics()));
     } catch (BrokerException e) {
-      sawNothing(config, e);
+      warnOfFailedCheck(config, e);
     }
   }
 
-  private static void sawNothing(ReinjectConfig config, BrokerException cause) {
+  private static void warnOfFailedCheck(ReinjectConfig config, BrokerException cause) {
     LOG.warn(
         "Connector {} could not check its retry topics: {}",
         config.connectorName(),

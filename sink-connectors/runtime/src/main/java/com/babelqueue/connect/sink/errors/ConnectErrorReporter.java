@@ -43,7 +43,7 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
   private final @Nullable ErrantRecordReporter reporter;
 
   /** Whether Connect has a dead-letter topic. */
-  private final boolean keeps;
+  private final boolean hasTopic;
 
   /** The advice that names the missing settings with which the task would continue. */
   private final String remedy;
@@ -64,7 +64,7 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
       Clock clock) {
     this.task = task;
     this.reporter = reporter;
-    this.keeps = config.keepsFaultyRecords();
+    this.hasTopic = config.keepsFaultyRecords();
     this.settings = ConnectorSettings.of(config);
     this.remedy = remedy(settings);
     this.clock = clock;
@@ -90,10 +90,10 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
     if (reporter == null) {
       throw ConnectErrors.fatal("Task " + task + " stops. " + message + ". " + remedy);
     }
-    Future<?> written = reportSurely(errant, message);
+    Future<?> written = reportAndVerify(errant, message);
     if (written == null) {
       // The dead letter contains the error text twice, so it may fit with a shorter one.
-      written = reportSurely(errant, errant.error().reason());
+      written = reportAndVerify(errant, errant.error().reason());
     }
     if (written == null) {
       throw ConnectErrors.fatal("Task " + task + " stops. " + message + ". " + UNWRITTEN);
@@ -121,10 +121,10 @@ final class ConnectErrorReporter implements ErrantRecordHandler {
   }
 
   /** Reports a record, and returns null if Connect's producer may have refused it immediately. */
-  private @Nullable Future<?> reportSurely(ErrantRecord errant, String message) {
-    OptionalLong before = keeps ? unwritten.count() : OptionalLong.empty();
+  private @Nullable Future<?> reportAndVerify(ErrantRecord errant, String message) {
+    OptionalLong before = hasTopic ? unwritten.count() : OptionalLong.empty();
     Future<?> written = report(errant, message);
-    if (!keeps || !written.isDone()) {
+    if (!hasTopic || !written.isDone()) {
       return written;
     }
     return before.isPresent() && before.equals(unwritten.count()) ? written : null;

@@ -30,7 +30,7 @@ final class DeadLetterTopic implements ErrantRecordHandler {
    * Headers that a dead letter drops: a redrive starts a fresh trace and asks for its own bypass
    * (HDR-9).
    */
-  private static final Set<String> LEFT_BEHIND =
+  private static final Set<String> DROPPED_HEADERS =
       Set.of(
           ContractHeaders.TRACEPARENT, ContractHeaders.TRACESTATE, ContractHeaders.REPLAY_BYPASS);
 
@@ -138,7 +138,7 @@ final class DeadLetterTopic implements ErrantRecordHandler {
     byte[] body = envelope.edit().deadLetter(block).removeForbiddenKeys().urnToJob().toBytes();
     return new RepublishedRecord(carried, envelope, attempts)
         .with(ContractHeaders.ORIGINAL_TOPIC, work)
-        .withOutOfBand(name -> !LEFT_BEHIND.contains(name))
+        .withOutOfBand(name -> !DROPPED_HEADERS.contains(name))
         .to(topic, body);
   }
 

@@ -189,7 +189,7 @@ public final class KafkaWrites {
         topic.add(write);
       }
     } else {
-      topic.cameBack();
+      topic.abandoned();
       if (close(write)) {
         giveUp(write, failure);
       }

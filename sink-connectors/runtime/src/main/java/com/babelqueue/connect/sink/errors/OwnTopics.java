@@ -60,11 +60,11 @@ public final class OwnTopics {
   private Optional<String> workTopicOfDeadLetters(String topic) {
     String name = deadLetters.render(MARK);
     int mark = name.indexOf(MARK);
-    int behind = name.length() - name.lastIndexOf(MARK) - 1;
-    if (mark < 0 || topic.length() <= mark + behind) {
+    int suffixLength = name.length() - name.lastIndexOf(MARK) - 1;
+    if (mark < 0 || topic.length() <= mark + suffixLength) {
       return Optional.empty();
     }
-    String work = topic.substring(mark, topic.length() - behind);
+    String work = topic.substring(mark, topic.length() - suffixLength);
     return deadLetters.render(work).equals(topic) ? Optional.of(work) : Optional.empty();
   }
 
@@ -80,7 +80,7 @@ public final class OwnTopics {
         : topics.stream()
             .filter(topic -> read.matcher(topic).matches())
             .flatMap(topic -> Stream.of(deadLetters.render(topic), new RetryTopic(topic, 1).name()))
-            .filter(aside -> read.matcher(aside).matches())
+            .filter(own -> read.matcher(own).matches())
             .findFirst();
   }
 

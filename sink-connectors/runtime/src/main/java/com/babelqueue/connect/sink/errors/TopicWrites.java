@@ -89,7 +89,7 @@ final class TopicWrites {
   }
 
   /** Records a failed write that will not be retried. */
-  void cameBack() {
+  void abandoned() {
     inFlight--;
   }
 

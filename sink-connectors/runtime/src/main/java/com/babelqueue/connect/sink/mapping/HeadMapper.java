@@ -102,7 +102,8 @@ final class HeadMapper {
         message.idTimestamp(record.timestamp());
       }
     }
-    MessageHead head = typed ? fit(properties, own.headers()) : beside(properties, own.headers());
+    MessageHead head =
+        typed ? fit(properties, own.headers()) : withUnchangedHeaders(properties, own.headers());
     message.properties(head.properties()).headers(head.headers()).ids(render);
     return null;
   }
@@ -119,7 +120,7 @@ final class HeadMapper {
    * Builds the head for the format babelqueue, in which the record's headers stay unchanged,
    * whatever the broker supports.
    */
-  private MessageHead beside(MessageProperties properties, List<NativeHeader> own) {
+  private MessageHead withUnchangedHeaders(MessageProperties properties, List<NativeHeader> own) {
     if (overrides.isEmpty()) {
       return new MessageHead(properties, own);
     }

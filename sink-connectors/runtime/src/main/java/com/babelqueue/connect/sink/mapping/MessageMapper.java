@@ -46,7 +46,7 @@ public final class MessageMapper {
    * The maximum length of a dynamic destination. A name larger than a frame would close the
    * connection and fail other sends.
    */
-  private static final int LONGEST_NAME = 1_024;
+  private static final int MAX_NAME_LENGTH = 1_024;
 
   private final MessageFormat format;
   private final JsonStyle style;
@@ -60,7 +60,7 @@ public final class MessageMapper {
   private final AllowedNames allowed;
 
   /** Whether the destination or route depends on the record's topic. */
-  private final boolean goesByTopic;
+  private final boolean routesByTopic;
 
   private final NullValues nullValues;
   private final boolean skipsEmpty;
@@ -79,7 +79,7 @@ public final class MessageMapper {
     this.delayTemplate = MessageDelay.template(config);
     this.destinationSetting = config.destinationSetting();
     this.allowed = config.allowedDestinations();
-    this.goesByTopic = takesTopic(destination) || (route != null && takesTopic(route));
+    this.routesByTopic = takesTopic(destination) || (route != null && takesTopic(route));
     this.nullValues = config.nullValues();
     this.skipsEmpty = SinkConfig.SKIP_EMPTY.of(config);
     this.poisonPolicy = config.poisonPolicy();
@@ -123,7 +123,7 @@ public final class MessageMapper {
     if (record.value() == null) {
       return withoutValue(record, origin);
     }
-    if (PutAsideHeaders.areOf(record) && !goesByTopic) {
+    if (PutAsideHeaders.areOf(record) && !routesByTopic) {
       // A transform rerouted this dead letter to another topic, which would not change its
       // destination here.
       return new MessageMappingResult.Errant(
@@ -237,7 +237,7 @@ public final class MessageMapper {
               "the record has no value for a variable of " + destinationSetting);
       return new MessageMappingResult.Errant(error, envelope, attempts);
     }
-    if (!destination.isFixed() && (target.length() > LONGEST_NAME || !allowed.allow(target))) {
+    if (!destination.isFixed() && (target.length() > MAX_NAME_LENGTH || !allowed.allow(target))) {
       RecordError error =
           new RecordError(
               RecordError.NOT_ALLOWED,

@@ -10,19 +10,19 @@ final class DestinationHistory {
   /** When the destination last ran out of messages. */
   long idleSince;
 
-  private boolean took;
-  private long tookAt;
+  private boolean accepted;
+  private long acceptedAt;
 
   DestinationHistory(int firstWindow) {
     this.window = new SendWindow(firstWindow);
   }
 
-  void took(long now) {
-    took = true;
-    tookAt = now;
+  void accepted(long now) {
+    accepted = true;
+    acceptedAt = now;
   }
 
   boolean tookWithin(long nanos, long now) {
-    return took && now - tookAt < nanos;
+    return accepted && now - acceptedAt < nanos;
   }
 }

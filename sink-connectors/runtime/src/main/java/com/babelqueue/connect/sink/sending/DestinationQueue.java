@@ -130,7 +130,7 @@ final class DestinationQueue {
   }
 
   /** Records that the destination has confirmed a message. */
-  void gotThrough() {
+  void confirmed() {
     blocked = false;
     progressing = true;
     backoff.reset();

@@ -26,7 +26,7 @@ final class DestinationQueues {
   private static final Comparator<DestinationQueue> OLDEST_HEAD_FIRST =
       Comparator.comparingLong((DestinationQueue queue) -> queue.head().sequence);
 
-  private static final int REMEMBERED = 1_000;
+  private static final int MAX_IDLE_HISTORIES = 1_000;
 
   /**
    * The initial window. It is small, since a destination that is already full refuses all of it.
@@ -48,9 +48,9 @@ final class DestinationQueues {
   private long bytes;
 
   /** The ticker's value at the last confirmation from any destination, if there was one. */
-  private long tookAt;
+  private long acceptedAt;
 
-  private boolean took;
+  private boolean accepted;
 
   /**
    * Creates the empty queues.
@@ -124,7 +124,7 @@ final class DestinationQueues {
    * @param inFlight the messages in flight and their limits
    * @param each receives the messages, and adds them to those in flight
    */
-  void take(long now, int most, InFlightSends inFlight, Consumer<PendingMessage> each) {
+  void take(long now, int limit, InFlightSends inFlight, Consumer<PendingMessage> each) {
     PriorityQueue<DestinationQueue> sendable = new PriorityQueue<>(OLDEST_HEAD_FIRST);
     for (DestinationQueue queue : queues.values()) {
       if (queue.isSendable(now)) {
@@ -132,7 +132,7 @@ final class DestinationQueues {
       }
     }
     int taken = 0;
-    while (taken < most
+    while (taken < limit
         && !sendable.isEmpty()
         && inFlight.hasCapacityFor(sendable.peek().head().size)) {
       DestinationQueue queue = sendable.remove();
@@ -150,16 +150,16 @@ final class DestinationQueues {
   }
 
   /** Records that the broker has confirmed a message. */
-  void gotThrough(PendingMessage pending, long now) {
-    tookAt = now;
-    took = true;
+  void confirmed(PendingMessage pending, long now) {
+    acceptedAt = now;
+    accepted = true;
     DestinationQueue queue = queue(pending);
     if (queue.refusalLogged) {
       queue.refusalLogged = false;
       LOG.info("Task {}: destination {} takes messages again", task, queue.name);
     }
-    queue.gotThrough();
-    queue.history.took(now);
+    queue.confirmed();
+    queue.history.accepted(now);
     cameBack(pending);
   }
 
@@ -205,7 +205,7 @@ final class DestinationQueues {
 
   /** Whether any destination has confirmed a message within this many ns. */
   boolean tookWithin(long nanos, long now) {
-    return took && now - tookAt < nanos;
+    return accepted && now - acceptedAt < nanos;
   }
 
   /** Logs the warning summaries that are due. */
@@ -269,7 +269,7 @@ final class DestinationQueues {
       queues.remove(queue.name);
       queue.history.idleSince = ticker.getAsLong();
       idle.put(queue.name, queue.history);
-      if (idle.size() > REMEMBERED) {
+      if (idle.size() > MAX_IDLE_HISTORIES) {
         idle.remove(idle.keySet().iterator().next());
       }
     }

@@ -40,7 +40,7 @@ public final class PendingMessage {
   @Nullable Long failingSince;
 
   /** How many messages that trial skipped. */
-  int steppedAside;
+  int skippedInTrial;
 
   /** Whether a later message to its destination was sent first in a successful trial. */
   boolean overtaken;

@@ -291,7 +291,7 @@ public final class SendPipeline {
       duplicates.succeeded(pending).forEach(this::admit);
     }
     if (current) {
-      queues.gotThrough(pending, ticker.getAsLong());
+      queues.confirmed(pending, ticker.getAsLong());
     }
   }
 
@@ -372,7 +372,7 @@ public final class SendPipeline {
       return false;
     }
     connection.works();
-    if (suspects.answered(attempt.pending)) {
+    if (suspects.responded(attempt.pending)) {
       inFlight.probe();
     }
     return true;

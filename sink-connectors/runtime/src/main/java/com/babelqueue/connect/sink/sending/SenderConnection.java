@@ -40,7 +40,7 @@ public final class SenderConnection {
   private @Nullable Object session;
 
   /** Whether the current connection has had any response. */
-  private boolean answered;
+  private boolean responded;
 
   private final AdaptiveTimeout timeout = new AdaptiveTimeout(MAX_TIMEOUT_FACTOR);
 
@@ -84,14 +84,14 @@ public final class SenderConnection {
     sender.patience(timeoutFactor());
     sender.open(cause -> outcomes.add(() -> failIfCurrent(opened, cause)));
     session = opened;
-    answered = false;
+    responded = false;
     reconnector.opened();
     return true;
   }
 
   /** Records that the broker has responded. */
   void works() {
-    answered = true;
+    responded = true;
     reconnector.works();
   }
 
@@ -161,7 +161,7 @@ public final class SenderConnection {
    * @return the failure, classified as an outage or as a misconfiguration that fails the task
    */
   public BrokerException lost(BrokerException failure, int unconfirmed) {
-    if (isOpen() && !answered && unconfirmed > 0) {
+    if (isOpen() && !responded && unconfirmed > 0) {
       timeout.timedOut(timeoutFactor());
     }
     session = null;

@@ -18,17 +18,17 @@ final class Suspects {
   private static final EscapingLogger LOG = EscapingLogger.of(Suspects.class);
 
   /** How many connections in a row a message may end while there is evidence against it. */
-  private static final int ENDINGS = 2;
+  private static final int MAX_ENDINGS = 2;
 
   /** The limit after a trial, whose success may also be a flapping broker's good moment. */
-  private static final int ENDINGS_AFTER_TRIAL = 5;
+  private static final int MAX_ENDINGS_AFTER_TRIAL = 5;
 
   private final DestinationQueues queues;
   private final Predicate<OutboundMessage> mayBeOvertaken;
   private final long timeoutNanos;
 
   /** The messages that the current trial has skipped, all of one destination. */
-  private final List<PendingMessage> aside = new ArrayList<>();
+  private final List<PendingMessage> skipped = new ArrayList<>();
 
   Suspects(DestinationQueues queues, Predicate<OutboundMessage> mayBeOvertaken, Duration timeout) {
     this.queues = queues;
@@ -46,7 +46,7 @@ final class Suspects {
     boolean wasOnTrial = release();
     alone.endings = blamed || alone.overtaken ? alone.endings + 1 : 0;
     if (alone.endings > 0 || wasOnTrial) {
-      return alone.endings >= (blamed ? ENDINGS : ENDINGS_AFTER_TRIAL);
+      return alone.endings >= (blamed ? MAX_ENDINGS : MAX_ENDINGS_AFTER_TRIAL);
     }
     if (alone.failingSince == null) {
       alone.failingSince = now;
@@ -57,12 +57,12 @@ final class Suspects {
   }
 
   private void beginTrial(PendingMessage first, long now) {
-    List<PendingMessage> waiting = queues.select(one -> haveOneDestination(one, first));
-    waiting.sort(Comparator.comparingLong(one -> one.sequence));
+    List<PendingMessage> waiting = queues.select(pending -> haveOneDestination(pending, first));
+    waiting.sort(Comparator.comparingLong(pending -> pending.sequence));
     // Each failed trial skips twice as many messages, since several in a row may be at fault.
-    int count = Math.max(1, Math.min(2 * first.steppedAside, waiting.size() - 1));
+    int count = Math.max(1, Math.min(2 * first.skippedInTrial, waiting.size() - 1));
     List<PendingMessage> passed = waiting.subList(0, count);
-    if (!passed.stream().allMatch(one -> mayBeOvertaken.test(one.message))) {
+    if (!passed.stream().allMatch(pending -> mayBeOvertaken.test(pending.message))) {
       first.failingSince = now;
       LOG.warn(
           "The connection keeps ending with the record at {}, which no other may overtake. If the"
@@ -75,23 +75,23 @@ final class Suspects {
     // first.
     if (waiting.size() > 1) {
       first.failingSince = now;
-      first.steppedAside = count;
+      first.skippedInTrial = count;
     }
     passed.forEach(queues::remove);
-    aside.addAll(passed);
+    skipped.addAll(passed);
   }
 
   /** Records the broker's response to a message, and returns whether that ends a trial. */
-  boolean answered(PendingMessage pending) {
-    if (aside.isEmpty() || !haveOneDestination(pending, aside.get(0))) {
+  boolean responded(PendingMessage pending) {
+    if (skipped.isEmpty() || !haveOneDestination(pending, skipped.get(0))) {
       return false;
     }
-    aside.forEach(passed -> passed.overtaken = true);
+    skipped.forEach(passed -> passed.overtaken = true);
     return release();
   }
 
   boolean hasTrial() {
-    return !aside.isEmpty();
+    return !skipped.isEmpty();
   }
 
   private static boolean haveOneDestination(PendingMessage one, PendingMessage other) {
@@ -101,8 +101,8 @@ final class Suspects {
   /** Puts back the messages that a trial skipped, and returns whether there were any. */
   boolean release() {
     boolean hadTrial = hasTrial();
-    aside.stream().filter(pending -> !pending.settled).forEach(queues::add);
-    aside.clear();
+    skipped.stream().filter(pending -> !pending.settled).forEach(queues::add);
+    skipped.clear();
     return hadTrial;
   }
 }

@@ -86,13 +86,13 @@ final class OutgoingFactory {
       made.setMessageId(message.deduplicationId());
     }
 
-    String life = render(message, timeToLive);
-    if (life != null) {
-      if (!isTimeToLive(life)) {
+    String ttl = render(message, timeToLive);
+    if (ttl != null) {
+      if (!isTimeToLive(ttl)) {
         send.rejected("time_to_live", ServiceBusSinkConfig.TIME_TO_LIVE + " " + TIME_TO_LIVE_RULE);
         return null;
       }
-      made.setTimeToLive(Duration.ofMillis(Long.parseLong(life)));
+      made.setTimeToLive(Duration.ofMillis(Long.parseLong(ttl)));
     }
     return new Outgoing(send, made, group(send, made), projection.headerBytes());
   }

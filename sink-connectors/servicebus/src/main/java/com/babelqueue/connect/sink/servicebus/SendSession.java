@@ -34,7 +34,7 @@ import reactor.core.publisher.Mono;
  */
 final class SendSession implements AutoCloseable {
   /** The limit of open links, exceeded only while they have something to send. */
-  private static final int MOST_ENTITIES = 100;
+  private static final int MAX_ENTITIES = 100;
 
   private final ServiceBusSinkConfig config;
   private final ServiceBusClients clients;
@@ -75,16 +75,16 @@ final class SendSession implements AutoCloseable {
   void check(EntityPath entity) throws BrokerException, InterruptedException {
     EntityLink link = newLink(entity.name());
     run(() -> entities.put(entity.name(), link));
-    CompletableFuture<?> look = link.client.createMessageBatch().toFuture();
+    CompletableFuture<?> probe = link.client.createMessageBatch().toFuture();
     try {
-      look.get(config.settings().operationTimeout().toMillis(), TimeUnit.MILLISECONDS);
+      probe.get(config.settings().operationTimeout().toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       throw failures.of("looking up " + entity, e.getCause());
     } catch (TimeoutException e) {
       throw BrokerException.outage(
           "looking up " + entity + " failed: Service Bus did not answer in time", e);
     } finally {
-      look.cancel(true);
+      probe.cancel(true);
     }
   }
 
@@ -133,7 +133,7 @@ final class SendSession implements AutoCloseable {
     if (known != null) {
       return known;
     }
-    if (entities.size() >= MOST_ENTITIES) {
+    if (entities.size() >= MAX_ENTITIES) {
       entities.values().stream()
           .filter(link -> sends.isIdle(link.name))
           .findFirst()
@@ -182,7 +182,7 @@ final class SendSession implements AutoCloseable {
     switch (ServiceBusFailures.undelivered(cause)) {
       case NO_ENTITY, FORBIDDEN, DISABLED, BUSY, FULL -> failed(batch, cause);
       case NOT_ALLOWED ->
-          ofEntity(
+          entityFailed(
               batch,
               cause,
               send -> send.unroutable("not_allowed", batch.entity.name + " accepts no sender"));
@@ -281,7 +281,7 @@ final class SendSession implements AutoCloseable {
   }
 
   private void missing(BatchSend batch, Throwable cause) {
-    ofEntity(
+    entityFailed(
         batch,
         cause,
         send ->
@@ -293,14 +293,14 @@ final class SendSession implements AutoCloseable {
 
   private void forbidden(BatchSend batch, Throwable cause) {
     String detail = "no permission to send to " + batch.entity.name;
-    ofEntity(batch, cause, send -> send.unroutable("forbidden", detail));
+    entityFailed(batch, cause, send -> send.unroutable("forbidden", detail));
   }
 
   /**
    * Handles a failure of the entity. It ends the session if the entity is fixed, and otherwise
    * fails each record that names it.
    */
-  private void ofEntity(BatchSend batch, Throwable cause, Consumer<Send> report) {
+  private void entityFailed(BatchSend batch, Throwable cause, Consumer<Send> report) {
     if (config.fixedEntity().isPresent()) {
       end(failures.of("sending to " + batch.entity.name, cause));
       return;

@@ -35,7 +35,7 @@ final class ServiceBusSender implements Sender {
    * The cap on the timeout. Times the maximum factor, it fits the 32 bits of ms in which AMQP links
    * carry one.
    */
-  private static final Duration LONGEST_TIMEOUT = Duration.ofHours(1);
+  private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
   private static final int MAX_TIMEOUT_FACTOR = 64;
 
@@ -62,7 +62,7 @@ final class ServiceBusSender implements Sender {
   @Override
   public void open(Consumer<BrokerException> lost) throws BrokerException {
     try {
-      openAndLook(lost);
+      openAndCheck(lost);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw BrokerException.outage("interrupted while connecting to Service Bus", e);
@@ -70,12 +70,11 @@ final class ServiceBusSender implements Sender {
   }
 
   /** Implements {@link #open}, and lets an interrupt propagate. */
-  void openAndLook(Consumer<BrokerException> lost) throws BrokerException, InterruptedException {
+  void openAndCheck(Consumer<BrokerException> lost) throws BrokerException, InterruptedException {
     config.settings().tryAddress();
     Duration timeout = SinkConfig.SEND_TIMEOUT.of(config);
     timeout =
-        (timeout.compareTo(LONGEST_TIMEOUT) > 0 ? LONGEST_TIMEOUT : timeout)
-            .multipliedBy(timeoutFactor);
+        (timeout.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : timeout).multipliedBy(timeoutFactor);
     session =
         new SendSession(config, ServiceBusClients.forSending(config.settings(), timeout), lost);
     Optional<EntityPath> fixed = config.fixedEntity();

@@ -60,8 +60,8 @@ public final class ServiceBusSinkConnector extends BridgeSinkConnector {
           ServiceBusSinkConfig.ENTITY.key(),
           "is a template, but the connection string has an EntityPath; use a connection string of the namespace");
     }
-    NameTemplate life = TemplateVariables.in(config, ServiceBusSinkConfig.TIME_TO_LIVE.key());
-    if (life != null && !OutgoingFactory.isTimeToLive(life.render("1"))) {
+    NameTemplate ttl = TemplateVariables.in(config, ServiceBusSinkConfig.TIME_TO_LIVE.key());
+    if (ttl != null && !OutgoingFactory.isTimeToLive(ttl.render("1"))) {
       problems.add(ServiceBusSinkConfig.TIME_TO_LIVE.key(), OutgoingFactory.TIME_TO_LIVE_RULE);
     }
     String session = ServiceBusSinkConfig.SESSION_ID.of(config);
@@ -77,7 +77,7 @@ public final class ServiceBusSinkConnector extends BridgeSinkConnector {
   protected void tryConnection(SinkConfig parsed) throws BrokerException, InterruptedException {
     ServiceBusSinkConfig config = (ServiceBusSinkConfig) parsed;
     try (ServiceBusSender sender = new ServiceBusSender(config, Clock.systemUTC())) {
-      sender.openAndLook(failure -> {});
+      sender.openAndCheck(failure -> {});
     }
     Optional<BrokerException> missingSession = config.missingSession();
     if (missingSession.isPresent() && requiresSessions(config)) {

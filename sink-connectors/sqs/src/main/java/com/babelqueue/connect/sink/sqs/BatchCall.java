@@ -55,7 +55,7 @@ final class BatchCall {
    * @return those to resend, with the reason, in order
    * @throws BrokerException if the call failed and no message is at fault; some may have an outcome
    */
-  List<Again> send(List<BatchEntry> batch) throws BrokerException {
+  List<Resend> send(List<BatchEntry> batch) throws BrokerException {
     ResolvedQueue queue = batch.get(0).queue();
     try {
       return report(batch, call(queue, batch));
@@ -72,7 +72,7 @@ final class BatchCall {
       }
       String throttling = SqsFailures.throttling(e);
       if (throttling != null) {
-        return batch.stream().map(entry -> new Again(entry, throttling)).toList();
+        return batch.stream().map(entry -> new Resend(entry, throttling)).toList();
       }
       String fault = SqsFailures.contentFault(e);
       if (fault == null) {
@@ -100,26 +100,26 @@ final class BatchCall {
   }
 
   /** Resends a batch's messages singly, after SQS refused all of them because of one. */
-  private List<Again> oneByOne(List<BatchEntry> batch) throws BrokerException {
-    List<Again> again = new ArrayList<>();
+  private List<Resend> oneByOne(List<BatchEntry> batch) throws BrokerException {
+    List<Resend> again = new ArrayList<>();
     Set<String> groups = new HashSet<>();
     for (BatchEntry entry : batch) {
       if (entry.queue().fifo() && groups.contains(entry.group())) {
-        again.add(new Again(entry, GroupedSends.FOLLOWS));
+        again.add(new Resend(entry, GroupedSends.FOLLOWS));
         continue;
       }
-      List<Again> failed = send(List.of(entry));
-      failed.forEach(one -> groups.add(one.entry().group()));
+      List<Resend> failed = send(List.of(entry));
+      failed.forEach(resend -> groups.add(resend.entry().group()));
       again.addAll(failed);
     }
     return again;
   }
 
-  private static List<Again> report(List<BatchEntry> batch, BatchResult response) {
+  private static List<Resend> report(List<BatchEntry> batch, BatchResult response) {
     Map<String, BatchResultErrorEntry> failed =
         response.failed().stream()
             .collect(Collectors.toMap(BatchResultErrorEntry::id, Function.identity()));
-    List<Again> again = new ArrayList<>();
+    List<Resend> again = new ArrayList<>();
     for (int i = 0; i < batch.size(); i++) {
       BatchEntry entry = batch.get(i);
       String id = Integer.toString(i);
@@ -127,12 +127,12 @@ final class BatchCall {
       if (response.successful().contains(id)) {
         entry.send().sent();
       } else if (failure == null) {
-        again.add(new Again(entry, "SQS returned no result for the message"));
+        again.add(new Resend(entry, "SQS returned no result for the message"));
       } else if (Boolean.TRUE.equals(failure.senderFault())
           && !SqsFailures.isOfQueue(failure.code())) {
         reject(entry, failure.code());
       } else {
-        again.add(new Again(entry, failure.code()));
+        again.add(new Resend(entry, failure.code()));
       }
     }
     return again;
@@ -147,7 +147,7 @@ final class BatchCall {
    *
    * @param reason SQS's code, or why it was not tried
    */
-  record Again(BatchEntry entry, String reason) {
+  record Resend(BatchEntry entry, String reason) {
     /** Reports the failure to the engine. An unusable KMS key is not retried for ever. */
     void report() {
       if (SqsFailures.isOfQueue(reason) && !SqsFailures.isThrottling(reason)) {

@@ -41,7 +41,7 @@ final class Destinations implements AutoCloseable {
   private final Map<String, LookUp> cache = new ConcurrentHashMap<>();
 
   /** The started lookups whose result nobody has asked for yet. Owned by the task thread. */
-  private final Map<String, Future<LookUp>> underWay = new HashMap<>();
+  private final Map<String, Future<LookUp>> pendingLookUps = new HashMap<>();
 
   private final ExecutorService pool;
 
@@ -78,7 +78,7 @@ final class Destinations implements AutoCloseable {
   void lookAhead(Set<String> destinations) {
     for (String destination : destinations) {
       if (known(destination) == null) {
-        underWay.computeIfAbsent(destination, name -> pool.submit(() -> lookUp(name)));
+        pendingLookUps.computeIfAbsent(destination, name -> pool.submit(() -> lookUp(name)));
       }
     }
   }
@@ -99,7 +99,7 @@ final class Destinations implements AutoCloseable {
     String destination = send.message().destination();
     LookUp known = known(destination);
     if (known == null) {
-      Future<LookUp> begun = underWay.remove(destination);
+      Future<LookUp> begun = pendingLookUps.remove(destination);
       known = begun == null ? lookUp(destination) : CallPool.answer(begun, "looking up a queue");
       if (cache.size() >= MAX_CACHED) {
         cache.clear();

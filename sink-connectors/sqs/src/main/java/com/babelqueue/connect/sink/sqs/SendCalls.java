@@ -8,7 +8,7 @@ import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.broker.sqs.LinkCapacity;
 import com.babelqueue.connect.broker.sqs.SqsBinding;
 import com.babelqueue.connect.sink.GroupedSends;
-import com.babelqueue.connect.sink.sqs.BatchCall.Again;
+import com.babelqueue.connect.sink.sqs.BatchCall.Resend;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
@@ -115,7 +115,7 @@ final class SendCalls implements AutoCloseable {
     for (Started next = next(); next != null; next = next()) {
       Batch batch = next.batch();
       try {
-        List<Again> failed = repeatThrottled(call.send(batch.entries));
+        List<Resend> failed = repeatThrottled(call.send(batch.entries));
         next.transfer().end(batch.bytes());
         settle(batch, failed);
       } catch (BrokerException e) {
@@ -134,15 +134,15 @@ final class SendCalls implements AutoCloseable {
    *
    * @return those that still failed
    */
-  private List<Again> repeatThrottled(List<Again> failed) throws BrokerException {
-    List<Again> again = failed;
+  private List<Resend> repeatThrottled(List<Resend> failed) throws BrokerException {
+    List<Resend> again = failed;
     try {
       for (long pause = FIRST_PAUSE_MILLIS; pause <= LAST_PAUSE_MILLIS; pause *= 2) {
-        if (again.isEmpty() || !again.stream().allMatch(one -> isThrottling(one.reason()))) {
+        if (again.isEmpty() || !again.stream().allMatch(resend -> isThrottling(resend.reason()))) {
           return again;
         }
         Thread.sleep(pause);
-        again = call.send(again.stream().map(Again::entry).toList());
+        again = call.send(again.stream().map(Resend::entry).toList());
       }
     } catch (InterruptedException e) {
       // The session is closing, and nobody waits for an outcome.
@@ -172,14 +172,14 @@ final class SendCalls implements AutoCloseable {
     return null;
   }
 
-  private void settle(Batch batch, List<Again> failed) {
+  private void settle(Batch batch, List<Resend> failed) {
     synchronized (lock) {
       sending--;
-      for (Again one : failed) {
+      for (Resend resend : failed) {
         if (batch.queue.fifo()) {
-          sends.failGroup(one.entry(), one::report);
+          sends.failGroup(resend.entry(), resend::report);
         } else {
-          one.report();
+          resend.report();
         }
       }
       batch.release();

@@ -78,8 +78,8 @@ final class SqsSender implements Sender {
    */
   private Duration callLimit() {
     long usual = config.settings().requestTimeout().toMillis();
-    long most = Math.max(usual, SinkConfig.SEND_TIMEOUT.of(config).toMillis() * 3 / 4);
-    return Duration.ofMillis(timeoutFactor * Math.min(most, SqsSettings.MOST_TIMEOUTS * usual));
+    long max = Math.max(usual, SinkConfig.SEND_TIMEOUT.of(config).toMillis() * 3 / 4);
+    return Duration.ofMillis(timeoutFactor * Math.min(max, SqsSettings.MOST_TIMEOUTS * usual));
   }
 
   @Override

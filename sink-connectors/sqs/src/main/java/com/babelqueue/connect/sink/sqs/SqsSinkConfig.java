@@ -177,7 +177,7 @@ public final class SqsSinkConfig extends SinkConfig {
    * Returns a queue that shows the region and server: the fixed one, or a sample of the template.
    * The list is empty if records choose those.
    */
-  List<SqsQueue> places() {
+  List<SqsQueue> sampleQueues() {
     SqsQueue one = SqsQueue.parse(QUEUE.key(), destination.render(QueueTemplate.SAMPLE));
     SqsQueue other = SqsQueue.parse(QUEUE.key(), destination.render("2"));
     return one.isBeside(other) ? List.of(one) : List.of();
@@ -185,7 +185,7 @@ public final class SqsSinkConfig extends SinkConfig {
 
   /** Builds clients; see {@link SqsClients#open}. */
   SqsClients open() throws BrokerException {
-    return SqsClients.open(settings, QUEUE.key(), places());
+    return SqsClients.open(settings, QUEUE.key(), sampleQueues());
   }
 
   SqsSettings settings() {

@@ -41,7 +41,7 @@ public final class SqsSinkConnector extends BridgeSinkConnector {
   @Override
   protected void crossCheck(SinkConfig parsed, ConfigErrors problems) {
     SqsSinkConfig config = (SqsSinkConfig) parsed;
-    config.settings().check(config.places(), SqsSinkConfig.QUEUE.key(), problems::add);
+    config.settings().check(config.sampleQueues(), SqsSinkConfig.QUEUE.key(), problems::add);
     checkTopics(config, problems);
     checkDelay(config, problems);
     checkDeduplicationId(config, problems);
@@ -76,13 +76,13 @@ public final class SqsSinkConnector extends BridgeSinkConnector {
 
   private static void checkDelay(SqsSinkConfig config, ConfigErrors problems) {
     String key = MessageDelay.SETTING.key();
-    long longest = EntryFactory.MAX_DELAY_SECONDS * 1000;
+    long maxMillis = EntryFactory.MAX_DELAY_SECONDS * 1000;
     if (MessageDelay.isRequested(config) && SqsSinkConfig.QUEUE.of(config).endsWith(".fifo")) {
       problems.add(
           key,
           "A FIFO queue cannot delay individual messages; remove this setting, and set the queue's DelaySeconds");
-    } else if (MessageDelay.fixed(config) > longest) {
-      problems.add(key, "is longer than SQS can delay a message; set at most " + longest);
+    } else if (MessageDelay.fixed(config) > maxMillis) {
+      problems.add(key, "is longer than SQS can delay a message; set at most " + maxMillis);
     }
   }
 

@@ -41,7 +41,7 @@ public final class DeadLetterJoiner {
   private static final Pattern PART = Pattern.compile("([1-9]\\d{0,8})/([1-9]\\d{0,8})");
 
   /** The key that a source generates to keep the parts in one partition. */
-  private static final Pattern MADE_UP_KEY = Pattern.compile("delivery-\\d+");
+  private static final Pattern GENERATED_KEY = Pattern.compile("delivery-\\d+");
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -187,11 +187,11 @@ public final class DeadLetterJoiner {
     parts.bodies.forEach(whole::put);
     parts.unload();
     byte[] key = parts.first.key();
-    boolean madeUp = key != null && MADE_UP_KEY.matcher(new String(key, UTF_8)).matches();
+    boolean generated = key != null && GENERATED_KEY.matcher(new String(key, UTF_8)).matches();
     emitDecoded(
         parts.offsets,
         parts.written,
-        CarriedRecord.of(madeUp ? null : key, whole.array(), parts.first.headers()));
+        CarriedRecord.of(generated ? null : key, whole.array(), parts.first.headers()));
   }
 
   private void emitDecoded(List<Long> offsets, Written written, CarriedRecord stored) {
@@ -258,7 +258,8 @@ public final class DeadLetterJoiner {
     byte[] body = content.value();
     Envelope envelope = body == null ? null : scanner.scan(body);
     byte[] original = null;
-    if (envelope != null && content.headers().stream().anyMatch(one -> Diagnosis.owns(one.key()))) {
+    if (envelope != null
+        && content.headers().stream().anyMatch(header -> Diagnosis.owns(header.key()))) {
       // With error headers, the body is the original message unless they say otherwise.
       original = PoisonRecord.original(envelope, content.header(DeadLetterHeaders.ENCODING));
     } else if (envelope != null && envelope.isDeadLettered()) {

@@ -34,7 +34,7 @@ public final class Recipients {
    * How many sinks get repeated lookups. A dead letter is untrusted input, and each unknown group
    * costs the full wait.
    */
-  private static final int PATIENT_FOR = 4;
+  private static final int MAX_AWAITED_SINKS = 4;
 
   /** Asks Kafka for the topics that a consumer group reads now. */
   public interface Groups {
@@ -87,7 +87,7 @@ public final class Recipients {
   private Recipient find(ReturnAddress named) {
     String work = ReturnAddress.workTopicOf(named.topic());
     try {
-      for (int left = known.size() < PATIENT_FOR ? LOOKUPS : 1; left > 0; left--) {
+      for (int left = known.size() < MAX_AWAITED_SINKS ? LOOKUPS : 1; left > 0; left--) {
         ReturnAddress address = running(named, work);
         if (address != null) {
           return new Recipient(address, false);
@@ -171,7 +171,7 @@ public final class Recipients {
   /** The groups that records were addressed to. */
   public Set<String> groups() {
     return known.values().stream()
-        .flatMap(one -> Stream.ofNullable(one.address()))
+        .flatMap(recipient -> Stream.ofNullable(recipient.address()))
         .map(ReturnAddress::group)
         .collect(Collectors.toSet());
   }

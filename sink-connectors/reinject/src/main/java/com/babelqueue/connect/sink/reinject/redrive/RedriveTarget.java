@@ -32,7 +32,7 @@ public record RedriveTarget(
   public static final String OF_SINK = ".sink";
 
   /** The headers that belong to the failed delivery. */
-  private static final Set<String> OF_DELIVERY =
+  private static final Set<String> DELIVERY_HEADERS =
       Set.of(
           ContractHeaders.ATTEMPTS,
           ContractHeaders.DELAY,
@@ -41,7 +41,7 @@ public record RedriveTarget(
           ContractHeaders.REPLAY_BYPASS);
 
   /** The trace headers. A redriven envelope starts a new trace (HDR-9). */
-  private static final Set<String> OF_TRACE =
+  private static final Set<String> TRACE_HEADERS =
       Set.of(ContractHeaders.TRACEPARENT, ContractHeaders.TRACESTATE);
 
   /**
@@ -94,7 +94,7 @@ public record RedriveTarget(
    */
   ProducerRecord<byte[], byte[]> raw(StoredDeadLetter letter, String to) {
     List<Header> headers = new ArrayList<>(letter.messageHeaders());
-    headers.removeIf(header -> OF_DELIVERY.contains(header.key()));
+    headers.removeIf(header -> DELIVERY_HEADERS.contains(header.key()));
     return record(letter, to, null, letter.content().value(), headers);
   }
 
@@ -125,8 +125,8 @@ public record RedriveTarget(
   private static boolean staysBesideEnvelope(String header) {
     MessageProperty property = MessageProperty.withHeader(header);
     return !(ContractHeaders.PROJECTED.contains(header)
-        || OF_DELIVERY.contains(header)
-        || OF_TRACE.contains(header)
+        || DELIVERY_HEADERS.contains(header)
+        || TRACE_HEADERS.contains(header)
         || (property != null && property.isOfEnvelope()));
   }
 
