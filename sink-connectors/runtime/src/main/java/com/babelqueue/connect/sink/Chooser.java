@@ -1,6 +1,6 @@
 package com.babelqueue.connect.sink;
 
-/** What determines a message's destination, and so is at fault if that refuses messages. */
+/** The origin of a message's destination, which is at fault if that refuses messages. */
 public enum Chooser {
   /** The settings alone determine it, for all messages. */
   SETTING,

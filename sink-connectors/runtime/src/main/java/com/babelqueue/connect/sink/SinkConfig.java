@@ -436,7 +436,7 @@ public abstract class SinkConfig extends BridgeConfig {
     EXACTLY_ONCE
   }
 
-  /** What happens to a record without a value. */
+  /** The policy for records without a value. */
   public enum NullValues {
     SKIP,
     DEAD_LETTER,
@@ -444,7 +444,7 @@ public abstract class SinkConfig extends BridgeConfig {
     SEND
   }
 
-  /** What happens to a record that is not an acceptable envelope. */
+  /** The policy for records that are not acceptable envelopes. */
   public enum PoisonPolicy {
     DEAD_LETTER,
     FAIL,

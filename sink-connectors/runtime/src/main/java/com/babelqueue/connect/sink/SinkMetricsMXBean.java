@@ -4,7 +4,7 @@ import com.babelqueue.connect.broker.metrics.TaskStateMXBean;
 import java.util.Map;
 
 /**
- * What a sink task shows over JMX, as {@code
+ * A sink task's JMX metrics, under {@code
  * babelqueue.connect:type=sink-task,connector=NAME,task=NUMBER}. The counters begin with the start
  * of the task. "Here" and "settled" are from the record's arrival until the broker has confirmed
  * its message.
