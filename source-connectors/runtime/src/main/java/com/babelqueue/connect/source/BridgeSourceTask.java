@@ -29,64 +29,73 @@ import org.apache.kafka.connect.source.TransactionContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one source task: its lifecycle is final, and a broker's task only says how to parse its
- * settings, what its binding is, and which receiver to use.
+ * The base of all source tasks. Its lifecycle is final; a broker's task only supplies its
+ * connector, binding and receiver.
  *
- * <p>{@code start}, {@code poll} and {@code stop} come from the task's thread; {@code commitRecord}
- * from the producer's I/O thread or the task's. Whatever touches the broker runs on the engine's
- * thread ({@link SourceEngine}); the methods here only pass on.
+ * <p>{@code start}, {@code poll} and {@code stop} run on the task's thread; {@code commitRecord} on
+ * the producer's I/O thread or the task's. All broker calls run on the engine's thread ({@link
+ * SourceEngine}); the methods here only delegate.
  */
 public abstract class BridgeSourceTask extends SourceTask {
   private static final EscapingLogger LOG = EscapingLogger.of(BridgeSourceTask.class);
 
-  /** A worker that starts a task reads its offsets topic from the beginning. */
+  /**
+   * The start time above which a task warns. The worker first reads its offsets topic from the
+   * beginning.
+   */
   private static final Duration LONG_START = Duration.ofSeconds(10);
 
-  /** {@code stop} cannot wake a blocked {@code poll}, so a poll waits no longer than this. */
+  /** The longest that {@code poll} blocks, since {@code stop} cannot wake it. */
   private static final Duration POLL_WAIT = Duration.ofMillis(500);
 
   private final long madeAt = System.nanoTime();
 
-  /** Owned by the task's thread; {@code commitRecord} reads it after {@code start} published it. */
+  /**
+   * The engine's thread. Set by {@code start} on the task's thread; {@code commitRecord} reads it
+   * afterwards.
+   */
   private volatile EngineThread engine;
 
-  /** Null for a task with one named queue. Owned by the task's thread. */
+  /** Finds the queues to read; null for a task with one named queue. Owned by the task's thread. */
   private @Nullable QueueSearch search;
 
-  /** Owned by the task's thread. */
+  /** Polls the queue depths. Owned by the task's thread. */
   private @Nullable QueueDepths depths;
 
-  /** Owned by the task's thread. */
+  /** The task's JMX metrics. Owned by the task's thread. */
   private SourceMetrics metrics;
 
-  /** Set by the task's thread before there are records. */
+  /** The records for Connect. Set by the task's thread before the first poll. */
   private RecordHandoff handoff;
 
-  /** Likewise. */
+  /** Follows records through the transforms. Set by the task's thread before the first poll. */
   private RecordWatch watch;
 
-  /** Owned by the task's thread. */
+  /** The most records per poll. Owned by the task's thread. */
   private int maxBatch;
 
-  /** Set by the task's thread before there are records. */
+  /** Whether exactly-once is required. Set by the task's thread before the first poll. */
   private boolean exactlyOnce;
 
   /**
-   * Null where Connect writes without them, as far as the task knows. Owned by the task's thread.
+   * Groups records into transactions; null if the task knows of none. Owned by the task's thread.
    */
   private @Nullable Transactions transactions;
 
-  /** Whether the worker turned out to have no transactions although they are needed. */
+  /** Whether exactly-once is required but the worker turned out to have no transactions. */
   private volatile boolean withoutTransactions;
 
-  /** The thread that polls; written by it, and read by whoever calls {@code commit}. */
+  /**
+   * The thread that polls. Written by that thread, read by the callers of {@code commit} and {@code
+   * commitRecord}.
+   */
   private volatile @Nullable Thread poller;
 
-  /** A new connector of the same kind, which parses settings and finds queues for this task. */
+  /** Creates a connector of this broker, which parses settings and finds queues for the task. */
   protected abstract BridgeSourceConnector connector();
 
   /**
-   * What the broker's binding of the contract looks like.
+   * Returns the broker's binding, which maps the envelope contract to its native fields.
    *
    * @param config the settings, as {@link BridgeSourceConnector#configure} made them
    */
@@ -123,7 +132,7 @@ public abstract class BridgeSourceTask extends SourceTask {
     int maxInFlight = SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
     exactlyOnce = config.isExactlyOnce();
     if (exactlyOnce) {
-      // The other half is received while a transaction is committed.
+      // A batch takes half of the limit, so that the other half can be received during its commit.
       maxBatch = Math.min(maxBatch, (maxInFlight + 1) / 2);
       warnOfLongStart(config);
     }
@@ -200,7 +209,7 @@ public abstract class BridgeSourceTask extends SourceTask {
               + " exactly.once.source.support=enabled");
     }
     try {
-      // First, since a poll that begins has the earlier drops settled.
+      // Check first, because pollBegins lets the engine settle the records dropped earlier.
       watch.check();
       current.wake(handoff.pollBegins());
       List<SourceRecord> records =
@@ -211,7 +220,7 @@ public abstract class BridgeSourceTask extends SourceTask {
       throw e;
     } finally {
       handoff.pollEnds();
-      // What Connect took has freed capacity.
+      // Wake the engine, since the records that Connect took have freed capacity.
       current.wake(false);
     }
   }
@@ -220,7 +229,8 @@ public abstract class BridgeSourceTask extends SourceTask {
   public final void commitRecord(SourceRecord record, @Nullable RecordMetadata metadata) {
     EngineThread current = engine;
     if (exactlyOnce && metadata != null && Thread.currentThread() != poller) {
-      // After a commit it would be that thread. A standalone worker accepts the setting unseen.
+      // With transactions, the polling thread would make this call. A standalone worker accepts the
+      // setting but ignores it.
       withoutTransactions = true;
       return;
     }
@@ -235,8 +245,8 @@ public abstract class BridgeSourceTask extends SourceTask {
   }
 
   /**
-   * A worker with exactly-once support calls this between two polls, on their thread, whenever a
-   * transaction has ended.
+   * Notes the end of a transaction. A worker with exactly-once calls this after each one, between
+   * two polls and on their thread.
    */
   @Override
   public final void commit() {

@@ -4,8 +4,8 @@ import org.apache.kafka.connect.transforms.Transformation;
 import org.apache.kafka.connect.transforms.predicates.Predicate;
 
 /**
- * Tells who reads a record: a transform, or Connect behind the last of them. Connect gives a task
- * no other sign of that (CONNECT-28). Stateless.
+ * Inspects the call stack to find out whether a transform or Connect itself is reading a record.
+ * Connect gives a task no other sign of that (CONNECT-28). Stateless.
  */
 public final class Callers {
   private static final StackWalker STACK =
@@ -13,7 +13,10 @@ public final class Callers {
 
   private Callers() {}
 
-  /** The class name of the transform or predicate that this thread is in; empty for none. */
+  /**
+   * Returns the class name of the transform or predicate that this thread is running; empty if
+   * none.
+   */
   public static String transform() {
     return STACK.walk(
         frames ->

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One message as a broker delivered it, with the handle that settles it.
  *
- * <p>A receiver builds it. Immutable; how far the message has come is the engine's to know.
+ * <p>A receiver builds it. Immutable; the engine tracks the message's progress separately.
  */
 public final class Delivery {
 
@@ -78,26 +78,26 @@ public final class Delivery {
   }
 
   /**
-   * Begins a delivery.
+   * Returns a builder for a delivery.
    *
    * @param queue the queue as the settings name it
-   * @param body the body's bytes, exactly as they came; not copied
-   * @param handle what the receiver needs to settle it; only that receiver looks inside
-   * @param epoch the {@link Receiver#epoch()} in which the handle is good
+   * @param body the body's bytes, exactly as received; not copied
+   * @param handle what the receiver needs to settle the message; opaque to the engine
+   * @param epoch the {@link Receiver#epoch()} in which the handle is valid
    */
   public static DeliveryBuilder of(String queue, byte[] body, Object handle, long epoch) {
     return new DeliveryBuilder(queue, handle, epoch).body(body);
   }
 
   /**
-   * Makes a delivery of a client's message, whatever is in it, so that none is in the way of its
-   * neighbours: what the client throws while it is read is that message's own fault, and what was
-   * read before stays known. Read the body first, then what names the message.
+   * Builds a delivery from a client's message, even a malformed one, so that it cannot block other
+   * messages. An exception from {@code reading} becomes the delivery's {@link #fault}, and the
+   * fields read before it are kept. So read the body first, then the ids.
    *
    * @param queue the queue as the settings name it
-   * @param handle what the receiver needs to settle it; only that receiver looks inside
-   * @param epoch the {@link Receiver#epoch()} in which the handle is good
-   * @param reading takes the message apart into the builder
+   * @param handle what the receiver needs to settle the message; opaque to the engine
+   * @param epoch the {@link Receiver#epoch()} in which the handle is valid
+   * @param reading copies the message's fields into the builder
    */
   public static Delivery read(
       String queue, Object handle, long epoch, Consumer<DeliveryBuilder> reading) {
@@ -117,19 +117,20 @@ public final class Delivery {
     return queue;
   }
 
-  /** Why the message could not be read to its end; null when it was. */
+  /** Returns why the message could not be read completely; null if it could. */
   public @Nullable String fault() {
     return fault;
   }
 
   /**
-   * Whether the body is here with all its bytes. What is not must never be settled as delivered.
+   * Whether the complete body was received. If not, the message must never be acknowledged as
+   * delivered.
    */
   public boolean isWhole() {
     return whole;
   }
 
-  /** The body's bytes as they came, none for no body; callers must not change them. */
+  /** The body as received; empty if there is none. Callers must not modify it. */
   public byte[] body() {
     return body;
   }
@@ -139,7 +140,7 @@ public final class Delivery {
     return handle;
   }
 
-  /** The session or channel epoch in which {@link #handle()} is good. */
+  /** The session or channel epoch in which {@link #handle()} is valid. */
   public long epoch() {
     return epoch;
   }
@@ -149,27 +150,32 @@ public final class Delivery {
     return messageId;
   }
 
-  /** What the broker gives to no other message, and to each delivery of this one; null if none. */
+  /**
+   * An id that is the same in each delivery of this message; null if none. It is unique unless
+   * {@link #isIdentityFromSender}.
+   */
   public @Nullable String identity() {
     return identity;
   }
 
-  /** Whether its sender chose {@link #identity()}, so that another message may have it too. */
+  /** Whether the sender chose {@link #identity()}, so that another message may have it too. */
   public boolean isIdentityFromSender() {
     return identityFromSender;
   }
 
-  /** Whether the broker says that it has delivered the message before; false where it does not. */
+  /** Whether the broker flags the message as redelivered. */
   public boolean isRedelivered() {
     return redelivered;
   }
 
-  /** What the broker lets go of only as a whole; empty where it is the message alone. */
+  /**
+   * The name of the batch that the broker removes only as a whole; empty if the message is in none.
+   */
   public String batch() {
     return batch;
   }
 
-  /** Its number in a log, see {@link StoredPosition}; null where the queue is none. */
+  /** The message's offset in a stream (see {@link StoredPosition}); null for an ordinary queue. */
   public @Nullable Long position() {
     return position;
   }
@@ -179,17 +185,19 @@ public final class Delivery {
     return headers;
   }
 
-  /** The same in their exact types, see {@link DeliveryBuilder#typedHeaders}. */
+  /** The {@link #headers} in their exact types; see {@link DeliveryBuilder#typedHeaders}. */
   public List<NativeHeader> typedHeaders() {
     return typedHeaders;
   }
 
-  /** The properties in its native fields. */
+  /** The message properties that the broker carries in native fields. */
   public MessageProperties properties() {
     return properties;
   }
 
-  /** Native metadata beside the headers (sent time, exchange, sequence number), already named. */
+  /**
+   * Broker metadata (sent time, exchange, sequence number), under the names of its record headers.
+   */
   public List<NativeHeader> metadata() {
     return metadata;
   }
@@ -200,19 +208,19 @@ public final class Delivery {
   }
 
   /**
-   * Equal for the messages of one FIFO group or session of one queue, see {@link
-   * DeliveryBuilder#orderedGroup}; null for any other message.
+   * A key shared by the messages of one FIFO group or session of one queue; null for other
+   * messages. See {@link DeliveryBuilder#orderedGroup}.
    */
   public @Nullable String orderedGroup() {
     return orderedGroup;
   }
 
-  /** Whether its {@link #orderedGroup} is a {@link DeliveryBuilder#lockedGroup}. */
+  /** Whether the {@link #orderedGroup} was set as a {@link DeliveryBuilder#lockedGroup}. */
   public boolean isGroupLocked() {
     return groupLocked;
   }
 
-  /** The native value the version gate looks at; null when absent (GATE-2). */
+  /** The native value that the schema version gate checks; null when absent (GATE-2). */
   public @Nullable Object versionField() {
     return versionField;
   }
@@ -233,14 +241,14 @@ public final class Delivery {
   }
 
   /**
-   * Whether it must not be requeued any more. The last quarter of the limit is left for what the
-   * task cannot prevent: crashes, restarts and lost connections.
+   * Whether the message is too near its delivery limit to be requeued. The last quarter of the
+   * limit is reserved for crashes, restarts and lost connections.
    */
   public boolean isNearDeliveryLimit() {
     return isNearDeliveryLimit(0);
   }
 
-  /** The same after so many further deliveries. */
+  /** Whether the message would be near its delivery limit after {@code further} more deliveries. */
   public boolean isNearDeliveryLimit(int further) {
     return deliveryLimit > 0
         && deliveryCount + further >= deliveryLimit - Math.max(1, deliveryLimit / 4);
@@ -251,12 +259,12 @@ public final class Delivery {
     return keptAtLimit;
   }
 
-  /** Whether its value is null, which {@link #body()} does not tell from an empty one. */
+  /** Whether the body is null rather than empty; {@link #body()} does not distinguish the two. */
   public boolean hasNullBody() {
     return nullBody;
   }
 
-  /** The size of a body that was too large to load; 0 for any other. */
+  /** The size of a body that was too large to load; otherwise 0. */
   public long refusedBytes() {
     return refusedBytes;
   }
@@ -266,7 +274,7 @@ public final class Delivery {
     return outOfMemory;
   }
 
-  /** The native ordering key as the broker has it, bytes or text; null if none. */
+  /** The native ordering key: bytes if it is binary, otherwise text; null if none. */
   public @Nullable Object groupKey() {
     return groupBytes == null ? group : groupBytes;
   }

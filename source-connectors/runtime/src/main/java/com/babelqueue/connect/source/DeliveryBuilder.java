@@ -5,7 +5,7 @@ import com.babelqueue.connect.broker.message.MessageProperties;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what a receiver knows of a message. Used by one thread. */
+/** Builds a {@link Delivery} from the fields that a receiver reads. Used by one thread. */
 public final class DeliveryBuilder {
   private static final byte[] NO_BODY = new byte[0];
 
@@ -45,24 +45,24 @@ public final class DeliveryBuilder {
     this.epoch = epoch;
   }
 
-  /** The body's bytes, exactly as they came and all of them; null where the message has none. */
+  /** Sets the complete body, exactly as received; null if the message has none. */
   public DeliveryBuilder body(byte @Nullable [] bytes) {
     this.body = bytes == null ? NO_BODY : bytes;
     this.whole = true;
     return this;
   }
 
-  /** Says that the message has a null value, not an empty one: its record is a tombstone. */
+  /** Marks the body as null rather than empty, so that the record is a tombstone. */
   public DeliveryBuilder nullBody() {
     this.nullBody = true;
     return body(null);
   }
 
   /**
-   * Says that the body was not loaded because it exceeds {@link SourceConfig#largestMessage()}. The
+   * Marks the body as not loaded because it exceeds {@link SourceConfig#largestMessage()}. The
    * message is never acknowledged as delivered.
    *
-   * @param size of the body in bytes, or as much as is known to be there
+   * @param size the body's size in bytes, or a lower bound
    */
   public DeliveryBuilder tooLarge(long size) {
     this.body = NO_BODY;
@@ -71,10 +71,9 @@ public final class DeliveryBuilder {
   }
 
   /**
-   * Says that the client gives out a part of the body only: the message is never settled as
-   * delivered.
+   * Marks the body as incomplete. The message is never acknowledged as delivered.
    *
-   * @param reason for the log and the dead letter's way; never the payload
+   * @param reason for the log and for dead-lettering; never the payload
    */
   public DeliveryBuilder incomplete(String reason) {
     this.whole = false;
@@ -82,7 +81,7 @@ public final class DeliveryBuilder {
   }
 
   /**
-   * Says that the body, all of which is here, cannot be read as it is.
+   * Marks the body as complete but unreadable.
    *
    * @param reason for the log and the dead letter; never the payload
    */
@@ -91,15 +90,15 @@ public final class DeliveryBuilder {
     return this;
   }
 
-  /** The broker's id of the message; null leaves it out. */
+  /** Sets the broker's id of the message; null if it has none. */
   public DeliveryBuilder messageId(@Nullable String id) {
     this.messageId = id;
     return this;
   }
 
   /**
-   * What the broker gives to no other message, and again to each delivery of this one, so that a
-   * redelivery is recognised by it alone. Null where senders choose it, or there is none.
+   * Sets the broker-assigned id, which is unique and the same in each delivery, so that it alone
+   * identifies a redelivery. Pass null if senders choose the id, or there is none.
    */
   public DeliveryBuilder identity(@Nullable String own) {
     this.identity = own;
@@ -107,8 +106,8 @@ public final class DeliveryBuilder {
   }
 
   /**
-   * The same where senders choose it, so that two messages may share it: a redelivery is then
-   * recognized by it and the content.
+   * Sets an id that the sender chose. Two messages may share it, so a redelivery is recognized by
+   * id and content.
    */
   public DeliveryBuilder senderIdentity(@Nullable String chosen) {
     this.identityFromSender = true;
@@ -116,63 +115,63 @@ public final class DeliveryBuilder {
   }
 
   /**
-   * Whether the broker has delivered the message before. Needed where there is no {@link
-   * #identity}: of messages that are alike only one that comes again can be in Kafka already.
+   * Sets the broker's redelivered flag. Needed without an {@link #identity}: among equal messages,
+   * only a redelivered one can be in Kafka already.
    */
   public DeliveryBuilder redelivered(boolean again) {
     this.redelivered = again;
     return this;
   }
 
-  /** Names the batch without which the broker does not let go of it; empty where there is none. */
+  /** Names the batch that the broker removes only as a whole; empty if the message is in none. */
   public DeliveryBuilder batch(String name) {
     this.batch = name;
     return this;
   }
 
-  /** Its number in a queue that keeps its messages, see {@link StoredPosition}. */
+  /** Sets the message's offset in a stream; see {@link StoredPosition}. */
   public DeliveryBuilder position(long number) {
     this.position = number;
     return this;
   }
 
-  /** All native headers; the list is kept, not copied. */
+  /** Sets all native headers; the list is not copied. */
   public DeliveryBuilder headers(List<NativeHeader> all) {
     this.headers = all;
     return this;
   }
 
   /**
-   * The same headers in their exact types, where {@link #headers} loses some, such as an unsigned
-   * integer or SQS's {@code Number}. Records with {@code message.format} raw or auto and all dead
-   * letters are made of these. By default they are the same.
+   * Sets the headers in their exact types, if {@link #headers} loses some, such as an unsigned
+   * integer or SQS's {@code Number}. They are used for dead letters and with {@code message.format}
+   * raw or auto. The default is {@link #headers}.
    */
   public DeliveryBuilder typedHeaders(List<NativeHeader> all) {
     this.typedHeaders = all;
     return this;
   }
 
-  /** What the message has in the fields that its binding declares; by default nothing. */
+  /** Sets the properties from the native fields that the binding declares; none by default. */
   public DeliveryBuilder properties(MessageProperties inFields) {
     this.properties = inFields;
     return this;
   }
 
-  /** Native metadata under names that carry the broker's prefix; kept, not copied. */
+  /** Sets the broker metadata, under names with the broker's prefix; the list is not copied. */
   public DeliveryBuilder metadata(List<NativeHeader> all) {
     this.metadata = all;
     return this;
   }
 
-  /** The native ordering key; null where there is none. */
+  /** Sets the native ordering key; null if there is none. */
   public DeliveryBuilder group(@Nullable String key) {
     this.group = key;
     return this;
   }
 
   /**
-   * The message group or key whose order the broker promises; null for none. Later messages of it
-   * wait while this one is held, as long as others do not need the capacity.
+   * Sets the message group or key whose order the broker guarantees; null for none. While this
+   * message is held, later ones of the group wait, unless other messages need the capacity.
    */
   public DeliveryBuilder orderedGroup(@Nullable String name) {
     this.orderedGroup = name;
@@ -180,41 +179,44 @@ public final class DeliveryBuilder {
   }
 
   /**
-   * The same for a FIFO group or session, whose later messages always wait. The broker must deliver
-   * no more of it meanwhile, by itself or after {@link Receiver#pauseGroup}, and give each message
-   * an {@link #identity}.
+   * Sets a FIFO group or session: an {@link #orderedGroup} whose later messages always wait. The
+   * broker must deliver no more of the group meanwhile, by itself or after {@link
+   * Receiver#pauseGroup}, and give each message an {@link #identity}.
    */
   public DeliveryBuilder lockedGroup(@Nullable String name) {
     this.groupLocked = name != null;
     return orderedGroup(name);
   }
 
-  /** A binary ordering key, which takes the place of {@link #group} as the record key. */
+  /** Sets a binary ordering key, which replaces {@link #group} as the record key. */
   public DeliveryBuilder groupBytes(byte @Nullable [] key) {
     this.groupBytes = key;
     return this;
   }
 
-  /** What the version gate looks at; null when absent. */
+  /** Sets the native value that the schema version gate checks; null when absent. */
   public DeliveryBuilder versionField(@Nullable Object value) {
     this.versionField = value;
     return this;
   }
 
-  /** What attempts are reconciled with, in any type; null when absent. */
+  /**
+   * Sets the native value, of any type, that {@code attempts} is reconciled with; null when absent.
+   */
   public DeliveryBuilder attemptsField(@Nullable Object value) {
     this.attemptsField = value;
     return this;
   }
 
-  /** How often the message was delivered, this time included; 0 when unknown. */
+  /** Sets the number of deliveries, this one included; 0 when unknown. */
   public DeliveryBuilder deliveryCount(int count) {
     this.deliveryCount = count;
     return this;
   }
 
   /**
-   * The delivery count after which the broker drops or dead-letters the message; 0 when unknown.
+   * Sets the delivery count after which the broker drops or dead-letters the message; 0 when
+   * unknown.
    */
   public DeliveryBuilder deliveryLimit(int limit) {
     this.deliveryLimit = limit;
@@ -230,13 +232,12 @@ public final class DeliveryBuilder {
     return this;
   }
 
-  /** Bytes that headers and metadata take beside the body. */
+  /** Sets the size in bytes of the headers and metadata. */
   public DeliveryBuilder overhead(int bytes) {
     this.overhead = bytes;
     return this;
   }
 
-  /** The delivery. */
   public Delivery build() {
     return new Delivery(this);
   }

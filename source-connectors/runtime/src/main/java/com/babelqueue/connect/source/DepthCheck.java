@@ -9,7 +9,7 @@ import java.util.Map;
  */
 @FunctionalInterface
 public interface DepthCheck extends AutoCloseable {
-  /** The depths by queue, without those that the broker did not give. */
+  /** Returns the depth of each queue for which the broker gave one. */
   Map<String, Long> run() throws BrokerException;
 
   /** Whether a depth includes deferred messages, which the broker delivers to no consumer. */

@@ -5,17 +5,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tells the queues that a connector names from those that its wildcards match, since a receiver
- * gets both in one list. A receiver may create a named queue, but never a match (SOURCE-11).
- * Stateless.
+ * Distinguishes the queues that a connector names from those that its wildcards match, since a
+ * receiver gets both in one list. A receiver may create a named queue, but never a match
+ * (SOURCE-11). Stateless.
  */
 public final class NamedQueues {
-  /** The named queues of a task with wildcards; set by the task. */
+  /** The internal setting in which a task with wildcards lists its named queues. */
   public static final String KEY = "task.named.queues";
 
   private NamedQueues() {}
 
-  /** A copy of the settings of a task that has wildcards beside these names. */
+  /** Returns a copy of the settings with these names under {@link #KEY}. */
   static Map<String, String> addTo(Map<String, String> props, List<String> names) {
     Map<String, String> noted = new HashMap<>(props);
     noted.put(KEY, String.join(",", names));

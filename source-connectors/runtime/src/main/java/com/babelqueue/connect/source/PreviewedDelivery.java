@@ -25,9 +25,10 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows one sample from its mapping through the transforms and converters, which the command line
- * runs. It answers each record with an outcome: {@code dropped}, {@code failed}, or {@code written}
- * with the {@code record} as Kafka would get it and the {@code transformed} one. For one thread.
+ * Previews one sample: maps it, and passes its records to the command line, which runs the
+ * transforms and converters. That returns an outcome for each record: {@code dropped}, {@code
+ * failed}, or {@code written} with the {@code record} as Kafka would get it and the {@code
+ * transformed} one. For one thread.
  */
 final class PreviewedDelivery {
   private final Delivery delivery;
@@ -35,7 +36,7 @@ final class PreviewedDelivery {
   private final RecordMapper mapper;
   private final Function<SourceRecord, Map<String, Object>> worker;
 
-  /** Which transform or converter refused its record, and why. */
+  /** Which transform or converter refused the sample's record, and why. */
   private final Map<String, Object> refusal = new LinkedHashMap<>();
 
   PreviewedDelivery(
@@ -126,7 +127,9 @@ final class PreviewedDelivery {
     return sent;
   }
 
-  /** Where a task first waits for the end of an outage, this is what it does in the end. */
+  /**
+   * Returns the final outcome of a refused record. A real task may first wait for an outage to end.
+   */
   private Map<String, Object> refused(MessageRecord record, Map<String, Object> failure) {
     if (!ConnectorSettings.of(config).toleratesErrors()) {
       return failure;

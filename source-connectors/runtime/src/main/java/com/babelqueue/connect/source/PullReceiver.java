@@ -10,19 +10,19 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts a thread-safe client that blocks in its receive call (long polling) to {@link Receiver}:
- * threads of its own pull, so that waiting for messages never delays a settlement, and pulling the
- * next batch overlaps with settling the last. A queue has one, and more while its pulls come back
- * full and there are slots for further ones, as far as {@link #extraPulls} allows.
+ * The base of receivers whose thread-safe client blocks in its receive call (long polling).
+ * Separate threads pull, so waiting for messages never delays a settlement, and the next pull
+ * overlaps with settling the last. Each queue has one thread, and up to {@link #extraPulls} are
+ * added while pulls return full batches and credit is left.
  *
- * <p>Where the broker can say of many queues at once which have messages, {@link #pullThreads} may
- * be fewer than there are queues. They take turns with those that have some, and one more thread
- * looks at all others together, so that an idle queue costs neither a thread nor a connection. The
- * same goes for threads where the client has a {@link #longPoll}.
+ * <p>If the broker can report which of many queues have messages, {@link #pullThreads} may be fewer
+ * than the queues. The threads then take turns on queues with messages, and one more polls all
+ * others together, so an idle queue costs neither a thread nor a connection. With a {@link
+ * #longPoll}, an idle queue needs no thread either.
  *
- * <p>A pull is made only against an allowance that {@link #receive} grants from the engine's free
- * slots, so the bound on deliveries in flight holds for the pull threads too. {@link #suspend()}
- * takes the allowance away; a pull that is under way then still ends in the buffer.
+ * <p>Each pull needs credit, which {@link #receive} grants from the engine's free capacity, so the
+ * in-flight limit covers the pull threads too. {@link #suspend()} withdraws the credit; a pull in
+ * flight still adds its messages to the buffer.
  *
  * <p>Subclasses implement {@link #connect}, {@link #pull}, {@link #pullBatch} and {@link
  * #disconnect}; {@code pull} and {@link #filled} run on pull threads, everything else on the
@@ -35,13 +35,15 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
   private final String threadName;
   private final ByteBudget budget;
 
-  /** That of the last connection; replaced by the engine's thread, read by any. */
+  /** The credit of the latest connection; replaced by the engine's thread, read by any. */
   private volatile PullCredit credit;
 
-  /** Null while closed; owned by the engine's thread. */
+  /** The pull threads; null while closed. Owned by the engine's thread. */
   private @Nullable PullThreads threads;
 
   /**
+   * Creates a closed receiver.
+   *
    * @param config the task's settings
    * @param threadName the prefix of the pull threads' names
    */
@@ -52,7 +54,7 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
     this.credit = new PullCredit(1, budget);
   }
 
-  /** Counts what was pulled and not yet received by the engine. */
+  /** Returns the budget for bytes that were pulled and that the engine has not taken yet. */
   protected final ByteBudget budget() {
     return budget;
   }
@@ -65,14 +67,13 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
   protected abstract void connect() throws BrokerException;
 
   /**
-   * Asks the broker once for messages of a queue and waits for them. Called on a pull thread, and
-   * by no two at once for the same queue unless {@link #extraPulls} allows it.
+   * Makes one blocking receive call for a queue. Called on a pull thread, and concurrently for one
+   * queue only if {@link #extraPulls} allows it.
    *
    * @param max the most messages to ask for, from 1 to {@link #pullBatch()}
-   * @param wait how long to wait for the first message at the most: not at all while other queues
-   *     want the slots or the thread that are kept for this pull, and the longer, the longer the
-   *     queue has been empty; a subclass may shorten it
-   * @return what came, in the broker's order; empty when nothing did
+   * @param wait the longest wait for the first message: zero while other queues need this pull's
+   *     credit or thread, and growing while the queue stays empty; a subclass may shorten it
+   * @return the messages in the broker's order, possibly none
    * @throws BrokerException on an outage or a misconfiguration
    * @throws InterruptedException when the receiver is being closed
    */
@@ -83,8 +84,8 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
   protected abstract int pullBatch();
 
   /**
-   * How many pulls may be under way beyond one for each queue. None, by default: several at once
-   * would cost a queue its order.
+   * How many pulls may be in flight beyond one for each queue. Zero by default, since parallel
+   * pulls break a queue's order.
    */
   protected int extraPulls() {
     return 0;
@@ -99,27 +100,26 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
   }
 
   /**
-   * Asks the broker which of many queues have messages, without taking any and without a wait. Each
-   * queue is pulled from now and then all the same, so a message that this cannot see comes late,
-   * but comes.
+   * Returns those of the idle queues that have messages, without receiving any or waiting. Each
+   * queue is still pulled occasionally, so a message that this misses is only delayed.
    *
-   * @throws BrokerException on an outage; what is wrong with one queue is for its next pull to say
+   * @throws BrokerException on an outage; one queue's failure is left to its next pull
    */
   protected Set<String> filled(List<String> idle) throws BrokerException {
     return Set.copyOf(idle);
   }
 
   /**
-   * How empty queues are waited for without a thread, until the next disconnect; by default null,
-   * for no way.
+   * Returns an asynchronous pull for empty queues, valid until the next disconnect; null, the
+   * default, if the client has none.
    */
   protected @Nullable LongPoll longPoll() {
     return null;
   }
 
   /**
-   * Hears what the engine has from now on; what was pulled beside it when a connection was lost it
-   * never got. Engine's thread. Does nothing by default.
+   * Called on the engine's thread with the deliveries that the engine takes. Deliveries still
+   * buffered when a connection is lost never get here. Does nothing by default.
    */
   protected void handedOver(List<Delivery> deliveries) {}
 
@@ -128,7 +128,7 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
     return deliveries;
   }
 
-  /** Closes the client, which ends pulls that are under way; never throws. */
+  /** Closes the client, which ends the pulls in flight; never throws. */
   protected abstract void disconnect();
 
   @Override
@@ -155,7 +155,7 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
     return budget.takeRequeued();
   }
 
-  /** Each pull is answered, or fails. */
+  /** Returns false, since each pull either gets a response or fails. */
   @Override
   public final boolean mayBeStalled() {
     return false;
@@ -200,11 +200,11 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
     }
   }
 
-  /** A pull that keeps no thread waiting. */
+  /** An asynchronous pull, which blocks no thread. */
   @FunctionalInterface
   protected interface LongPoll {
     /**
-     * Begins what {@link PullReceiver#pull} does, and may fail with the same {@link
+     * Starts an asynchronous {@link PullReceiver#pull}; the future may fail with the same {@link
      * BrokerException}.
      */
     CompletableFuture<List<Delivery>> begin(String queue, int max, Duration wait);

@@ -19,22 +19,22 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who pulls from which queue of a {@link PullReceiver}, between an open and a close. Each pull that
- * ends has the next one begun. Thread-safe.
+ * Schedules the pulls of a {@link PullReceiver} between an open and a close. Each pull that ends
+ * starts the next. Thread-safe.
  */
 final class PullThreads {
-  /** A stop sits such a wait out. */
+  /** The wait of a pull from a busy queue, short enough for a stop to wait for it. */
   static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
   private static final EscapingLogger LOG = EscapingLogger.of(PullThreads.class);
 
-  /** Each pull in vain makes the next one wait twice as long, up to about half a minute. */
+  /** How often the wait doubles after consecutive empty pulls, which gives about half a minute. */
   private static final int MOST_DOUBLINGS = 5;
 
-  /** A thread that overstays is left to end by itself. */
+  /** How long closing waits for each thread pool. A slower thread is left to end by itself. */
   private static final long END_SECONDS = 2;
 
-  /** Between two looks at idle queues; a thousand of them make it four times as long. */
+  /** The pause between two polls of the idle queues; a thousand idle queues quadruple it. */
   private static final int PAUSE_MILLIS = 50;
 
   private final PullReceiver<?> receiver;
@@ -47,19 +47,21 @@ final class PullThreads {
   private final PullReceiver.@Nullable LongPoll longPoll;
   private final ExecutorService threads;
 
-  /** Begins the long polls, or looks at all idle queues together. */
+  /** Starts the long polls, or polls all idle queues together. */
   private final ExecutorService forIdle;
 
   /** How many pulls there are beyond one for each queue. */
   private final AtomicInteger extra = new AtomicInteger();
 
-  /** Queues whose last pull brought nothing, on their way to {@link #watch}. */
+  /** Queues whose last pull was empty and that {@link #watch} has yet to take over. */
   private final BlockingQueue<String> emptied = new LinkedBlockingQueue<>();
 
-  /** What deliveries call the {@link #queues}. */
+  /** The {@link #queues} as deliveries name them. */
   private final List<String> deliveryQueues;
 
-  /** By those names. Written by the engine's thread, under this. */
+  /**
+   * The paused queues, as deliveries name them. Written by the engine's thread; guarded by this.
+   */
   private volatile Set<String> paused = Set.of();
 
   /** The pulls that wait for their queue to be resumed; guarded by this. */
@@ -80,7 +82,7 @@ final class PullThreads {
   }
 
   void start() {
-    // Nothing is known of a queue yet, so it begins as an empty one.
+    // Treat each queue as empty until a poll shows otherwise.
     if (watches()) {
       emptied.addAll(queues);
       run(forIdle, this::watch);
@@ -89,7 +91,7 @@ final class PullThreads {
     }
   }
 
-  /** See {@link Receiver#pauseQueues}. */
+  /** Pauses these queues and resumes all others; see {@link Receiver#pauseQueues}. */
   synchronized void pause(Set<String> names) {
     if (!names.equals(paused)) {
       paused = names;
@@ -98,7 +100,7 @@ final class PullThreads {
     }
   }
 
-  /** Ends the pull of a paused queue before it asks, and returns its credit. */
+  /** Parks the pull if its queue is paused, and frees its credit. Returns whether it did. */
   private boolean parks(QueuePulls pulls, int slots) {
     if (paused.isEmpty()) {
       return false;
@@ -118,7 +120,9 @@ final class PullThreads {
   }
 
   /**
-   * @param inVain how many pulls in a row have brought nothing
+   * Schedules a queue's next pull.
+   *
+   * @param inVain the number of consecutive empty pulls
    */
   private void begin(QueuePulls pulls, int inVain) {
     PullReceiver.LongPoll poll = longPoll;
@@ -160,7 +164,8 @@ final class PullThreads {
       if (!continues(pulls, slots, got.size())) {
         return;
       }
-      // A queue with messages keeps its thread unless others need it: a switch costs a wakeup.
+      // A queue with messages keeps its thread unless others need it, since a switch costs a
+      // wakeup.
       if (takesTurns || got.isEmpty()) {
         beginNext(pulls, inVain, got.size());
         return;
@@ -174,7 +179,7 @@ final class PullThreads {
     if (slots == PullCredit.CLOSED || parks(pulls, slots)) {
       return;
     }
-    // Short waits are for a quiet stop; of many queues each would be paid for many times.
+    // Short waits only serve a clean stop; with many queues they would cost too many requests.
     Duration wait = patience(takesTurns ? MOST_DOUBLINGS + 1 : inVain);
     Future<?> unused =
         poll.begin(pulls.queue(), Math.max(1, slots), wait)
@@ -193,10 +198,13 @@ final class PullThreads {
                         }));
   }
 
-  /** Adds a pull where they come back full; returns false where this one is one too many. */
+  /**
+   * Adapts the queue's number of parallel pulls: adds one after a full batch, and returns false if
+   * this one is surplus.
+   */
   private boolean continues(QueuePulls pulls, int slots, int got) {
     if (got >= batch) {
-      // There is more, and where slots are left for it, the calls are what holds it up.
+      // The queue has more messages, so with spare credit the number of calls is the bottleneck.
       if (credit.hasSpareCredit()
           && extra.getAndUpdate(count -> Math.min(mostExtra, count + 1)) < mostExtra) {
         pulls.count().incrementAndGet();
@@ -245,10 +253,9 @@ final class PullThreads {
   }
 
   /**
-   * Ends all threads, and waits for that for a moment.
+   * Interrupts all threads and waits briefly for them to end.
    *
-   * @param disconnect not every client's blocked call heeds an interrupt; none outlives its
-   *     connection
+   * @param disconnect closes the connection, which also ends blocked calls that ignore an interrupt
    */
   void end(Runnable disconnect) {
     threads.shutdownNow();
@@ -275,7 +282,6 @@ final class PullThreads {
     }
   }
 
-  /** What a pull thread does. */
   @FunctionalInterface
   private interface Work {
     void run() throws BrokerException, InterruptedException;

@@ -8,23 +8,26 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The base of receivers whose broker pushes messages within the credit that it was given. It keeps
- * the present {@link Session} and the flow control, which outlives sessions as the recovery from an
- * overflow has to. Threads as {@link Receiver} says.
+ * The base of receivers whose broker pushes messages within the credit that it was given. It holds
+ * the current {@link Session} and the flow control, which outlives sessions because the recovery
+ * from an overflow spans a reconnect. The thread rules of {@link Receiver} apply.
  *
  * @param <C> the broker's own settings
  * @param <Q> what gets credit: a queue, or a link to one
- * @param <S> what lives as long as a connection
+ * @param <S> the state of one connection
  */
 public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushReceiver.Session>
     extends QueueReceiver<C> {
-  /** Owned by the engine's thread, or guarded by this where settlements use it on another. */
+  /**
+   * The flow control. Owned by the engine's thread, or guarded by this if settlements use it on
+   * another.
+   */
   protected final CreditAllocator<Q> credit;
 
-  /** Null while closed; written by the engine's thread, read by any. */
+  /** The current connection; null while closed. Written by the engine's thread, read by any. */
   private volatile @Nullable S session;
 
-  /** Owned by the engine's thread. */
+  /** Counts the calls of {@link #open}. Owned by the engine's thread. */
   private long epoch;
 
   protected PushReceiver(C config, CreditTerms terms) {
@@ -38,7 +41,7 @@ public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushRece
   /** Checks that every queue can be read. The session is closed if this fails. */
   protected abstract void check(S opened) throws BrokerException, InterruptedException;
 
-  /** The present session; an outage while closed. */
+  /** Returns the current session, or throws an outage if the receiver is closed. */
   protected final S session() throws BrokerException {
     return Receiver.connected(session);
   }
@@ -59,7 +62,7 @@ public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushRece
     }
   }
 
-  /** Each connection is an epoch of its own, by default. */
+  /** Returns the number of the current connection, so by default each one starts a new epoch. */
   @Override
   public long epoch() {
     return epoch;
@@ -110,18 +113,19 @@ public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushRece
 
   /** One connection, from its opening to its end. */
   public interface Session {
-    /** Where the engine's thread waits for messages. Any thread. */
+    /** Returns the signal on which the engine's thread waits for messages. Any thread. */
     WakeupSignal signal();
 
     /**
-     * Whether a reconnect may now requeue what an overflow has refused. At once by default, which
-     * is right where requeuing costs no delivery: the messages that were kept go back too.
+     * Whether a reconnect may now requeue the messages that overflowed. True by default, which is
+     * right if requeuing does not count as a delivery, since the messages that were kept are
+     * requeued too.
      */
     default boolean mayRequeueOverflow() {
       return true;
     }
 
-    /** Ends the connection, which leaves what is unsettled to the broker. Never throws. */
+    /** Closes the connection, leaving unsettled messages to the broker. Never throws. */
     void close();
   }
 }

@@ -14,12 +14,11 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
 /**
- * Lists a broker's queues, so that a source can take them by pattern (SOURCE-11). There is one for
- * each broker whose client can. Called by one thread at a time, which is interrupted when nobody
- * waits for the answer any more.
+ * Lists a broker's queues, so that a source can match them by wildcard (SOURCE-11). Called by one
+ * thread at a time, which is interrupted when the result is no longer needed.
  */
 public interface QueueListing {
-  /** How often queues are looked for; belongs to the section in which they are named. */
+  /** The interval between listings. Add it to the config section that names the queues. */
   Setting<Duration> REFRESH =
       Setting.number("queues.refresh.ms", 20_000, Range.atLeast(100))
           .as(Duration::ofMillis)
@@ -28,22 +27,24 @@ public interface QueueListing {
               "How often, in ms, each task lists the queues that match a wildcard. A new queue is read"
                   + " once it was listed twice in a row; no task is restarted for it.");
 
-  /** The key whose entries are queues or patterns. */
+  /** The key of the setting that lists the queues and wildcards. */
   String setting();
 
   /**
-   * The queues whose names fit, without those in which a connector keeps messages of its own.
+   * Returns the queues that match a pattern, except those in which a connector keeps its own
+   * messages.
    *
-   * @param config the connector's settings, in which an example stands for each pattern
-   * @param pattern a name in which {@code *} stands for any text; the answer may hold others too
-   * @throws BrokerException when the broker cannot be reached or may not be asked
+   * @param config the connector's settings, with example names in place of each pattern
+   * @param pattern a name in which {@code *} stands for any text; the result may also hold queues
+   *     that do not match
+   * @throws BrokerException when the broker is unavailable or denies the request
    */
   Collection<String> list(SourceConfig config, String pattern) throws BrokerException;
 
   /**
-   * The same, and says why it leaves a queue out; by default it does not. A connector's own queues
-   * need no reason. {@link SkipReason#DEAD_LETTERS} must be a queue's only reason, since the user
-   * may have such queues read.
+   * Lists the matching queues, and reports why it skips any; by default it reports none. A
+   * connector's own queues need no reason. {@link SkipReason#DEAD_LETTERS} must be a queue's only
+   * reason, since the user may choose to read such queues.
    */
   default Collection<String> list(
       SourceConfig config, String pattern, BiConsumer<String, SkipReason> skipped)
@@ -52,18 +53,21 @@ public interface QueueListing {
   }
 
   /**
-   * Leaves out those that hold dead letters of other queues, where it takes a question for each to
-   * know.
+   * Returns the queues that are not dead-letter queues, for brokers that need a request per queue
+   * to tell.
    *
-   * @param found at least one
-   * @throws BrokerException when the broker cannot be reached or may not be asked
+   * @param found at least one queue
+   * @throws BrokerException when the broker is unavailable or denies the request
    */
   default List<String> withoutDeadLetters(SourceConfig config, List<String> found)
       throws BrokerException {
     return found;
   }
 
-  /** The same, and says why it leaves a queue out; by default always for its dead letters. */
+  /**
+   * Removes the dead-letter queues, and reports why it skips each; by default always {@link
+   * SkipReason#DEAD_LETTERS}.
+   */
   default List<String> withoutDeadLetters(
       SourceConfig config, List<String> found, BiConsumer<String, SkipReason> skipped)
       throws BrokerException {
@@ -75,24 +79,28 @@ public interface QueueListing {
     return ordinary;
   }
 
-  /** Adds to a survey what only people need to know about the matches; nothing by default. */
+  /** Adds explanations about the matches to a survey, for users only; none by default. */
   default void explain(SourceConfig config, List<String> patterns, QueueSurvey survey) {}
 
   /**
-   * Which queues a user means by a name or wildcard, in any spelling that the broker has for them.
+   * Returns a predicate for the queues that a name or wildcard means, in any spelling that the
+   * broker has for them.
    */
   default Predicate<String> matcher(String entry) {
     return new WildcardPattern(entry)::matches;
   }
 
-  /** Whether queues without messages are listed too, so that one that is missing is gone. */
+  /**
+   * Whether empty queues are listed too, so that a queue missing from the list no longer exists.
+   */
   default boolean showsEmptyQueues() {
     return true;
   }
 
   /**
-   * Whether a missing queue is gone although {@link #showsEmptyQueues} denies it. The task drops
-   * such a queue when it next reconnects for a new one, so that its end disturbs no other.
+   * Whether a queue missing from the list is dropped although {@link #showsEmptyQueues} is false.
+   * The task drops it only when it next reconnects for a new queue, so that other queues are not
+   * disturbed.
    */
   default boolean dropsMissingQueuesLater(SourceConfig config) {
     return false;

@@ -3,24 +3,26 @@ package com.babelqueue.connect.source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the tasks that read a queue. Its number stays when the queue moves to another task, so
- * that what a broker keeps for a reader is found again.
+ * One of the tasks that read a queue. The number stays the same when the queue moves to another
+ * task, so that the broker's state for that reader is found again.
  *
- * @param number from 0
- * @param count how many read the queue
+ * @param number the reader's index, from 0
+ * @param count how many tasks read the queue
  */
 public record QueueReader(int number, int count) {
-  /** How many tasks there are, where each finds its queues itself; set by the connector. */
+  /**
+   * The internal setting with the number of tasks, which the connector sets if there are wildcards.
+   */
   static final String TASKS = "task.count";
 
-  /** Spreads names evenly, be they numbered or not, over any number of tasks. */
+  /** The hash multiplier. It spreads names evenly, numbered or not, over any number of tasks. */
   private static final int SPREAD = 1_000_003;
 
   /**
-   * Which reader of a queue a task is that finds its queues itself. The name alone decides, so that
-   * no queue moves when another one comes, and no two tasks need to know the same ones.
+   * Returns which reader of a queue this task is, if tasks find their own queues. Only the queue's
+   * name decides, so a new queue moves no other, and tasks need not agree on a listing.
    *
-   * @return null when others read it
+   * @return null if only other tasks read the queue
    */
   public static @Nullable QueueReader of(String queue, SourceConfig task) {
     int tasks = Integer.parseInt(task.originalsStrings().getOrDefault(TASKS, "1"));

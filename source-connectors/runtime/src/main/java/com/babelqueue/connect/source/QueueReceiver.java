@@ -1,12 +1,15 @@
 package com.babelqueue.connect.source;
 
 /**
- * Where receivers begin that can go over to other queues while their task runs (SOURCE-11).
+ * The base of receivers that can switch to other queues while their task runs (SOURCE-11).
  *
  * @param <C> the broker's own settings
  */
 public abstract class QueueReceiver<C extends SourceConfig> implements Receiver {
-  /** With the queues to read. Written by the engine's thread while closed; any thread reads it. */
+  /**
+   * The settings, with the queues to read. Written by the engine's thread while closed; read by
+   * any.
+   */
   protected volatile C config;
 
   protected QueueReceiver(C config) {
@@ -14,7 +17,7 @@ public abstract class QueueReceiver<C extends SourceConfig> implements Receiver 
   }
 
   @Override
-  @SuppressWarnings("unchecked") // A task has settings of one class.
+  @SuppressWarnings("unchecked") // All of a task's settings have the same class.
   public void read(SourceConfig other) {
     config = (C) other;
   }

@@ -9,9 +9,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a broker implements for its source connector: it receives messages and settles them. The
- * engine does the rest for all brokers: limits, offsets, batching of acknowledgements, stopping,
- * reconnects and poison messages.
+ * Receives and settles a broker's messages; each source connector implements it. The engine does
+ * the rest for all brokers: limits, offsets, batching of acknowledgements, stopping, reconnects and
+ * poison messages.
  *
  * <p><b>Where to start.</b> Extend {@link PullReceiver} for a client that blocks in its receive
  * call, and {@link PushReceiver} for one that pushes. Methods with a default serve features that
@@ -66,12 +66,12 @@ public interface Receiver extends AutoCloseable {
       throws BrokerException, InterruptedException;
 
   /**
-   * Says how many bytes in flight keep Kafka busy, so that no more are prefetched. Called before
-   * each {@link #receive}; makes no call.
+   * Tells the receiver how many bytes in flight keep Kafka busy, so that it prefetches no more.
+   * Called before each {@link #receive}; must not call the broker.
    *
    * @param bytes {@link Long#MAX_VALUE} for all that the limits allow
-   * @return whether the engine is to receive no more than that either. False by default, which is
-   *     right where the rest would fill the prefetch buffer instead of staying with the broker
+   * @return whether the engine should apply that limit too. False by default, which is right if the
+   *     rest would fill the prefetch buffer instead of staying with the broker
    */
   default boolean readAhead(long bytes) {
     return false;
@@ -171,8 +171,8 @@ public interface Receiver extends AutoCloseable {
   }
 
   /**
-   * Whether the broker may deliver another message of a queue before any is settled; makes no call.
-   * True by default. False tells exactly-once that a quiet queue may have a backlog.
+   * Whether the broker may deliver another message of a queue before any is settled; must not call
+   * the broker. True by default. False tells exactly-once that a quiet queue may have a backlog.
    */
   default boolean hasCredit(String queue) {
     return true;
@@ -222,9 +222,9 @@ public interface Receiver extends AutoCloseable {
   default void pauseGroup(Delivery held, boolean paused) {}
 
   /**
-   * Fetches no more from these queues, whose records are refused, so that the others keep their
-   * capacity (SOURCE-18). What is in transit may still come. Called before each {@link #receive},
-   * mostly with none; makes no call. Does nothing by default.
+   * Stops fetching from these queues, whose records are refused, so that the others keep their
+   * capacity (SOURCE-18). Messages in transit may still arrive. Called before each {@link
+   * #receive}, usually with an empty set; must not call the broker. Does nothing by default.
    *
    * @param queues as {@link Delivery#queue()} names them
    */
@@ -294,8 +294,8 @@ public interface Receiver extends AutoCloseable {
   }
 
   /**
-   * The matches that a receiver skips whose own client follows a pattern; see {@link
-   * SkippedQueues}. None by default. Any thread.
+   * Returns the matches that the receiver skips, if its client resolves a pattern itself; see
+   * {@link SkippedQueues}. None by default. Any thread.
    */
   default List<SkippedMatches> skippedMatches() {
     return List.of();
@@ -319,11 +319,11 @@ public interface Receiver extends AutoCloseable {
   }
 
   /**
-   * Announces that the engine will replace a connection that may still work: of its own accord, and
-   * then before {@link #drain}, or after one queue's failure. Makes no call.
+   * Announces that the engine will replace a connection that may still work: by its own choice
+   * (then before {@link #drain}), or after one queue's failure. Must not call the broker.
    *
    * @return whether the receiver needs this connection until the next one is open. The engine then
-   *     leaves out {@link #close()} before {@link #open()}. False by default
+   *     skips {@link #close()} before {@link #open()}. False by default
    */
   default boolean prepareReconnect() {
     return false;

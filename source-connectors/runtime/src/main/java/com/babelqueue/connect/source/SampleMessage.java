@@ -8,14 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message of {@code preview}, in the terms that all brokers share.
+ * A sample message for {@code preview}, in the terms that all brokers share.
  *
  * @param queue as {@link Delivery#queue} names it
  * @param body null for a message without one
  * @param key the broker's ordering key, such as a group or a routing key
  * @param properties those for which the broker has a field; the others are among the headers
  */
-@SuppressWarnings("ArrayRecordComponent") // Never compared.
+@SuppressWarnings("ArrayRecordComponent") // Samples are never compared.
 public record SampleMessage(
     String queue,
     byte @Nullable [] body,
@@ -23,12 +23,12 @@ public record SampleMessage(
     MessageProperties properties,
     List<NativeHeader> headers) {
 
-  /** The body for a broker whose messages always have one. */
+  /** Returns the body, or an empty one in place of null, for brokers without null bodies. */
   public byte[] bytes() {
     return body == null ? new byte[0] : body;
   }
 
-  /** The same for a broker whose headers are text or bytes. */
+  /** Returns a copy whose header values are text or bytes, for brokers without typed headers. */
   public SampleMessage withTextHeaders() {
     List<NativeHeader> texts =
         headers.stream()
@@ -41,7 +41,7 @@ public record SampleMessage(
     return new SampleMessage(queue, body, key, properties, texts);
   }
 
-  /** Makes a first delivery of it, without any metadata. */
+  /** Fills the builder with this sample as a first delivery, without metadata. */
   public DeliveryBuilder into(DeliveryBuilder reading) {
     return (body == null ? reading.nullBody() : reading.body(body))
         .headers(headers)

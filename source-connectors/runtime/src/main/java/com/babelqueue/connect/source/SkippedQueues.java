@@ -15,10 +15,10 @@ import java.util.Set;
 public final class SkippedQueues {
   private static final EscapingLogger LOG = EscapingLogger.of(SkippedQueues.class);
 
-  /** So many that are gone are remembered, since a Redis list is gone whenever it is empty. */
+  /** How many vanished queues are remembered, since a Redis list vanishes whenever it is empty. */
   private static final int MOST_GONE = 10_000;
 
-  /** The reasons that seldom call for a change. */
+  /** The reasons that are logged at INFO, since they seldom call for a change. */
   private static final Set<SkipReason> EXPECTED =
       Set.of(
           SkipReason.EXCLUDED, SkipReason.OWN_REJECTS, SkipReason.INTERNAL, SkipReason.TEMPORARY);
@@ -26,7 +26,7 @@ public final class SkippedQueues {
   private final Map<String, SkipReason> logged = new HashMap<>();
   private volatile List<SkippedMatches> current = List.of();
 
-  /** Replaces them with those of a new listing. */
+  /** Replaces the skipped queues with those of a new listing, and logs the new ones. */
   public void update(Map<String, SkipReason> queues) {
     current = SkippedMatches.of(queues);
     Map<String, SkipReason> fresh = new HashMap<>(queues);
@@ -44,7 +44,7 @@ public final class SkippedQueues {
     }
   }
 
-  /** As of the last listing. */
+  /** Returns the skipped matches of the last listing. */
   public List<SkippedMatches> current() {
     return current;
   }

@@ -31,29 +31,29 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
 /**
- * The settings that every source connector has, whichever broker it reads: where records go, how
- * much may be in flight, and what happens to a message that Kafka or the contract refuses.
+ * The settings that all source connectors share: where records go, how much may be in flight, and
+ * what happens to a message that Kafka or the contract refuses.
  *
- * <p>A broker's own configuration extends it with the broker's keys. Immutable after construction;
- * any thread may read it.
+ * <p>A broker's configuration extends it with the broker's keys. Immutable after construction; any
+ * thread may read it.
  */
 public abstract class SourceConfig extends BridgeConfig {
-  /** The queue as the settings name it, as a template's variable. */
+  /** The template variable for the queue, as the settings name it. */
   public static final String VARIABLE_QUEUE = "queue";
 
-  /** The envelope's logical queue, as a template's variable. */
+  /** The template variable for the envelope's logical queue. */
   public static final String VARIABLE_META_QUEUE = "meta.queue";
 
-  /** The message URN, as a template's variable. */
+  /** The template variable for the message URN. */
   public static final String VARIABLE_URN = "urn";
 
-  /** What begins the variable that names a header. */
+  /** The prefix of the template variables for headers. */
   public static final String VARIABLE_HEADER = "header.";
 
-  /** The destination topic, as a variable of the dead-letter topic. */
+  /** The dead-letter topic's template variable for the destination topic. */
   public static final String VARIABLE_TOPIC = "topic";
 
-  /** What the destination topic may name. */
+  /** The variables allowed in {@code kafka.topic}. */
   static final Set<String> TOPIC_VARIABLES =
       Set.of(
           VARIABLE_QUEUE,
@@ -63,14 +63,17 @@ public abstract class SourceConfig extends BridgeConfig {
           MessageProperty.VARIABLE + "*",
           BodyPath.VARIABLE + "*");
 
-  /** What the dead-letter topic may name. */
+  /** The variables allowed in the dead-letter topic. */
   static final Set<String> DEAD_LETTER_VARIABLES = Set.of(VARIABLE_TOPIC, VARIABLE_QUEUE);
 
-  /** Written like the envelope's own field. */
+  /**
+   * The values of {@code kafka.timestamp}. They keep the underscore, like the envelope's {@code
+   * created_at}.
+   */
   static final EnumSetting<TimestampSource> TIMESTAMPS =
       EnumSetting.of(TimestampSource.class, source -> source.name().toLowerCase(Locale.ROOT));
 
-  /** The topics that a message may choose, where {@link #TOPIC} takes part of the name from it. */
+  /** The key that lists the allowed topics if {@link #TOPIC} depends on the message. */
   public static final String TOPIC_ALLOWED = Keys.KAFKA_TOPIC + AllowedNames.SUFFIX;
 
   public static final Setting<String> TOPIC =
@@ -132,8 +135,8 @@ public abstract class SourceConfig extends BridgeConfig {
                   + " Shop:Placed gives Shop_Placed. kafka.topic.allowed and kafka.topic.denied apply to the result.");
 
   /**
-   * A Kafka 4 topic refuses timestamps more than an hour ahead by default, and its brokers' clocks
-   * may be behind this machine's.
+   * The limit on future timestamps. By default a Kafka 4 topic refuses those more than an hour
+   * ahead, and its brokers' clocks may be behind this machine's.
    */
   public static final Setting<Long> TIMESTAMP_MAX_AHEAD =
       Setting.number("kafka.timestamp.max.ahead.ms", 3_540_000, Range.atLeast(0))
@@ -143,7 +146,7 @@ public abstract class SourceConfig extends BridgeConfig {
                   + " refuses later ones (message.timestamp.after.max.ms), so such a message is "
                   + "handled according to poison.policy.");
 
-  /** The Kafka producer's own default of {@code max.request.size}. */
+  /** The record size limit. Its default is that of the producer's {@code max.request.size}. */
   public static final Setting<Integer> MAX_RECORD_BYTES =
       Setting.integer(Keys.MAX_RECORD_BYTES, Keys.DEFAULT_MAX_RECORD_BYTES, Range.atLeast(1024))
           .medium(
@@ -280,33 +283,43 @@ public abstract class SourceConfig extends BridgeConfig {
                   + " header (bq-attempts only, the body stays byte for byte) or both (the body's"
                   + " counter is replaced too).");
 
-  /** When messages may go the broker's own dead-letter way, for {@link ConfigSection#addWith}. */
+  /**
+   * The setting values with which messages are rejected to the broker, for {@link
+   * ConfigSection#addWith}.
+   */
   protected static final Map<Setting<?>, String> REJECTING =
       Map.of(POISON_POLICY, "reject", OVERSIZE_POLICY, "reject", DROPPED_RECORDS, "reject");
 
   /**
-   * For each queue of a task which of the queue's readers it is and how many there are: 0/1,2/3.
+   * The internal setting with the {@link QueueReader} for each of a task's queues, such as {@code
+   * 0/1,2/3}.
    */
   public static final String TASK_READERS = "task.readers";
 
   /**
-   * Stands before the key of a task's own queues. Where the user's list holds a placeholder,
-   * Connect puts that back under the key itself (CONNECT-25), and each task would read them all.
+   * The key prefix under which a task gets its own queues. If the user's list holds a placeholder,
+   * Connect restores that under the plain key (CONNECT-25), and each task would read all queues.
    */
   public static final String TASK_SHARE = "task.share.";
 
-  /** Those of {@link #TOPIC_VARIABLES} that the settings fill, and no message. */
+  /** The {@link #TOPIC_VARIABLES} whose values come from the settings, not from a message. */
   private static final Set<String> OWN_VARIABLES = Set.of(VARIABLE_QUEUE);
 
   /**
-   * A client holds up to three copies of a body while it reads it, beside all that is in flight.
+   * The heap size divided by this is the default size limit of a body. A client holds up to three
+   * copies while reading one, besides all that is in flight.
    */
   private static final int MESSAGES_PER_HEAP = 8;
 
-  /** Asked for with each message, and {@link #originals} copies all settings. */
+  /**
+   * Whether exactly-once is required. Cached, since it is read for each message and {@link
+   * #originals} copies all settings.
+   */
   private final boolean exactlyOnce;
 
   /**
+   * Parses the settings.
+   *
    * @param definition the broker's keys and, through {@link #defineCommon}, the common ones
    * @param props the connector's or the task's settings
    */
@@ -315,7 +328,7 @@ public abstract class SourceConfig extends BridgeConfig {
     this.exactlyOnce = ExactlyOnceSettings.isAskedFor(originals());
   }
 
-  /** A task's settings with its own queues under their key; any others as they are. */
+  /** Returns the settings with each {@link #TASK_SHARE} value copied to its plain key. */
   private static Map<String, String> withOwnQueues(Map<String, String> props) {
     Map<String, String> own = new HashMap<>(props);
     props.forEach(
@@ -328,7 +341,7 @@ public abstract class SourceConfig extends BridgeConfig {
   }
 
   /**
-   * Adds the common keys behind a broker's own.
+   * Adds the common keys after a broker's own.
    *
    * @return the same definition, for chaining
    */
@@ -337,7 +350,8 @@ public abstract class SourceConfig extends BridgeConfig {
   }
 
   /**
-   * The same for a broker that is so fast that the usual bound would hold it back across a network.
+   * Adds the common keys with another in-flight limit, for a broker so fast that the usual one
+   * would slow it across a network.
    *
    * @param inFlight the default of {@code max.in.flight.messages}
    */
@@ -413,20 +427,22 @@ public abstract class SourceConfig extends BridgeConfig {
             ATTEMPTS_WRITE);
   }
 
-  /** The queues to read, as the settings name them; of a task, only its own. */
+  /** The queues to read, as the settings name them. A task's settings have only its own. */
   public abstract List<String> queues();
 
-  /** The same queues as {@link Delivery#queue} names them. */
+  /** The {@link #queues} as {@link Delivery#queue} names them. */
   protected List<String> queueNames() {
     return queues();
   }
 
-  /** {@link #queueNames()} for the runtime. */
+  /** Returns the protected {@link #queueNames()} to the runtime's other packages. */
   public final List<String> deliveryQueues() {
     return queueNames();
   }
 
-  /** {@link #readsLogs()} for the runtime. */
+  /**
+   * Whether the queues are streams; exposes {@link #readsLogs()} to the runtime's other packages.
+   */
   public final boolean hasLogs() {
     return readsLogs();
   }
@@ -434,20 +450,23 @@ public abstract class SourceConfig extends BridgeConfig {
   /** The most queues that one task of the connector has to read. */
   public final int largestShare() {
     int queues = queues().size();
-    // Connect itself reports what is no number.
+    // Connect itself reports a tasks.max that is not a number.
     long most = Math.max(1, ConnectorSettings.of(this).number(Keys.TASKS_MAX, 1).orElse(queues));
     return (int) Math.min(queues, ((long) queues * CONSUMERS_PER_QUEUE.of(this) + most - 1) / most);
   }
 
   /**
-   * Whether a crash of the broker may undo acknowledgements that it has confirmed, as by default.
+   * Whether a crash of the broker may undo acknowledgements that it has confirmed; true by default.
    * Exactly-once then remembers the latest settled messages too.
    */
   public boolean mayLoseAcknowledgements() {
     return true;
   }
 
-  /** Whether the queues are logs, see {@link StoredPosition}; by default they are not. */
+  /**
+   * Whether the queues are streams, which keep their messages (see {@link StoredPosition}); false
+   * by default.
+   */
   protected boolean readsLogs() {
     return false;
   }
@@ -457,7 +476,7 @@ public abstract class SourceConfig extends BridgeConfig {
     return ExactlyOnceSettings.defaults(originals(), MAX_IN_FLIGHT_MESSAGES, MAX_BATCH_RECORDS);
   }
 
-  /** Whether each message is to be in Kafka exactly once, whatever crashes (SOURCE-10). */
+  /** Whether each message must reach Kafka exactly once, despite crashes (SOURCE-10). */
   public final boolean isExactlyOnce() {
     return exactlyOnce;
   }
@@ -468,10 +487,16 @@ public abstract class SourceConfig extends BridgeConfig {
     return chosen > 0 ? chosen : Runtime.getRuntime().maxMemory() / MESSAGES_PER_HEAP;
   }
 
-  /** The key of {@link #queues()}, so that a connector can deal queues out to tasks. */
+  /**
+   * The key of the setting behind {@link #queues()}, so that a connector can assign queues to
+   * tasks.
+   */
   public abstract String queuesSetting();
 
-  /** Which of a queue's readers this task is; the only one where there are no tasks. */
+  /**
+   * Returns which of a queue's readers this task is. A connector's own settings give the only
+   * reader.
+   */
   protected final QueueReader readerOf(String queue) {
     String readers = originalsStrings().get(TASK_READERS);
     return readers == null
@@ -483,7 +508,7 @@ public abstract class SourceConfig extends BridgeConfig {
     return TopicTemplate.parse(TOPIC.key(), TOPIC.of(this), TOPIC_VARIABLES);
   }
 
-  /** Whether a message has a say in the topic of its record. */
+  /** Whether a record's topic depends on its message (dynamic routing). */
   public final boolean messagesChooseTopics() {
     return topic().takesMoreThan(OWN_VARIABLES);
   }
@@ -523,7 +548,7 @@ public abstract class SourceConfig extends BridgeConfig {
     return DROPPED_RECORDS.of(this);
   }
 
-  /** Whether any message may go the broker's own dead-letter way. */
+  /** Whether any policy rejects messages to the broker's own dead-letter mechanism. */
   public final boolean rejects() {
     return poisonPolicy() == PoisonPolicy.REJECT
         || oversizePolicy() == OversizePolicy.REJECT
@@ -542,14 +567,14 @@ public abstract class SourceConfig extends BridgeConfig {
     return HeaderFormat.AUTO.resolve(originalsStrings().get(Keys.KEY_CONVERTER));
   }
 
-  /** What becomes the record timestamp. */
+  /** The values of {@code kafka.timestamp}. */
   public enum TimestampSource {
     CREATED_AT,
     RECEIVED,
     MESSAGE
   }
 
-  /** What happens to a message that is no acceptable envelope. */
+  /** The values of {@code poison.policy}, for messages that cannot become an acceptable record. */
   public enum PoisonPolicy {
     DEAD_LETTER_TOPIC,
     REJECT,
@@ -557,21 +582,21 @@ public abstract class SourceConfig extends BridgeConfig {
     FORWARD
   }
 
-  /** What happens to a message that is too large for any topic. */
+  /** The values of {@code oversize.policy}, for messages larger than {@code max.record.bytes}. */
   public enum OversizePolicy {
     HOLD,
     REJECT,
     FAIL
   }
 
-  /** What happens to a message whose record never reached Kafka on purpose. */
+  /** The values of {@code dropped.records}, for messages whose record Connect dropped. */
   public enum DroppedRecords {
     SETTLE,
     REJECT,
     RELEASE
   }
 
-  /** Where reconciled attempts are written. */
+  /** The values of {@code attempts.write}: where the reconciled attempt count is written. */
   public enum AttemptsWrite {
     HEADER,
     BOTH

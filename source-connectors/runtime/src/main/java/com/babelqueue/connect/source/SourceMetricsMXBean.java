@@ -4,9 +4,9 @@ import com.babelqueue.connect.broker.metrics.TaskStateMXBean;
 import java.util.Map;
 
 /**
- * What a source task shows over JMX, as {@code
- * babelqueue.connect:type=source-task,connector=NAME,task=NUMBER}. All but those that say "now"
- * count up from the start of the task.
+ * The JMX metrics of a source task, named {@code
+ * babelqueue.connect:type=source-task,connector=NAME,task=NUMBER}. Counters start at zero with the
+ * task; current values say "now".
  */
 public interface SourceMetricsMXBean extends TaskStateMXBean {
   /** Messages received from the broker. */
@@ -63,33 +63,32 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   /** How often the connection was lost. */
   long getConnectionsLost();
 
-  /** Messages settled without a record since theirs was in Kafka already, by its topic. */
+  /** Messages acknowledged without a record because their id was in Kafka already, by topic. */
   Map<String, Long> getDeduplicated();
 
   /**
-   * Calls to the idempotency store that failed. They are made again; until then what was received
-   * waits.
+   * Failed calls to the idempotency store. They are retried, and received messages wait meanwhile.
    */
   long getIdempotencyStoreFailures();
 
-  /** Ids that {@code idempotency.store=memory} dropped before their time because it was full. */
+  /** Ids that {@code idempotency.store=memory} evicted early because it was full. */
   long getIdempotencyEvictions();
 
   /**
-   * With {@code exactly.once.support=required}: messages that the broker delivered again although
-   * their record was in Kafka, and that were settled without another one.
+   * Redeliveries that exactly-once acknowledged without a second record, because their record was
+   * in Kafka.
    */
   long getRedeliveriesSkipped();
 
   /**
-   * Those of them that were recognized by their content alone, on a queue that had never had two
+   * Skipped redeliveries that were recognized by content alone, on a queue that had never had two
    * equal messages. A new, equal message would have looked the same.
    */
   long getRedeliveriesAssumed();
 
   /**
-   * With {@code exactly.once.support=required}: messages in Kafka that had to be forgotten before
-   * it was certain that they are settled. Any of them could still make a duplicate.
+   * Messages in Kafka that exactly-once had to forget before they were certainly settled. Each
+   * could still cause a duplicate.
    */
   long getForgottenMessages();
 
@@ -97,8 +96,8 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   long getWaitingMessages();
 
   /**
-   * The same by queue, as of the last {@code queue.depth.interval.ms}; without the queues whose
-   * depth is unknown.
+   * The waiting messages of each queue whose depth is known, as of the last {@code
+   * queue.depth.interval.ms}.
    */
   Map<String, Long> getQueueDepth();
 
@@ -112,8 +111,8 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   long getDeletedUnread();
 
   /**
-   * With {@code exactly.once.support=required}: messages in Kafka of which nobody knows whether
-   * they are settled, since a task or a connection ended at that moment; now.
+   * Messages in Kafka that exactly-once does not know to be settled, now, because a task or a
+   * connection ended during their acknowledgement.
    */
   long getMessagesInDoubt();
 

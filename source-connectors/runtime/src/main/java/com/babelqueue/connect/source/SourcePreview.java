@@ -26,7 +26,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The plugin's side of {@code preview}: makes a delivery of a sample and maps it as a task does,
+ * The plugin's side of {@code preview}: turns a sample into a delivery and maps it as a task does,
  * without any I/O. The command line calls {@link #open} by reflection, so its signature must stay
  * (see {@link Preview}). It prefers a subclass that is named like the connector, with Preview in
  * place of Connector. This class is not part of the promised API. For one thread.
@@ -42,7 +42,7 @@ public class SourcePreview {
     sample.into(reading);
   }
 
-  /** A sentence on what only the broker knows. */
+  /** Returns a sentence that tells the user what the preview cannot know without the broker. */
   protected String unknown() {
     return "This plugin does not say how its broker delivers a message, so the sample is mapped as it is, without the broker's metadata and version field.";
   }

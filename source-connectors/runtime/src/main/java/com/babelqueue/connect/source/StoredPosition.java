@@ -12,27 +12,28 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 
 /**
- * How far a log was read: the number of the next message, which Connect stores with the records
- * (SOURCE-12). A log is a queue whose messages stay in it, whoever reads them, so that nothing is
- * acknowledged, rejected or handed back. Stateless.
+ * The read position in a stream: the number of the next message, which Connect stores as the source
+ * offset (SOURCE-12). A stream keeps its messages when they are read, so nothing is acknowledged,
+ * rejected or requeued. Stateless.
  */
 public final class StoredPosition {
   private static final String QUEUE = "queue";
   private static final String NEXT = "next";
 
   /**
-   * The offset of a record from an ordinary queue, which means nothing; see AtLeastOnceTracking.
+   * The key of the placeholder offset that records from an ordinary queue have; see
+   * AtLeastOnceTracking.
    */
   private static final String OF_A_QUEUE = "delivery";
 
   private StoredPosition() {}
 
   /**
-   * Reads what earlier tasks stored, whichever tasks those were. Task's thread, while it starts.
+   * Reads the positions that any earlier task stored. Called on the task's thread, while it starts.
    *
    * @param queues as {@link Delivery#queue} names them
-   * @return the number of the next message of each; a queue of which nothing is stored is left out
-   * @throws ConnectException when an offset cannot be read, since a start elsewhere may skip
+   * @return the number of the next message, for each queue that has one stored
+   * @throws ConnectException when an offset cannot be read, since starting elsewhere may skip
    *     messages
    */
   public static Map<String, Long> read(OffsetStorageReader reader, List<String> queues) {
@@ -68,10 +69,10 @@ public final class StoredPosition {
   }
 
   /**
-   * Looks at an offset that somebody wants to store by hand.
+   * Validates an offset that an operator wants to store.
    *
-   * @param queues the queues that are read; empty where nobody knows them all
-   * @throws ConnectException when no task would go by it
+   * @param queues the queues that are read; empty if they are not all known
+   * @throws ConnectException if no task would use the offset
    */
   static void check(Map<String, ?> partition, Map<String, ?> offset, List<String> queues) {
     if (partition == null
@@ -86,7 +87,7 @@ public final class StoredPosition {
     }
   }
 
-  /** Reports settings that make no sense where messages stay. */
+  /** Reports settings that cannot work with a stream. */
   static void check(SourceConfig config, BiConsumer<String, String> problems) {
     if (!config.readsLogs()) {
       return;

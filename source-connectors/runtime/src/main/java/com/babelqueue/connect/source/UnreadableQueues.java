@@ -18,12 +18,14 @@ public final class UnreadableQueues {
 
   private final Map<String, BrokerException> causes = new ConcurrentHashMap<>();
 
-  /** Notes a queue's latest failure. */
+  /** Records a queue's latest failure. */
   public void add(String queue, BrokerException failure) {
     addAll(Map.of(queue, failure));
   }
 
-  /** The same for several, with one line in the log: a wildcard may match thousands. */
+  /**
+   * Records the failures of several queues in one log line, since a wildcard may match thousands.
+   */
   public synchronized void addAll(Map<String, BrokerException> failures) {
     List<String> added = failures.keySet().stream().filter(queue -> !contains(queue)).toList();
     failures.forEach(
@@ -50,7 +52,8 @@ public final class UnreadableQueues {
   }
 
   /**
-   * Forgets all other queues, and the failures that the new connection's first polls would show.
+   * Keeps only these queues, and of their failures only those that need a message to show. The new
+   * connection's first polls would find the others again.
    */
   public void reconnected(Collection<String> queues) {
     causes.keySet().retainAll(queues);
@@ -72,7 +75,7 @@ public final class UnreadableQueues {
     return causes.size();
   }
 
-  /** A copy, in alphabetical order. */
+  /** Returns each skipped queue's error message, sorted by queue. */
   public Map<String, String> causes() {
     Map<String, String> texts = new TreeMap<>();
     causes.forEach((queue, cause) -> texts.put(queue, cause.getMessage()));

@@ -10,12 +10,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Judges the settings that narrow or widen a wildcard. Stateless. */
+/** Validates the settings that narrow or widen a wildcard. Stateless. */
 public final class WildcardRules {
   private WildcardRules() {}
 
   /**
-   * Refuses contradictions, and reports as {@link PluginFindings} what has no effect.
+   * Refuses contradictory settings, and reports ineffective ones as {@link PluginFindings}.
    *
    * @param named the queues that are listed by name, spelled as the matcher takes them
    * @param matcher as {@link QueueListing#matcher}

@@ -21,29 +21,29 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list of queues as the settings have it, where an entry with a star stands for all queues that
- * fit. Brokers' own settings never see a pattern: they get queues in its place. Immutable.
+ * The configured list of queues, in which an entry with {@code *} is a wildcard. A broker's
+ * configuration never sees a wildcard; it gets queue names instead. Immutable.
  *
  * @param setting the key of the list
- * @param entries all that is in it
- * @param names the entries that are queues
- * @param patterns the others
+ * @param entries all entries
+ * @param names the entries that are queue names
+ * @param patterns the entries that are wildcards
  */
 public record QueuePatterns(
     String setting, List<String> entries, List<String> names, List<String> patterns) {
-  /** Fits every queue. */
+  /** The wildcard that matches every queue. */
   public static final String ANY = "*";
 
   /**
-   * Take a pattern's place where no queue is known yet; two, since it may stand for many. Any
-   * broker's names may begin and end so.
+   * The texts that replace {@code *} while no queue is known; two, since a wildcard may match many.
+   * They are valid at the start and end of any broker's names.
    */
   private static final List<String> EXAMPLES = List.of("0_-0", "0_-1");
 
   /**
    * Reads the list from a connector's settings.
    *
-   * @param listing null for a broker that cannot list its queues, to which a star means nothing
+   * @param listing null for a broker that cannot list its queues; {@code *} is then no wildcard
    */
   public static QueuePatterns of(Map<String, String> props, @Nullable QueueListing listing) {
     String list = listing == null ? null : props.get(listing.setting());
@@ -63,7 +63,7 @@ public record QueuePatterns(
     return !patterns.isEmpty();
   }
 
-  /** Whether any name fits one of them. */
+  /** Whether some wildcard has no letter or digit, and so does not restrict the queue names. */
   public boolean boundNothing() {
     return patterns.stream()
         .anyMatch(pattern -> pattern.codePoints().noneMatch(Character::isLetterOrDigit));
@@ -80,9 +80,10 @@ public record QueuePatterns(
   }
 
   /**
-   * The same. Some dead-letter queues are only found by {@link #withoutDeadLetters}.
+   * Lists the matches, and collects why others are skipped. Some dead-letter queues are only found
+   * by {@link #withoutDeadLetters}.
    *
-   * @param skipped takes the other matches, apart from queues that are also named
+   * @param skipped takes the skipped matches, except queues that are also named
    */
   public Set<String> in(QueueListing listing, SourceConfig config, Map<String, SkipReason> skipped)
       throws BrokerException {
@@ -102,7 +103,7 @@ public record QueuePatterns(
       if (excluded.test(queue)) {
         reasons.put(queue, SkipReason.EXCLUDED);
       } else if (queue.contains(",") || queue.contains(ANY) || !queue.equals(queue.strip())) {
-        // The list of a task's queues could not hold it.
+        // A task's comma-separated list of queues cannot hold this name.
         reasons.put(queue, SkipReason.UNSUPPORTED_NAME);
       }
     }
@@ -113,9 +114,9 @@ public record QueuePatterns(
   }
 
   /**
-   * Asks a broker which of the matches hold no dead letters, unless the user wants those too.
+   * Returns the matches that are not dead-letter queues, or all if the user includes those.
    *
-   * @param skipped takes the others, apart from queues that are gone
+   * @param skipped takes the others, except queues that no longer exist
    */
   public static List<String> withoutDeadLetters(
       QueueListing listing,
@@ -131,7 +132,7 @@ public record QueuePatterns(
   /**
    * Adds the matches to a survey, with the reason for each that a task would skip.
    *
-   * @return the first of those that it would read
+   * @return the first matches that a task would read, as many as a survey describes
    */
   public List<String> survey(QueueListing listing, SourceConfig config, QueueSurvey survey)
       throws BrokerException {
@@ -156,7 +157,10 @@ public record QueuePatterns(
         .toList();
   }
 
-  /** A source that rejects would reject the same messages for ever; validation says so. */
+  /**
+   * Whether dead-letter queues are read. Never if the source rejects, since it would reject the
+   * same messages for ever; validation reports that.
+   */
   private static boolean includesDeadLetters(SourceConfig config) {
     return WildcardSettings.INCLUDE_DEAD_LETTERS.of(config) && !config.rejects();
   }
@@ -176,7 +180,7 @@ public record QueuePatterns(
     return queue -> matchers.stream().anyMatch(one -> one.test(queue));
   }
 
-  /** The settings with examples in place of the patterns. */
+  /** Returns the settings with example names in place of the wildcards. */
   public Map<String, String> withExamples(Map<String, String> props) {
     List<String> examples = new ArrayList<>(names);
     for (String pattern : patterns) {
@@ -185,7 +189,7 @@ public record QueuePatterns(
     return with(props, examples);
   }
 
-  /** The settings with other queues in the list; the same where there is no pattern. */
+  /** Returns the settings with these queues in the list; unchanged if there is no wildcard. */
   public Map<String, String> with(Map<String, String> props, Collection<String> queues) {
     if (!any()) {
       return props;

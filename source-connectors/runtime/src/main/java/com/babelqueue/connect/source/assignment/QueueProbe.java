@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which of many queues cannot be read (SOURCE-11). Whatever the error says, it is a
- * queue's own if another queue can be read at the same time. Used once, by one thread.
+ * Finds out by bisection which of many queues cannot be read (SOURCE-11). Whatever the error says,
+ * a queue is to blame if another can be read at the same time. Used once, by one thread.
  */
 final class QueueProbe {
   /** How many queues have to fail one by one before the broker itself is blamed. */
@@ -30,7 +30,7 @@ final class QueueProbe {
   private @Nullable String control;
 
   /**
-   * Probes nothing yet.
+   * Creates a probe without running it.
    *
    * @param reading queues that could be read before
    * @param round grows with each probe, so that each samples other queues
@@ -42,7 +42,7 @@ final class QueueProbe {
   }
 
   /**
-   * The queues that cannot be read, each with its error.
+   * Returns the queues that cannot be read, each with its error.
    *
    * @throws BrokerException when the broker fails for all queues alike
    */
@@ -69,7 +69,10 @@ final class QueueProbe {
     }
   }
 
-  /** Asked after each such failure, since the broker may go down in the middle of a probe. */
+  /**
+   * Whether some queue can be read. Checked after each unclear failure, since the broker may go
+   * down during a probe.
+   */
   private boolean brokerWorks(List<String> all) throws InterruptedException {
     if (control != null) {
       return failureOf(List.of(control)) == null;

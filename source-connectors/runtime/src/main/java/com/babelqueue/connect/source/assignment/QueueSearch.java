@@ -29,18 +29,17 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the queues that a task reads: those that fit a connector's patterns and fall to it
- * (SOURCE-11), and those that are named. {@link QueueSelection} skips the unreadable ones. It looks
- * on a thread of its own, which may be blocked for as long as a broker likes.
+ * Finds the queues that a task reads: the named ones, and the wildcard matches assigned to it
+ * (SOURCE-11). {@link QueueSelection} skips the unreadable ones. It runs on its own thread, which a
+ * broker may block indefinitely.
  *
- * <p>What one look says counts when the next one says the same: a queue that is there for a moment
- * only is none of ours, and one that is missing for a moment is not gone. While the broker does not
- * answer, all stays as it is.
+ * <p>A change counts only once two consecutive listings show it, so that a queue that appears or
+ * disappears for a moment is ignored. While the broker does not respond, nothing changes.
  */
 public final class QueueSearch implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(QueueSearch.class);
 
-  /** After so many looks, dead-letter queues are checked again. */
+  /** The number of listings after which dead-letter queues are checked again. */
   private static final int LOOKS_OF_A_DEAD_LETTER_QUEUE = 15;
 
   /** How often a task without wildcards probes a queue that it has left out. */
@@ -53,8 +52,8 @@ public final class QueueSearch implements AutoCloseable {
   }
 
   /**
-   * What the search needs of a connector: its listing, its settings' parser and its connection
-   * test.
+   * The parts of a connector that the search uses: its listing, its settings parser and its
+   * connection test.
    */
   public record Broker(
       @Nullable QueueListing listing,
@@ -70,7 +69,7 @@ public final class QueueSearch implements AutoCloseable {
   private final Thread thread;
   private final SkippedQueues skipped = new SkippedQueues();
 
-  /** One for each time that a queue was refused, after which it looks at once. */
+  /** Gets a permit whenever the broker refuses a queue, which starts the next round at once. */
   private final Semaphore refusals = new Semaphore(0);
 
   /** The task's latest failure that the search has not seen. Set by the engine's thread. */
@@ -81,11 +80,11 @@ public final class QueueSearch implements AutoCloseable {
   /** The task's settings with the queues to read, if any. Written by the search's thread. */
   private volatile @Nullable SourceConfig found;
 
-  /** Whether the engine has yet to hear of them. */
+  /** Whether the queues have changed since the last {@link #take}. */
   private volatile boolean changed;
 
-  // Owned by the search's thread.
-  /** Readable or not. */
+  // The fields below are owned by the search's thread.
+  /** The wildcard matches, readable or not. */
   private final Set<String> matches = new TreeSet<>();
 
   private final Set<String> deadLetterQueues = new HashSet<>();
@@ -93,7 +92,7 @@ public final class QueueSearch implements AutoCloseable {
   /** Why the latest check for dead letters left a queue out. */
   private final Map<String, SkipReason> checked = new HashMap<>();
 
-  /** Null until the broker has answered. */
+  /** The queues of the previous listing; null before the first. */
   private @Nullable Set<String> seenBefore;
 
   /** The queues of {@link #found}; null before the first listing. */
@@ -103,9 +102,9 @@ public final class QueueSearch implements AutoCloseable {
   private final OutageLog outage = new OutageLog(LOG, "Still cannot list the queues");
 
   /**
-   * Starts nothing yet.
+   * Creates the search without starting its thread.
    *
-   * @param config the task's settings, in which an example stands for each pattern
+   * @param config the task's settings, with example names in place of each wildcard
    * @param prepare gets the settings with new queues before the task reads them
    */
   public QueueSearch(
@@ -136,7 +135,7 @@ public final class QueueSearch implements AutoCloseable {
     thread.start();
   }
 
-  /** Whether queues have come or gone since the last {@link #take}. Any thread. */
+  /** Whether queues were added or removed since the last {@link #take}. Any thread. */
   public boolean hasChanged() {
     return changed;
   }
@@ -151,19 +150,25 @@ public final class QueueSearch implements AutoCloseable {
     return found == null;
   }
 
-  /** The task's settings with the queues to read. Engine's thread, where there are some. */
+  /**
+   * Returns the task's settings with the queues to read, and clears {@link #hasChanged}. Engine's
+   * thread, and only if there are queues.
+   */
   public SourceConfig take() {
     changed = false;
     return Objects.requireNonNull(found);
   }
 
-  /** Hears that the broker refuses to let the task read one of them. Any thread. */
+  /**
+   * Reports that the broker refuses one of the task's queues, which starts a probe at once. Any
+   * thread.
+   */
   public void refused(BrokerException failure) {
     lost.set(failure);
     refusals.release();
   }
 
-  /** Hears of an outage, which may be one queue's alone; the next round finds out. Any thread. */
+  /** Reports an outage; the next round finds out whether it affects only one queue. Any thread. */
   public void unavailable(BrokerException failure) {
     lost.compareAndSet(null, failure);
   }
@@ -178,7 +183,7 @@ public final class QueueSearch implements AutoCloseable {
     return skipped.current();
   }
 
-  /** Ends the thread, for which it does not wait. */
+  /** Interrupts the thread without waiting for it. */
   @Override
   public void close() {
     closed = true;
@@ -195,7 +200,7 @@ public final class QueueSearch implements AutoCloseable {
           report(unlisted == null ? unprobed : unlisted);
         }
         if (found == null) {
-          // The engine connects only where there is something to read.
+          // Without queues the engine does not connect, so report the connection state here.
           metrics.connected(!outage.isOn());
         }
         Duration interval = patterns.any() ? QueueListing.REFRESH.of(config) : RETRY;
@@ -303,7 +308,10 @@ public final class QueueSearch implements AutoCloseable {
     checked.putAll(reasons);
   }
 
-  /** Only a queue's first reader reports it, so that the tasks' numbers add up. */
+  /**
+   * Reports the skipped matches of which this task is the first reader, so that the tasks' counts
+   * add up.
+   */
   private void reportSkipped(Map<String, SkipReason> reasons) {
     reasons
         .keySet()

@@ -17,10 +17,16 @@ import org.jspecify.annotations.Nullable;
  * is skipped until it can be read (SOURCE-16). Owned by the thread of a {@link QueueSearch}.
  */
 final class QueueSelection {
-  /** A failure that no probe shows takes a reconnect to try again, so that is done less often. */
+  /**
+   * How many rounds a queue is skipped after a failure that names it; half as many after an outage.
+   * A probe may not show such a failure, so each retry costs a reconnect.
+   */
   private static final int ROUNDS_OF_BLAME = 6;
 
-  /** A wildcard may match many queues that the task is never meant to read. */
+  /**
+   * How many rounds a refused match is skipped. A wildcard may match many queues that the task is
+   * never meant to read.
+   */
   private static final int ROUNDS_OF_A_REFUSED_MATCH = 15;
 
   private final Set<String> named;
@@ -30,7 +36,7 @@ final class QueueSelection {
   /** The round from which each unreadable queue is tried again. */
   private final Map<String, Long> retryAt = new HashMap<>();
 
-  /** Named queues are read until they fail, and matched ones once a probe has succeeded. */
+  /** The queues being read: named ones until they fail, and matches once a probe has succeeded. */
   private final Set<String> readable;
 
   private long round;
@@ -41,7 +47,7 @@ final class QueueSelection {
     this.attempt = attempt;
   }
 
-  /** The named ones first, in the order of the settings. */
+  /** Returns the queues to read: the named ones first, in the order of the settings. */
   List<String> readable() {
     return Stream.concat(named.stream().filter(readable::contains), readable.stream())
         .distinct()
@@ -57,12 +63,12 @@ final class QueueSelection {
     return !reads(queue) && retryAt.getOrDefault(queue, round) <= round;
   }
 
-  /** Any thread. */
+  /** Returns the skipped queues, each with the cause. Any thread. */
   Map<String, String> unreadable() {
     return unreadable.causes();
   }
 
-  /** A refresh interval has passed. */
+  /** Notes that a refresh interval has passed. */
   void nextRound() {
     round++;
   }
@@ -102,7 +108,7 @@ final class QueueSelection {
       }
     }
     if (failures.keySet().containsAll(readable)) {
-      // The fault is no queue's own. The engine keeps trying, up to fatal.after.ms.
+      // All queues fail, so none is to blame. The engine keeps trying, up to fatal.after.ms.
       failures.keySet().removeAll(readable);
     }
     readable.removeAll(failures.keySet());

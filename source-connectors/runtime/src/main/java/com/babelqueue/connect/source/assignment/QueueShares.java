@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Deals a connector's queues out to its tasks, and tells a task which are its own. Stateless. */
+/** Assigns a connector's named queues to its tasks. Stateless. */
 public final class QueueShares {
   private QueueShares() {}
 
   /**
-   * Deals queues out in turn. A queue is read by one task, which keeps its order, unless {@link
-   * SourceConfig#CONSUMERS_PER_QUEUE} says otherwise.
+   * Returns the tasks' settings, with the queues assigned round-robin. One task reads each queue,
+   * which keeps its order, unless {@link SourceConfig#CONSUMERS_PER_QUEUE} allows more.
    *
-   * @param settings the connector's, which each task gets too
+   * @param settings the connector's settings, which each task gets too
    */
   public static List<Map<String, String>> deal(
       List<String> queues, int maxTasks, SourceConfig config, Map<String, String> settings) {
@@ -28,7 +28,7 @@ public final class QueueShares {
     }
     int next = 0;
     for (String queue : queues) {
-      // One after the other, which are different tasks as long as there are enough.
+      // A queue's readers go to consecutive tasks, which differ as long as there are enough.
       for (int i = 0; i < consumers; i++) {
         List<String> share = dealt.get(next++ % tasks);
         if (!share.contains(queue)) {
@@ -49,7 +49,7 @@ public final class QueueShares {
     return configs;
   }
 
-  /** A task's settings with some of its queues, each of which keeps its reader's number. */
+  /** Returns a task's settings reduced to these queues, each of which keeps its reader number. */
   static Map<String, String> only(SourceConfig task, List<String> queues) {
     Map<String, String> settings = new HashMap<>(task.originalsStrings());
     settings.put(SourceConfig.TASK_SHARE + task.queuesSetting(), String.join(",", queues));

@@ -14,7 +14,10 @@ import java.util.function.Supplier;
  */
 final class Backpressure {
 
-  /** After so long with capacity and without a message, the receiver is checked for a stall. */
+  /**
+   * How long a task may have capacity and get no message before the receiver is checked for a
+   * stall.
+   */
   static final Duration SILENCE = Duration.ofMinutes(5);
 
   private final Receiver receiver;
@@ -30,13 +33,13 @@ final class Backpressure {
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
 
-  /** Whether the broker has been told to stop. */
+  /** Whether the receiver is suspended. */
   private boolean suspended;
 
-  /** Ticker value since which deliveries may have come in that nobody has taken. */
+  /** The earliest ticker value at which a delivery that is still buffered may have arrived. */
   private long lateSince;
 
-  /** Ticker value since which there was capacity, and nothing in flight. */
+  /** The ticker value since which the task has had capacity and nothing in flight. */
   private long silentSince;
 
   Backpressure(
@@ -70,7 +73,7 @@ final class Backpressure {
     this.ticker = ticker;
   }
 
-  /** There is a new connection, over which nothing has been asked for. */
+  /** Resets the state for a new connection. */
   void connected() {
     silent.connected();
     silentSince = ticker.getAsLong();
@@ -121,13 +124,13 @@ final class Backpressure {
     }
   }
 
-  /** Whether only a new connection may bring messages again (SOURCE-13). */
+  /** Whether the connection has been silent for so long that it should be replaced (SOURCE-13). */
   boolean isStalled() throws BrokerException {
     if (ticker.getAsLong() - silentSince < SILENCE.toNanos()) {
       return false;
     }
     silentSince = ticker.getAsLong();
-    // A reconnect can give a queue to a standby, and an empty queue explains the silence.
+    // Do not reconnect if the queues are known to be empty, since a standby could take one over.
     return metrics.depth() != 0 && receiver.mayBeStalled();
   }
 
@@ -136,7 +139,8 @@ final class Backpressure {
     int free = connection.isIsolating() ? (inFlight.isIdle() ? 1 : 0) : inFlight.freeMessages();
     Intake intake = intake(free, ahead);
     metrics.intake(intake);
-    // The limits may also be taken by messages that are held, or wait for the broker's answer.
+    // A reached limit counts as Kafka's doing only if most messages wait for Kafka; others may be
+    // held or wait for the broker.
     watch.holdsBack(
         intake == Intake.KAFKA_SLOW
             || (intake == Intake.BOUND_REACHED && handoff.unreported() * 2 > inFlight.count()));
@@ -158,8 +162,8 @@ final class Backpressure {
   }
 
   /**
-   * A limit that is used up stops the broker by itself; suspending it may cost its prefetch a
-   * delivery.
+   * Whether the receiver should stay active. It does at a limit too, which stops the broker by
+   * itself, while suspending may cost each prefetched message a delivery.
    */
   private boolean wantsMessages() {
     return !handoff.hasFailed()
@@ -171,8 +175,8 @@ final class Backpressure {
   }
 
   /**
-   * Whether a connection ended while Kafka was silent, and Kafka still is. Taking the same messages
-   * again would only spend their deliveries, once with each consumer timeout.
+   * Whether Kafka is silent and nothing is in flight, as after a lost connection. Receiving the
+   * same messages again would only use up one of their deliveries at each consumer timeout.
    */
   private boolean awaitsKafka() {
     return watch.isSilent() && inFlight.isEmpty();

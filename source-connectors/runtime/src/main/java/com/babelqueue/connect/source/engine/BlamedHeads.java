@@ -6,22 +6,26 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Counts the heads that a {@link StoppedQueue} has blamed, so that many bad records need few
- * probes. A <em>run</em> is the heads blamed since a record was last written in order.
+ * Counts the heads (first waiting messages) that a {@link StoppedQueue} has blamed, so that many
+ * bad records need few probes. A <em>run</em> is the heads blamed since a record was last written
+ * in order.
  *
- * <p>Each probe that Kafka takes may be a duplicate. But with only one probe for a run, an outage
+ * <p>Each probe that Kafka accepts may be a duplicate. But with only one probe for a run, an outage
  * that begins inside the run would dead-letter the whole backlog. So a probe is due for the 1st,
  * 2nd, 4th, 8th... head, and such an outage costs at most as many good messages as the run had bad
  * ones. Owned by the engine's thread.
  */
 final class BlamedHeads {
-  /** By topic, since a router may spread the messages of one stop over several. */
+  /**
+   * The length of the current run by topic, since a router may spread one stop's messages over
+   * several.
+   */
   private final Map<String, Integer> runLengths = new HashMap<>();
 
   /** The topics for which a head of this run has used up {@code max.deliveries}. */
   private final Set<String> exhaustedTopics = new HashSet<>();
 
-  /** Of all runs. */
+  /** The number of heads blamed in all runs. */
   private int total;
 
   void add(InFlightMessage head) {
@@ -29,7 +33,10 @@ final class BlamedHeads {
     total++;
   }
 
-  /** The head has used up {@code max.deliveries}; the rest of its run gets one attempt each. */
+  /**
+   * Notes that a head has used up {@code max.deliveries}; the rest of its run gets one attempt
+   * each.
+   */
   void addExhausted(InFlightMessage head) {
     exhaustedTopics.add(head.refusedTopic);
   }

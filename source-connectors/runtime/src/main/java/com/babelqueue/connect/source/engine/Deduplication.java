@@ -21,25 +21,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * With idempotency on, keeps back messages whose id is in Kafka already (IDM-1 to IDM-5): one that
- * its broker redelivers or that a producer sent twice is acknowledged without a second record. With
- * it off no message comes here.
+ * Skips messages whose id is in Kafka already (IDM-1 to IDM-5): a redelivery, or a message that a
+ * producer sent twice, is acknowledged without a second record. Messages pass through here only if
+ * idempotency is on.
  *
- * <p>A message had its effect when Kafka acknowledged its record. With Connect's exactly-once mode
- * that is after the transaction was committed, so an id is remembered only of what every reader can
- * see; the ids are not part of the transaction, so a crash between the commit and {@link
- * #remember()} still makes a duplicate.
+ * <p>An id is stored once Kafka has acknowledged its record. With exactly-once that is after the
+ * commit, so only ids of records that every reader can see are stored. The ids are not part of the
+ * transaction, so a crash between the commit and {@link #remember()} still causes a duplicate.
  *
- * <p>While the store cannot be asked, what was received stays undecided and in flight: its locks
- * are renewed, and it is not requeued, since that would make the broker count deliveries in vain.
- * Owned by the engine's thread.
+ * <p>While the store is unavailable, received messages stay undecided and in flight. Their locks
+ * are renewed; they are not requeued, which would use up their deliveries. Owned by the engine's
+ * thread.
  */
 final class Deduplication {
   private static final EscapingLogger LOG = EscapingLogger.of(Deduplication.class);
 
   private final String name;
 
-  /** Null when idempotency is off. */
+  /** Tracks the ids in flight and in the store; null when idempotency is off. */
   private final @Nullable Deduplicator<InFlightMessage> deduplicator;
 
   private final RecordHandoff handoff;
@@ -53,15 +52,15 @@ final class Deduplication {
   private final List<InFlightMessage> undecided = new ArrayList<>();
 
   /**
-   * By {@link Delivery#orderedGroup}: a message that waits for another of its id, and the later
-   * ones of its group. It may still get a record, which they must not overtake.
+   * The waiting messages of each {@link Delivery#orderedGroup}. The first waits for another message
+   * with its id and may still get a record, which the later ones must not overtake.
    */
   private final Map<String, List<InFlightMessage>> waitingGroups = new HashMap<>();
 
   /** Whether the store lacks ids of records that Kafka has. */
   private boolean unremembered;
 
-  /** Ticker value at which those ids are written, even without a settlement. */
+  /** The ticker value at which pending ids are stored, even without a settlement. */
   private long rememberAt;
 
   Deduplication(
@@ -84,7 +83,7 @@ final class Deduplication {
     this.ticker = ticker;
   }
 
-  /** Takes new messages in the broker's order and passes on those that are to go to Kafka. */
+  /** Takes new messages in the broker's order, and passes on those that are not duplicates. */
   void offer(List<InFlightMessage> messages) {
     undecided.addAll(messages);
     decide();
@@ -94,7 +93,7 @@ final class Deduplication {
     return deduplicator != null;
   }
 
-  /** Whether messages wait for the store; nothing more is to be received then. */
+  /** Whether messages wait for the store, in which case the engine receives no more. */
   boolean isUndecided() {
     return !undecided.isEmpty();
   }
@@ -153,7 +152,10 @@ final class Deduplication {
     stopped.write(admitted);
   }
 
-  /** The message's followers in its group are looked up again, ahead of newer messages. */
+  /**
+   * Ends a group's wait: the messages behind {@code first} are looked up again, ahead of newer
+   * ones.
+   */
   private void endWait(InFlightMessage first) {
     String group = first.delivery().orderedGroup();
     List<InFlightMessage> waiting = group == null ? null : waitingGroups.remove(group);
@@ -171,7 +173,7 @@ final class Deduplication {
         : deduplicator.admit(message.idempotencyKey(), message);
   }
 
-  /** HDR-10: a redrive may ask for a replay whatever is remembered. */
+  /** Whether a redrive asks to write the message even if its id is stored (HDR-10). */
   private static boolean isReplay(InFlightMessage message) {
     for (NativeHeader header : message.delivery().headers()) {
       if (header.name().equals(ContractHeaders.REPLAY_BYPASS) && header.value() != null) {
@@ -186,8 +188,8 @@ final class Deduplication {
   }
 
   /**
-   * Kafka acknowledged the record. That holds after its session was lost, too: the redelivery has
-   * waited behind it, or will be found remembered.
+   * Notes that Kafka acknowledged a message's record. This counts after a lost connection too: the
+   * redelivery has waited behind the message, or will find its id stored.
    */
   void succeeded(InFlightMessage message) {
     if (deduplicator == null || !isKnownByKey(message)) {
@@ -202,7 +204,10 @@ final class Deduplication {
     admit(followers);
   }
 
-  /** Kafka will never have the record; the next of its id takes its place. */
+  /**
+   * Notes that a message's record will never reach Kafka, and writes the next message with its id
+   * instead.
+   */
   void failed(InFlightMessage message) {
     InFlightMessage next =
         deduplicator == null ? null : deduplicator.failed(message.idempotencyKey());
@@ -213,8 +218,8 @@ final class Deduplication {
   }
 
   /**
-   * Forgets closed messages, whose connection is gone. Those that Connect has already stay in
-   * flight, and their redeliveries will wait behind them.
+   * Forgets the messages of a lost connection. Those that Connect has polled stay in flight, and
+   * their redeliveries will wait behind them.
    */
   void dropClosed() {
     List<InFlightMessage> unseen = handoff.takeBack(message -> !message.isOpen());
@@ -235,7 +240,7 @@ final class Deduplication {
   /**
    * Stores the ids of written records, unless the store is in a backoff. Called before their
    * acknowledgement, so that a crash in between leaves a redelivery that is skipped. A failure
-   * never makes a retry of a message (IDM-4); the store is told later.
+   * never causes a message's retry (IDM-4); the ids are stored later.
    */
   void remember() {
     if (unremembered && store.untilWrite().isZero()) {

@@ -3,8 +3,8 @@ package com.babelqueue.connect.source.engine;
 import com.babelqueue.connect.source.Delivery;
 
 /**
- * What the broker's delivery limit still allows for a message (SOURCE-14). A requeue costs a
- * delivery, and so can any wait, since a timeout or a restart may end it.
+ * Decides what the broker's delivery limit still allows for a message (SOURCE-14). A requeue costs
+ * a delivery, and so can any wait, since a timeout or a restart may end it.
  *
  * <p>The last quarter of the limit is a reserve for crashes and restarts ({@link
  * Delivery#isNearDeliveryLimit}). With a limit of 20 it begins at the 15th delivery. Stateless.
@@ -12,24 +12,29 @@ import com.babelqueue.connect.source.Delivery;
 final class DeliveryBudget {
   private DeliveryBudget() {}
 
-  /** The task's own requeues end where the reserve begins. */
+  /** Whether the task may requeue the message, which it does only outside the reserve. */
   static boolean allowsRequeue(Delivery delivery) {
     return !delivery.isNearDeliveryLimit();
   }
 
-  /** A group's head is retried without requeues, so its retries count in their place. */
+  /**
+   * Whether a group's head may be retried. It is not requeued, so its retries count as deliveries.
+   */
   static boolean allowsRetry(Delivery delivery, int retries) {
     return !delivery.isNearDeliveryLimit(retries);
   }
 
-  /** One requeue fewer, since the redelivery will have to {@linkplain #allowsWait wait} again. */
+  /**
+   * Whether a refused message may be requeued. It gets one requeue fewer, since the redelivery must
+   * be able to {@linkplain #allowsWait wait} again.
+   */
   static boolean allowsRequeueOfRefused(Delivery delivery) {
     return !delivery.isNearDeliveryLimit(1);
   }
 
   /**
-   * A body that was not received whole can never be written to Kafka. It may use up all deliveries,
-   * unless the broker would then drop it.
+   * Whether a message without a record may be requeued. An incomplete body can never be written to
+   * Kafka, so it may use up all deliveries, unless the broker would then drop it.
    */
   static boolean allowsRequeueOfUnwritable(Delivery delivery) {
     return delivery.isWhole()
@@ -46,8 +51,9 @@ final class DeliveryBudget {
   }
 
   /**
-   * The task's last requeue brings a message into the reserve, so most holds allow one delivery
-   * more than a wait does. They also allow a first delivery, however low the limit is.
+   * Whether the message may be held for this reason. The task's last requeue brings a message into
+   * the reserve, so most holds allow one delivery more than a wait does. They also allow a first
+   * delivery, however low the limit is.
    */
   static boolean allowsHold(Delivery delivery, Hold.Reason reason) {
     return switch (reason) {
@@ -60,7 +66,10 @@ final class DeliveryBudget {
     };
   }
 
-  /** Each reconnect would begin this long hold again, so under a limit there is only one. */
+  /**
+   * Whether an oversized message may be held. Each reconnect would restart this long hold, so under
+   * a limit only the first delivery gets it.
+   */
   static boolean allowsOversizeHold(Delivery delivery) {
     return delivery.deliveryLimit() == 0 || delivery.deliveryCount() <= 1;
   }

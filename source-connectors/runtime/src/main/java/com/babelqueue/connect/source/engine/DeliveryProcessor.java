@@ -23,9 +23,9 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what becomes of a message at each event of its life: it is delivered ({@link #take}),
- * Connect reports its record ({@link #reported}), its hold ends ({@link #endHold}), or its turn
- * comes in a {@link StoppedQueue}. Owned by the engine's thread.
+ * Decides what happens to a message at each event: it is delivered ({@link #take}), Connect reports
+ * its record ({@link #reported}), its hold ends ({@link #endHold}), or its turn comes in a {@link
+ * StoppedQueue}. Owned by the engine's thread.
  */
 final class DeliveryProcessor {
   /**
@@ -35,10 +35,16 @@ final class DeliveryProcessor {
    */
   static final Duration HOLD = Duration.ofMinutes(10);
 
-  /** The task's thread sends the first records while the next are being made. */
+  /**
+   * The number of records per handoff, so that the task's thread sends some while the next are
+   * mapped.
+   */
   private static final int RECORDS_AT_ONCE = 100;
 
-  /** With the backoff between them, so many attempts take about as long as a {@link #HOLD}. */
+  /**
+   * The attempts after which a group's head is rejected. With their backoff they take about one
+   * {@link #HOLD}.
+   */
   private static final int ATTEMPTS_IN_A_GROUP = 10;
 
   private final String name;
@@ -96,7 +102,7 @@ final class DeliveryProcessor {
   }
 
   /**
-   * Takes deliveries in their order. Once the task has failed they are only kept, to be requeued.
+   * Processes deliveries in order. Once the task has failed they are only kept, to be requeued.
    *
    * @param requestedAt ticker value before the broker was asked
    */
@@ -110,8 +116,8 @@ final class DeliveryProcessor {
     try {
       mapping.run();
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-      // Some of these messages may have no record. They would stay in flight, and the reader of a
-      // stream would go on behind them, so only a new task delivers them.
+      // Some of these messages may have no record. They would stay in flight, and a stream's reader
+      // would pass them, so only a new task can deliver them.
       throw ConnectErrors.fatal("Task " + name + " failed unexpectedly; restart it", e);
     }
   }
@@ -132,7 +138,7 @@ final class DeliveryProcessor {
       }
       stopped.received(delivery);
       redeliveries.offer(message, offer);
-      // The idempotency store is asked once for all.
+      // With deduplication, write all at once, so that the store gets only one lookup.
       if (mapped.size() >= RECORDS_AT_ONCE && !deduplication.isOn()) {
         write(mapped);
       }
@@ -144,7 +150,7 @@ final class DeliveryProcessor {
     process(message, mapper.map(message.delivery(), () -> mayRetry(message)), mapped);
   }
 
-  /** Goes on with the messages whose hold is over, and with those that waited behind them. */
+  /** Resumes the messages whose hold is over, and those that waited behind them. */
   void resume() {
     held.due().forEach(this::endHold);
     List<InFlightMessage> mapped = new ArrayList<>();
@@ -186,7 +192,7 @@ final class DeliveryProcessor {
     inFlight.add(delivery);
   }
 
-  /** Connect is done with all records of a message. */
+  /** Handles a message once Connect has reported all its records. */
   void reported(InFlightMessage message) {
     if (!message.isInKafka()) {
       metrics.dropped.increment();
@@ -209,7 +215,7 @@ final class DeliveryProcessor {
     }
   }
 
-  /** Kafka has all records of the message, and it need not be written again. */
+  /** Acknowledges a message whose records are all in Kafka and need not be written again. */
   void written(InFlightMessage message) {
     metrics.written();
     settlements.acknowledge(message);
@@ -229,7 +235,7 @@ final class DeliveryProcessor {
     }
   }
 
-  /** Whether a refused record is tried again; otherwise {@code dropped.records} decides. */
+  /** Whether a refused record is retried; otherwise {@code dropped.records} decides. */
   boolean awaitsKafka() {
     return Fate.of(Cause.REFUSED, drops, false) == Fate.POISON;
   }
@@ -261,7 +267,7 @@ final class DeliveryProcessor {
   }
 
   /**
-   * Dead-letters a head that has held up its queue for a {@link #HOLD}. An outage may be the cause,
+   * Dead-letters a head that has blocked its queue for a {@link #HOLD}. An outage may be the cause,
    * so the message stays the head until Kafka has its dead letter.
    */
   void overdue(InFlightMessage message) {
@@ -274,7 +280,10 @@ final class DeliveryProcessor {
     }
   }
 
-  /** Before a stopped queue backs off, dead-letters the messages that are too near their limit. */
+  /**
+   * Dead-letters the messages too near their delivery limit to wait out a stopped queue's backoff,
+   * and logs the backoff.
+   */
   void awaitKafka(List<InFlightMessage> messages, Duration delay) {
     for (InFlightMessage message : messages) {
       if (!DeliveryBudget.allowsWait(message.delivery())) {
@@ -294,7 +303,9 @@ final class DeliveryProcessor {
     }
   }
 
-  /** Ends what the log and {@code status} say of a stopped queue; may be empty. */
+  /**
+   * Returns the advice that the log and {@code status} append for a stopped queue; may be empty.
+   */
   String refusalAdvice() {
     return mapper.hasMaxDeliveries()
         ? ""
@@ -309,7 +320,10 @@ final class DeliveryProcessor {
         && mapper.exceedsMaxDeliveries(head.delivery().deliveryCount() + head.retries);
   }
 
-  /** A message of a stopped queue has lost its lock or connection, and will be delivered again. */
+  /**
+   * Removes a message from its stopped queue after it lost its lock or connection; it will be
+   * redelivered.
+   */
   void lost(InFlightMessage message) {
     leaveStop(message);
     if (message.isOpen()) {
@@ -344,10 +358,12 @@ final class DeliveryProcessor {
   }
 
   /**
-   * Kafka will never have the record: it was filtered, or its failure was tolerated (CONNECT-5).
+   * Handles a message whose record Connect dropped: it was filtered, or its failure was tolerated
+   * (CONNECT-5).
    */
   private void dropped(InFlightMessage message) {
-    // RecordWatch has stopped the task if offsets could pass, and blamed() takes what is poison.
+    // RecordWatch has failed the task if offsets could skip the message, and blamed() handles
+    // poison.
     Fate fate = Fate.of(message.isRefused() ? Cause.LETTER_REFUSED : Cause.FILTERED, drops, false);
     if (fate == Fate.ACKNOWLEDGED) {
       if (message.drop == Drop.UNKNOWN) {
@@ -438,7 +454,7 @@ final class DeliveryProcessor {
         message, isOrdered(message) ? Reason.FIRST_OF_GROUP : Reason.BEFORE_REQUEUE);
   }
 
-  /** What happens to the message, for the log. */
+  /** Describes the retry for the log. */
   private String describeRetry(InFlightMessage message, Duration delay) {
     return (isOrdered(message) ? "holds up its group and is tried again in " : "is requeued in ")
         + delay.toSeconds()
@@ -551,7 +567,10 @@ final class DeliveryProcessor {
     }
   }
 
-  /** A group's head is not requeued, so only a rejection makes the broker dead-letter it. */
+  /**
+   * Whether a group's head with an incomplete body has had all its attempts. It is never requeued,
+   * so only a rejection makes the broker dead-letter it.
+   */
   private boolean hasHeldUpItsGroupEnough(InFlightMessage message) {
     Delivery delivery = message.delivery();
     return isOrdered(message)
@@ -572,7 +591,7 @@ final class DeliveryProcessor {
     try {
       process(message, decision.apply(message.delivery()), mapped);
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-      // The message is no longer held, and would stay in flight for ever.
+      // The message is no longer held, so without a requeue it would stay in flight for ever.
       requeue(message, Poison.of(e), mapped);
     }
     write(mapped);

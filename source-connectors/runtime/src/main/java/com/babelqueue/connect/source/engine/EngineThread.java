@@ -24,12 +24,15 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link SourceEngine} on a thread of its own and wakes it when there is something to do.
- * The thread runs as long as the task does, paused or not, which is what keeps locks alive.
+ * Runs a {@link SourceEngine} on its own thread and wakes it when there is work. The thread also
+ * runs while the task is paused, which keeps locks renewed.
  */
 public final class EngineThread implements Runnable {
 
-  /** Under Connect's default task.shutdown.graceful.timeout.ms of 5 s. */
+  /**
+   * How long a stop waits for the engine; below Connect's default task.shutdown.graceful.timeout.ms
+   * of 5 s.
+   */
   private static final Duration STOP_WAIT = Duration.ofSeconds(4);
 
   private static final EscapingLogger LOG = EscapingLogger.of(EngineThread.class);
@@ -38,17 +41,17 @@ public final class EngineThread implements Runnable {
   private final SourceEngine engine;
   private final Receiver receiver;
 
-  /** Null where Kafka is not asked about topics. Owned by the engine's thread. */
+  /** The topic checks; null if the connector has no Kafka client. Owned by the engine's thread. */
   private final @Nullable TopicStates topics;
 
-  /** Settle messages beside the engine's thread, for receivers that want it. */
+  /** The settle threads, for receivers that settle in parallel with the engine. */
   private final ExecutorService settlers;
 
   private final MetricsRegistration registration;
 
   private final Thread thread;
 
-  /** Written by the task's thread, read by the engine's. */
+  /** Whether the task is stopping. Written by the task's thread, read by the engine's. */
   private volatile boolean stopping;
 
   private EngineThread(
@@ -131,9 +134,9 @@ public final class EngineThread implements Runnable {
   }
 
   /**
-   * Has the engine take another step. Any thread; never blocks.
+   * Wakes the engine for another step. Any thread; never blocks.
    *
-   * @param urgent whether it should stop waiting for messages, too
+   * @param urgent whether to end a waiting receive too
    */
   public void wake(boolean urgent) {
     LockSupport.unpark(thread);
@@ -167,7 +170,7 @@ public final class EngineThread implements Runnable {
   public void run() {
     try {
       if (topics != null) {
-        // Here, since the task's start must not wait for Kafka.
+        // Checked on this thread, since the task's start must not wait for Kafka.
         warnings.ofTopics(topics::of);
       }
       while (!stopping) {

@@ -22,10 +22,12 @@ import java.util.function.LongSupplier;
  * (SOURCE-14), and in any other group the hold ends. Owned by the engine's thread.
  */
 final class GroupOrder {
-  /** By then all followers that were in transit have arrived, and none overtakes requeued ones. */
+  /**
+   * The time within which all followers in transit arrive, so that none overtakes requeued ones.
+   */
   static final Duration TRANSIT = Duration.ofSeconds(1);
 
-  /** How often capacity is checked, which goes through all messages in flight. */
+  /** The interval of the capacity check, which scans all messages in flight. */
   private static final Duration CHECK = Duration.ofMillis(250);
 
   private final Receiver receiver;
@@ -36,15 +38,17 @@ final class GroupOrder {
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
 
-  /** By {@link Delivery#orderedGroup}, the one that was blocked first at the front. */
+  /** The blocked groups by {@link Delivery#orderedGroup}, oldest first. */
   private final Map<String, Group> blocked = new LinkedHashMap<>();
 
-  /** Ticker value. */
+  /** The ticker value of the last capacity check. */
   private long checkedAt;
 
   /**
-   * @param oneAtATime whether a message may be held after Connect had its record, so that followers
-   *     wait until Kafka has it
+   * Creates the order keeper.
+   *
+   * @param oneAtATime whether followers wait until Kafka has the message before them, because it
+   *     may still be held after Connect had its record
    */
   GroupOrder(
       Receiver receiver,
@@ -64,7 +68,10 @@ final class GroupOrder {
     this.checkedAt = ticker.getAsLong();
   }
 
-  /** Has a new message mapped, or keeps it until {@link #advance} finds that its turn has come. */
+  /**
+   * Maps a new message, or keeps it behind its group's first message until {@link #advance} lets it
+   * pass.
+   */
   void offer(InFlightMessage message, Consumer<InFlightMessage> map) {
     String name = message.delivery().orderedGroup();
     Group group = name == null ? null : blocked.get(name);
@@ -73,7 +80,7 @@ final class GroupOrder {
       return;
     }
     if (group != null) {
-      // Its lock has expired, and the broker delivers the group again.
+      // The first message's lock has expired, and the broker redelivers the group.
       giveUp(group);
     }
     map.accept(message);
@@ -100,7 +107,7 @@ final class GroupOrder {
     };
   }
 
-  /** Has the followers mapped whose turn has come, and frees capacity for other groups. */
+  /** Maps the followers whose turn has come, and frees capacity for other groups. */
   void advance(Consumer<InFlightMessage> map, Consumer<InFlightMessage> endHold) {
     if (blocked.isEmpty()) {
       return;
@@ -127,7 +134,8 @@ final class GroupOrder {
       }
       resume(group);
       group.next();
-      // Any other was requeued by a stop or a reconnect, or lost with its connection.
+      // A follower that is not held was requeued by a stop or a reconnect, or lost with its
+      // connection.
       if (group.first.state() == State.HELD) {
         group.first.resumed();
         map.accept(group.first);
@@ -149,7 +157,8 @@ final class GroupOrder {
         continue;
       }
       if (!group.first.delivery().isGroupLocked()) {
-        // Requeued followers would come back at once. The first gets a last chance to stay ahead.
+        // Requeued followers would return at once, so retry the first message now and then let them
+        // pass.
         group.first.overtaken = true;
         endHold.accept(group.first);
       } else if (isAtRest(group) && !release(group) && mayRequeue(group.followers())) {
@@ -186,7 +195,9 @@ final class GroupOrder {
     return true;
   }
 
-  /** Whether nothing of the group is in transit, or on its way to Kafka and its acknowledgement. */
+  /**
+   * Whether no message of the group is in transit from the broker, being written or being settled.
+   */
   private boolean isAtRest(Group group) {
     String name = group.first.delivery().orderedGroup();
     return group.paused
@@ -242,23 +253,23 @@ final class GroupOrder {
   private final class Group {
     private InFlightMessage first;
 
-    /** By their identity, in the broker's order. */
+    /** The messages behind {@link #first} by identity, in the broker's order. */
     private final Map<Object, InFlightMessage> followers = new LinkedHashMap<>();
 
-    /** The size of the followers. */
+    /** The followers' total size. */
     private long bytes;
 
-    /** Whether the receiver has paused the group, since its first message was held. */
+    /** Whether the receiver has paused the group because its first message is held. */
     private boolean paused;
 
-    /** Ticker value. */
+    /** The ticker value at which the group was paused. */
     private long pausedAt;
 
     Group(InFlightMessage first) {
       this.first = first;
     }
 
-    /** A redelivery takes the place of the delivery whose lock has expired. */
+    /** Adds a follower. A redelivery replaces the delivery whose lock has expired. */
     void add(InFlightMessage follower) {
       follower.held();
       bytes += follower.delivery().size();

@@ -15,23 +15,26 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that are kept for a while, unsettled and with their locks renewed, before they are
- * retried: a message that is requeued at once is redelivered at once, thousands of times a second.
+ * The messages that wait for a retry, unsettled and with their locks renewed. Without that delay a
+ * requeued message would be redelivered thousands of times a second.
  *
- * <p>Together they may take half of the in-flight limits. Beyond that each is kept for a shorter
- * time, so that other messages are never kept out for long. Owned by the engine's thread.
+ * <p>Together they may take half of the in-flight limits. Beyond that the task is <em>crowded</em>:
+ * each is held for a shorter time, so that other messages are never blocked for long. Owned by the
+ * engine's thread.
  */
 final class HeldMessages {
-  /** How long a message is kept before it is requeued for the first time; then twice as long. */
+  /** The delay before a message's first requeue; it doubles with each further one. */
   static final Duration FIRST_DELAY = Duration.ofSeconds(1);
 
-  /** Below any broker's limit on how long a message may stay unsettled. */
+  /**
+   * The longest delay, which is below any broker's limit on how long a message may stay unsettled.
+   */
   static final Duration LONGEST_DELAY = Duration.ofMinutes(5);
 
   /** The longest delay while others need the capacity. */
   static final Duration CROWDED_DELAY = Duration.ofSeconds(10);
 
-  /** For how many messages backoffs are counted; the least recently held is forgotten first. */
+  /** The most messages whose backoffs are counted; the least recently held is forgotten first. */
   private static final int REMEMBERED = 10_000;
 
   private static final int MAX_DOUBLINGS = 20;
@@ -41,10 +44,10 @@ final class HeldMessages {
   private final Map<InFlightMessage, Hold> held = new LinkedHashMap<>();
   private long bytes;
 
-  /** Ticker value of the earliest end; meaningless while nothing is held. */
+  /** The ticker value at which the first hold ends; meaningless while nothing is held. */
   private long due;
 
-  /** The earliest end while other messages need the capacity. */
+  /** The ticker value at which the first hold ends while other messages need the capacity. */
   private long dueIfCrowded;
 
   private boolean crowded;
@@ -57,8 +60,8 @@ final class HeldMessages {
   }
 
   /**
-   * Keeps a message for a time, or for a shorter one if others need the capacity. A hold that its
-   * delivery limit does not allow is over at once.
+   * Holds a message for {@code time}, or for {@code ifCrowded} while others need the capacity. A
+   * hold that the delivery limit does not allow ends at once.
    */
   void hold(InFlightMessage message, Reason reason, Duration time, Duration ifCrowded) {
     long now = ticker.getAsLong();
@@ -91,7 +94,7 @@ final class HeldMessages {
     return one.compareTo(other) < 0 ? one : other;
   }
 
-  /** Nanoseconds until a delivery is due; {@link Long#MAX_VALUE} when none is held. */
+  /** Nanoseconds until a hold ends; {@link Long#MAX_VALUE} if nothing is held. */
   long nanosToDue() {
     return held.isEmpty() ? Long.MAX_VALUE : Math.max(0, nextEnd() - ticker.getAsLong());
   }
@@ -104,7 +107,7 @@ final class HeldMessages {
     return isCrowdedWith(0, 0);
   }
 
-  /** Whether others need the capacity, with so many messages and bytes waiting behind these. */
+  /** Whether the held messages, plus this many messages and bytes, take over half of a limit. */
   boolean isCrowdedWith(int messages, long size) {
     return inFlight.areMostlyTakenBy(held.size() + messages, bytes + size);
   }
@@ -145,7 +148,7 @@ final class HeldMessages {
     dueIfCrowded = first || hold.end(true) - dueIfCrowded < 0 ? hold.end(true) : dueIfCrowded;
   }
 
-  /** What a message is known by when it is redelivered; two that share it only wait longer. */
+  /** Identifies a message across redeliveries. A collision only lengthens the backoff. */
   record Identity(String queue, @Nullable String messageId, int body) {
     static Identity of(Delivery delivery) {
       return new Identity(delivery.queue(), delivery.messageId(), Arrays.hashCode(delivery.body()));

@@ -3,11 +3,11 @@ package com.babelqueue.connect.source.engine;
 /**
  * Why a message waits unacknowledged, and until when. {@link DeliveryProcessor} acts at the end.
  *
- * @param until ticker value
- * @param untilIfCrowded the same while other messages need the capacity
+ * @param until the ticker value at which the hold ends
+ * @param untilIfCrowded the end while other messages need the capacity
  */
 record Hold(Reason reason, long until, long untilIfCrowded) {
-  /** Each with what {@code status} says of its message. */
+  /** The reasons for a hold, each with its text for {@code status}. */
   enum Reason {
     TOO_LARGE("is larger than max.record.bytes"),
     MAYBE_REDELIVERED("may be in Kafka already, which the next delivery shows"),

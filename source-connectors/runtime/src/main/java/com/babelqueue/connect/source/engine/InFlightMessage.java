@@ -11,19 +11,19 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One message from its receipt to its settlement, with all that changes meanwhile. Only this class
- * changes its {@link State}, in one method for each event. Owned by the engine's thread, except
- * where a field says otherwise.
+ * The state of one message from its receipt to its settlement. Only this class changes its {@link
+ * State}, in one method for each event. Owned by the engine's thread, except where a field says
+ * otherwise.
  */
 final class InFlightMessage extends WatchedMessage {
   /**
-   * In the order in which a message passes them. It may skip any, and return to {@link #HELD} after
-   * Connect dropped its record or the broker refused its rejection.
+   * The states of a message, in their usual order. It may skip any, and return to {@link #HELD}
+   * after Connect dropped its record or the broker refused its rejection.
    */
   enum State {
     /**
-     * Has no record with Connect: it is new, or waits for the idempotency store or for another
-     * delivery's record.
+     * The message is new, or waits for the idempotency store or for another delivery's record.
+     * Connect has no record of it.
      */
     RECEIVED,
     /** Waits in {@link HeldMessages} to be requeued or mapped again, or in {@link GroupOrder}. */
@@ -40,7 +40,7 @@ final class InFlightMessage extends WatchedMessage {
     CLOSED
   }
 
-  /** By difference, since the numbers wrap around. */
+  /** Orders messages by receipt. It compares differences, since the numbers wrap around. */
   static final Comparator<InFlightMessage> AS_RECEIVED =
       (one, other) -> Integer.signum(one.number - other.number);
 
@@ -68,21 +68,21 @@ final class InFlightMessage extends WatchedMessage {
   boolean deadLetter;
 
   /**
-   * Whether its record shares no batch with others. The task's thread reads it under the handoff's
-   * lock.
+   * Whether its record must be sent in a batch of its own. The task's thread reads it under the
+   * handoff's lock.
    */
   boolean alone;
 
   /** Whether it has been in a {@link StoppedQueue}. */
   boolean wasStopped;
 
-  /** How often in a row it was refused alone. */
+  /** How many times in a row its record was refused in a batch of its own. */
   int refusals;
 
   /** The topic of its ordinary record, as of its last time in a {@link StoppedQueue}. */
   String refusedTopic = "";
 
-  /** Ticker value at which its lock is renewed next. */
+  /** The ticker value of its next lock renewal. */
   long renewAt;
 
   /** Whether the last renewal of its lock failed. */
@@ -91,19 +91,19 @@ final class InFlightMessage extends WatchedMessage {
   /** Whether its lock has expired, so that the broker delivers it again. */
   boolean lockLost;
 
-  /** Why the mapper last made no record of it; null if it always did. */
+  /** Why its latest mapping gave no ordinary record; null if it gave one. */
   @Nullable Poison poison;
 
-  /** How often it was tried again without a requeue. */
+  /** How often it was retried without a requeue. */
   int retries;
 
   /** Whether later messages of its group no longer wait for it. */
   boolean overtaken;
 
   /**
-   * Takes a delivery.
+   * Wraps a new delivery.
    *
-   * @param number counts the task's messages
+   * @param number its sequence number within the task
    * @param receivedAt ticker value
    */
   InFlightMessage(Delivery delivery, int number, long receivedAt) {
@@ -120,7 +120,7 @@ final class InFlightMessage extends WatchedMessage {
     moveTo(State.HELD);
   }
 
-  /** Its hold has ended, or its settlement has to be made again. */
+  /** Notes that the hold has ended, or that the settlement must be repeated. */
   void resumed() {
     moveTo(State.RECEIVED);
   }
@@ -146,7 +146,7 @@ final class InFlightMessage extends WatchedMessage {
     moveTo(State.CLOSED);
   }
 
-  /** A closed message stays closed, whatever is reported of it later. */
+  /** Changes the state, unless the message is closed; Connect may still report a closed one. */
   private void moveTo(State next) {
     if (state != State.CLOSED) {
       state = next;
@@ -190,7 +190,7 @@ final class InFlightMessage extends WatchedMessage {
     }
   }
 
-  /** Gives up its records, which go to Connect now. */
+  /** Removes and returns the records, which go to Connect now. */
   List<SourceRecord> write() {
     List<SourceRecord> all = records;
     records = List.of();
@@ -198,7 +198,7 @@ final class InFlightMessage extends WatchedMessage {
     return all;
   }
 
-  /** Connect has taken its last record, at this position. Task's thread. */
+  /** Notes the position at which Connect took the last record. Task's thread. */
   void taken(long count) {
     takenAs = count;
   }
@@ -223,9 +223,9 @@ final class InFlightMessage extends WatchedMessage {
     return inKafka && unreported == 0;
   }
 
-  /** Whether Connect dropped its record, and not because a filter was meant to. */
+  /** Whether Connect dropped its record because of a failure rather than a filter. */
   boolean isRefused() {
-    // No filter was meant for the dead letter of a refused record.
+    // Dropping the dead letter of a refused record never counts as filtering.
     boolean lastResort = replaced || (deadLetter && wasStopped);
     return !inKafka && (lastResort || hasFailed());
   }
@@ -243,7 +243,9 @@ final class InFlightMessage extends WatchedMessage {
     return drop == Drop.REFUSED || drop == Drop.BATCH_REFUSED;
   }
 
-  /** Compares the topics behind the transforms if both are known, otherwise the mapper's. */
+  /**
+   * Whether both go to the same topic: after the transforms if both are known, otherwise as mapped.
+   */
   boolean sharesTopicWith(InFlightMessage other) {
     String own = destination();
     return (own == null || other.destination() == null)
@@ -265,8 +267,8 @@ final class InFlightMessage extends WatchedMessage {
   }
 
   /**
-   * Keeps consecutive messages adjacent in hash sets. Scattered, cache misses took a third of the
-   * engine's time.
+   * Returns the sequence number, which keeps consecutive messages adjacent in hash sets. With
+   * scattered hashes, cache misses took a third of the engine's time.
    */
   @Override
   public int hashCode() {

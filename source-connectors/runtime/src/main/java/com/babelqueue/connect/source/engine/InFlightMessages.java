@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The messages that are received and not settled, in the order in which they came, and the limits
- * on them. Owned by the engine's thread.
+ * The received and unsettled messages in order of arrival, and the limits on them. Owned by the
+ * engine's thread.
  */
 final class InFlightMessages {
   private final int maxMessages;
@@ -28,7 +28,7 @@ final class InFlightMessages {
   /** Whether the limits are a tenth higher, since paused queues may have taken all of them. */
   boolean extended;
 
-  /** Ticker value. */
+  /** The ticker value that new deliveries get as their time of receipt. */
   private long now;
 
   /** How many messages wait for the broker's response to their settlement. */
@@ -57,7 +57,7 @@ final class InFlightMessages {
     return message;
   }
 
-  /** Gives up a message that can no longer be settled; one that is not open changes nothing. */
+  /** Closes a message that can no longer be settled; does nothing if it is not open. */
   void close(InFlightMessage message) {
     if (open.remove(message)) {
       message.closed();
@@ -67,7 +67,8 @@ final class InFlightMessages {
   }
 
   /**
-   * The message's settlement is being sent. Until the response it still counts against the limits.
+   * Notes that the message's settlement is being sent. It counts against the limits until the
+   * response.
    */
   void settling(InFlightMessage message) {
     if (open.remove(message)) {
@@ -76,14 +77,17 @@ final class InFlightMessages {
     }
   }
 
-  /** Takes back a message that was {@link #settling}, as the newest. */
+  /** Reopens a message that was {@link #settling}, as the newest. */
   void reopen(InFlightMessage message) {
     message.resumed();
     unanswered--;
     open.add(message);
   }
 
-  /** The broker has answered, or will not: closes what was {@link #settling}. */
+  /**
+   * Closes messages that were {@link #settling}, once the broker has responded or the call was
+   * given up.
+   */
   void settled(List<InFlightMessage> messages) {
     for (InFlightMessage message : messages) {
       if (message.state() == State.SETTLING) {
@@ -108,7 +112,7 @@ final class InFlightMessages {
     return count() == 0;
   }
 
-  /** Zero or less when the limit is reached. */
+  /** The free capacity in bytes; zero or less at the limit. */
   long freeBytes() {
     return maxBytes - bytes + (extended ? Math.min(bytes, maxBytes / 10) : 0);
   }
@@ -118,17 +122,17 @@ final class InFlightMessages {
     return arrivedBytes;
   }
 
-  /** The mean size of those that were in flight when the last one came; at least 1. */
+  /** The mean size of the messages in flight when the last one arrived; at least 1. */
   long meanBytes() {
     return meanBytes;
   }
 
-  /** How many more of the mean size it takes to have so many bytes in flight. */
+  /** How many more messages of the mean size bring the bytes in flight to {@code total}. */
   long fitting(long total) {
     return total > bytes ? (total - bytes - 1) / meanBytes + 1 : 0;
   }
 
-  /** For how long the oldest has been in flight; 0 without any. */
+  /** The age of the oldest open message; 0 if there is none. */
   long oldestNanos() {
     return open.isEmpty() ? 0 : now - open.iterator().next().receivedAt();
   }
@@ -138,7 +142,7 @@ final class InFlightMessages {
     return !areMostlyTakenBy(count(), bytes);
   }
 
-  /** How many are not being settled yet. */
+  /** How many messages are in flight and not being settled yet. */
   int size() {
     return open.size();
   }
@@ -158,7 +162,7 @@ final class InFlightMessages {
   }
 
   private void publish() {
-    // Gauges need not be seen at once, which would cost more than the rest of this class.
+    // Gauges may lag; a volatile write would cost more than the rest of this class.
     metrics.inFlightMessages.lazySet(count());
     metrics.inFlightBytes.lazySet(bytes);
   }

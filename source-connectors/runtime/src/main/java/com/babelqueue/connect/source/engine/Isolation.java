@@ -8,17 +8,23 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Narrows a source to one message at a time when its connection keeps dying (SOURCE-15). Each death
- * costs every prefetched message a delivery; one at a time, only the message that causes it pays.
+ * Limits a source to one message at a time when its connection keeps dying (SOURCE-15). Each loss
+ * costs every prefetched message a delivery; in isolation only the message that causes it pays.
  *
  * <p>Settlements are no sign of progress, since a dead channel swallows acknowledgements without an
  * error. Owned by the engine's thread.
  */
 final class Isolation {
-  /** For connections that brought no new message. Fewer are usual while a broker restarts. */
+  /**
+   * Isolation starts after this many lost connections in a row without a new message. Fewer are
+   * usual while a broker restarts.
+   */
   private static final int FRUITLESS_LOSSES = 3;
 
-  /** For any connections, since other queues may deliver while one is stuck. */
+  /**
+   * Isolation starts after this many short-lived connections in a row even with new messages, since
+   * other queues may deliver while one is stuck.
+   */
   private static final int LOSSES = 5;
 
   private static final int MOST_DOUBLINGS = 4;
@@ -32,16 +38,16 @@ final class Isolation {
   /** Connections in a row that died early. */
   private int losses;
 
-  /** How many of them in a row brought no first delivery. */
+  /** How many consecutive lost connections brought no first delivery. */
   private int fruitless;
 
-  /** How often it has widened too soon since a connection lasted. */
+  /** How often isolation has ended since a connection last stayed up without it. */
   private int rounds;
 
   private boolean on;
   private long firstDeliveries;
 
-  /** Ticker value at which the connection was opened, or widened. */
+  /** The ticker value at which the connection was opened or isolation ended. */
   private long since;
 
   Isolation(String task, Receiver receiver, SourceMetrics metrics, LongSupplier ticker) {
@@ -60,14 +66,14 @@ final class Isolation {
     firstDeliveries = metrics.firstDeliveries();
   }
 
-  /** Takes note of time that has passed with the connection open. */
+  /** Ends isolation, or forgets the losses, once the connection has lasted long enough. */
   void check() {
     Duration age = Duration.ofNanos(ticker.getAsLong() - since);
     if (losses == 0 || age.compareTo(Reconnector.LASTING.multipliedBy(on ? 1L << rounds : 1)) < 0) {
       return;
     }
     if (on) {
-      // The culprit may still be ahead; then the next loss narrows again, for twice as long.
+      // The culprit may still be ahead; then the next loss isolates again, for twice as long.
       on = false;
       rounds = Math.min(rounds + 1, MOST_DOUBLINGS);
       since = ticker.getAsLong();
@@ -79,14 +85,14 @@ final class Isolation {
     }
   }
 
-  /** An open connection died. */
+  /** Counts a lost connection, and starts isolation after too many. */
   void lost(BrokerException cause) {
     losses++;
     fruitless = metrics.firstDeliveries() == firstDeliveries ? fruitless + 1 : 0;
     if (!on && (rounds > 0 || losses >= LOSSES || fruitless >= FRUITLESS_LOSSES)) {
       on = true;
       receiver.isolate(true);
-      // The outage has its warning already.
+      // Only INFO, since the outage was logged as a warning.
       LOG.info(
           "Task {} lost {} connections in a row while receiving and now takes one message at a time."
               + " If this goes on, the client cannot receive the first message of a queue; move that message away. Cause: {}",

@@ -5,18 +5,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Says how long records may wait for others to share their transaction. A transaction costs the
- * worker and Kafka as much as some hundred records, so they begin a multiple of their own duration
- * apart. That time counts from the last one's beginning, so a record after a quiet time does not
- * wait. Owned by the task's thread.
+ * Decides how long records may wait for others to share their transaction. A transaction costs the
+ * worker and Kafka as much as several hundred records, so transactions are spaced by a multiple of
+ * their duration. The spacing counts from the last one's start, so a record after a quiet period
+ * does not wait. Owned by the task's thread.
  */
 final class Linger {
-  /** Within the limits below, a task spends a tenth of its time in transactions. */
+  /**
+   * The spacing in transaction durations: within the limits below, a task spends a tenth of its
+   * time in transactions.
+   */
   private static final int DURATIONS_APART = 10;
 
   private static final Duration MOST_APART = Duration.ofMillis(30);
 
-  /** Under a backlog throughput counts, and each offset names thousands of messages. */
+  /**
+   * The longest spacing under a backlog, where throughput counts and each offset names thousands of
+   * messages.
+   */
   private static final Duration MOST_APART_WHEN_BUSY = Duration.ofMillis(100);
 
   private static final int BUSY_RECORDS_PER_SECOND = 3_000;
@@ -24,7 +30,6 @@ final class Linger {
   private final int maxInFlight;
   private final LongSupplier ticker;
 
-  /** Ticker value at which the last transaction with records began. */
   private long beganAt;
 
   private Duration mostApart = Duration.ZERO;
@@ -35,7 +40,7 @@ final class Linger {
     this.beganAt = ticker.getAsLong();
   }
 
-  /** Connect has taken the records of a transaction. */
+  /** Notes that Connect has taken the records of a transaction. */
   void transactionBegins(int records) {
     long now = ticker.getAsLong();
     boolean busy = TimeUnit.SECONDS.toNanos(records) / BUSY_RECORDS_PER_SECOND >= now - beganAt;
@@ -49,8 +54,8 @@ final class Linger {
   }
 
   /**
-   * How long the next batch may wait to fill. To be asked as a poll begins: Connect polls as soon
-   * as it has committed, so the time since the transaction began is its duration.
+   * Returns how long the next batch may wait to fill. Call it as a poll begins: Connect polls as
+   * soon as it has committed, so the time since the transaction began is its duration.
    */
   Duration remaining() {
     long duration = ticker.getAsLong() - beganAt;

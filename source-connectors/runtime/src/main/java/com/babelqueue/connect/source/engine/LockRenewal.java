@@ -20,13 +20,13 @@ final class LockRenewal {
    */
   private static final int RENEW_AT_FRACTION = 2;
 
-  /** After a failed attempt such a part of the lock passes before the next one. */
+  /** A failed renewal is retried after the lock duration divided by this. */
   private static final int RETRY_AFTER_FRACTION = 4;
 
-  /** Locks that end soon anyway are extended in the same call. */
+  /** Renewals due within the lock duration divided by this join the same call. */
   private static final int BATCH_FRACTION = 6;
 
-  /** Nanoseconds until a time that does not come; some 70 years. */
+  /** A delay in nanoseconds that never ends in practice; some 70 years. */
   private static final long NEVER = Long.MAX_VALUE / 4;
 
   private final Receiver receiver;
@@ -35,7 +35,7 @@ final class LockRenewal {
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
 
-  /** Ticker value of the earliest renewal; meaningless while nothing is in flight. */
+  /** The ticker value of the earliest renewal; meaningless while nothing is in flight. */
   private long next;
 
   LockRenewal(
@@ -52,9 +52,10 @@ final class LockRenewal {
   }
 
   /**
-   * Starts the clock of a message that has just joined those in flight.
+   * Schedules the first renewal of a message that was just received.
    *
-   * @param requestedAt ticker value before the broker was asked, since the lock may run since then
+   * @param requestedAt ticker value before the broker was asked, since the lock may have started
+   *     then
    */
   void track(InFlightMessage message, long requestedAt) {
     long lock = receiver.lockDuration().toNanos();
@@ -71,7 +72,7 @@ final class LockRenewal {
     return idle() ? Long.MAX_VALUE : Math.max(0, next - ticker.getAsLong());
   }
 
-  /** Extends what is due. */
+  /** Renews the locks that are due. */
   void run() throws BrokerException {
     long now = ticker.getAsLong();
     if (idle() || next - now > 0) {
@@ -110,8 +111,8 @@ final class LockRenewal {
   }
 
   /**
-   * One renewal may fail for any reason. After two in a row the lock has expired, and nothing
-   * brings it back.
+   * Applies a renewal's result. One failure is tolerated; after two in a row the lock has expired
+   * for good.
    */
   private static void renewed(InFlightMessage message, boolean failed, long now, long lock) {
     if (!failed) {

@@ -6,13 +6,13 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
 /**
- * Reads the metrics of Connect's producer. Connect shows a task neither that producer nor the
+ * Reads the metrics of Connect's producer over JMX. A task can reach neither that producer nor the
  * worker's settings for it, but its metrics are in the same JVM. Stateless.
  */
 final class ProducerMetrics {
   private static final String PRODUCER = "kafka.producer:type=producer-metrics,client-id=";
 
-  /** Since the producer's start; NaN if unknown. */
+  /** The producer's totals since its start; NaN if unknown. */
   record Totals(double requests, double bufferWaitNanos) {}
 
   private ProducerMetrics() {}
@@ -37,7 +37,7 @@ final class ProducerMetrics {
   }
 
   /**
-   * NaN where the producer has another {@code client.id} than Connect's, or no JMX.
+   * Reads a metric; NaN if the producer has a custom {@code client.id} or no JMX.
    *
    * @param task the connector's name, a dash and the task's number
    */

@@ -13,27 +13,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Logs when Connect's producer is the problem, since Connect shows the task as RUNNING all the
- * same: when it acknowledges nothing (a missing topic, no permission, Kafka unavailable, batches
- * above the topic's limit), and once when its settings keep the task slow. Owned by the engine's
- * thread.
+ * Logs problems of Connect's producer, which Connect hides behind a RUNNING task: when it
+ * acknowledges nothing (a missing topic, no permission, Kafka unavailable, batches above the
+ * topic's limit), and once when its settings keep the task slow. Owned by the engine's thread.
  */
 final class ProducerWatch {
-  /** Longer than a transaction of an exactly-once worker lasts by default. */
+  /**
+   * The time without a report after which Kafka counts as silent; longer than a default transaction
+   * of an exactly-once worker.
+   */
   static final Duration PATIENCE = Duration.ofSeconds(90);
 
-  /** The log blames the producer once it has limited the task for so long. */
+  /** How long the producer must limit the task before the log says so. */
   static final Duration SLOW_PERIOD = Duration.ofMinutes(2);
 
-  /** So long without an acknowledgement is not slowness. */
+  /** A wait for an acknowledgement that is longer than this counts as a stall, not as slowness. */
   private static final Duration STALL = Duration.ofSeconds(10);
 
-  /** How often the producer's speed is judged. */
+  /** How often the producer's speed is sampled. */
   private static final Duration SAMPLE = Duration.ofSeconds(5);
 
   private static final String BATCH_SIZE = ProducerSettings.BATCH_SIZE;
 
-  /** Even a producer of Kafka 4.4 never splits a record of a few bytes from a large one. */
+  /**
+   * The remedy for batches that Kafka refuses as too large. Even a producer of Kafka 4.4 never
+   * splits a record of a few bytes from a large one.
+   */
   static final String BATCH_REMEDY =
       "Set max.record.bytes and "
           + BATCH_SIZE
@@ -44,28 +49,28 @@ final class ProducerWatch {
 
   private final String task;
 
-  /** Names a setting that may cause the stall, for the end of the warning; may be empty. */
+  /** The end of the stall warning, which names a setting that may be the cause; may be empty. */
   private final String risk;
 
   private final RecordHandoff handoff;
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
 
-  /** Ticker value since which Connect has had records and reported none. */
+  /** The ticker value since which Connect has had records and reported none. */
   private long since;
 
   private boolean silent;
 
-  /** What would make the task faster; empty once the log has it. */
+  /** Advice that would make the task faster; empty once it is logged. */
   private final List<String> advice = new ArrayList<>();
 
-  /** Ticker values. */
+  /** The ticker value at which this sample period began; the next two are ticker values too. */
   private long periodStart;
 
   private long checkedAt;
   private long limitedSince;
 
-  /** Nanoseconds of this period. */
+  /** The nanoseconds of this period in which the producer kept the task from receiving. */
   private long heldBackFor;
 
   private boolean holdsBack;
@@ -73,13 +78,13 @@ final class ProducerWatch {
   /** Whether Connect has had records in this period. An idle task reads no metrics. */
   private boolean busy;
 
-  /** The producer's totals when its speed was last judged. */
+  /** The producer's totals at the last sample. */
   private ProducerMetrics.Totals totals = new ProducerMetrics.Totals(0, 0);
 
   /** How many batches the producer had split at the last sample of this stall; -1 before it. */
   private long splits = -1;
 
-  /** Ticker value of that sample. */
+  /** The ticker value at which {@link #splits} was sampled. */
   private long sampledAt;
 
   ProducerWatch(
@@ -117,7 +122,7 @@ final class ProducerWatch {
     this.limitedSince = since;
   }
 
-  /** Connect has reported a record. */
+  /** Notes that Connect has reported a record, which ends a stall. */
   void progress() {
     since = ticker.getAsLong();
     splits = -1;
@@ -130,7 +135,6 @@ final class ProducerWatch {
     }
   }
 
-  /** See {@link ProducerMetrics#requestNanos}. */
   double requestNanos() {
     return ProducerMetrics.requestNanos(task);
   }
@@ -150,7 +154,7 @@ final class ProducerWatch {
     holdsBack = now;
   }
 
-  /** Takes note of time that has passed. */
+  /** Updates the producer's metrics and logs a stall. Called in each step. */
   void check() {
     int waiting = handoff.withConnect();
     if (waiting == 0) {
@@ -184,7 +188,10 @@ final class ProducerWatch {
         BATCH_REMEDY + risk);
   }
 
-  /** A producer that keeps splitting batches and gets none through is in the loop of KAFKA-8350. */
+  /**
+   * Detects the loop of KAFKA-8350, in which the producer keeps splitting batches and gets none
+   * through.
+   */
   private void checkSplits(long now) {
     long interval = STALL.toNanos() / 2;
     if (metrics.batchesRefused
@@ -212,7 +219,7 @@ final class ProducerWatch {
     if (now - periodStart < SAMPLE.toNanos()) {
       return;
     }
-    // An outage is not a matter of settings.
+    // A stall is an outage, which other settings would not cure.
     metrics.limitedByProducer =
         busy && isLimited(now - periodStart) && now - since <= STALL.toNanos();
     if (!metrics.limitedByProducer) {
@@ -231,8 +238,9 @@ final class ProducerWatch {
   }
 
   /**
-   * The producer's metrics tell it from a slow transform or converter. Without them, it is blamed
-   * when Connect has held the task back for nine tenths of the period.
+   * Whether the producer limited the task in this period. Its metrics distinguish that from a slow
+   * transform or converter. Without them, it is blamed if Connect held the task back for nine
+   * tenths of the period.
    */
   private boolean isLimited(long period) {
     double roundTrip = requestNanos();

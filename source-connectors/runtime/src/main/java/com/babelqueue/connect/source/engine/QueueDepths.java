@@ -14,16 +14,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the broker how many messages wait in a task's queues. It has a thread and a connection of
- * its own, so that neither a slow nor a refused request touches the messages.
+ * Polls the broker for the depths of a task's queues. It has its own thread and connection, so that
+ * a slow or refused request does not affect the messages.
  */
 public final class QueueDepths implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(QueueDepths.class);
 
-  /** A refusal may be logged by the broker, so it is repeated so many times less often. */
+  /** The factor by which the interval grows after a refusal, since the broker may log each one. */
   private static final int SLOWER_IF_REFUSED = 10;
 
-  /** Connects for the queues of the settings. */
+  /** Opens a depth check for the queues in the settings. */
   public interface Broker {
     DepthCheck open(SourceConfig config) throws BrokerException;
   }
@@ -33,16 +33,16 @@ public final class QueueDepths implements AutoCloseable {
   private final Broker broker;
   private final SourceMetrics metrics;
 
-  /** Null while there is no connection. Owned by the thread. */
+  /** The open depth check; null without a connection. Owned by {@link #thread}. */
   private @Nullable DepthCheck check;
 
-  /** The queues for which {@link #check} was opened. Owned by the thread. */
+  /** The queues for which {@link #check} was opened. Owned by {@link #thread}. */
   private List<String> queues = List.of();
 
-  /** Shows each measurement among the worker's own metrics. */
+  /** Publishes each measurement among the worker's own metrics. */
   private final Consumer<Map<String, Long>> worker;
 
-  /** A client may swallow the interrupt. Set by the task's thread. */
+  /** Stops the loop even if a client swallows the interrupt. Set by the task's thread. */
   private volatile boolean closed;
 
   /**
@@ -66,7 +66,7 @@ public final class QueueDepths implements AutoCloseable {
     }
   }
 
-  /** Measures once; -1 if the depth of any queue is unknown. */
+  /** Measures the total depth once; -1 if the depth of any queue is unknown. */
   public static long total(Broker broker, SourceConfig config) throws BrokerException {
     try (DepthCheck once = broker.open(config)) {
       Map<String, Long> depths = once.run();
@@ -86,7 +86,7 @@ public final class QueueDepths implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      // The thread ends here, and an interrupted client might leave its socket open.
+      // Clear the interrupt, since an interrupted client might leave its socket open.
       Thread.interrupted();
       disconnect();
     }
@@ -119,7 +119,7 @@ public final class QueueDepths implements AutoCloseable {
       }
     }
     disconnect();
-    // Nothing waits for a task whose wildcards match no queue.
+    // A task whose wildcards match no queue has a depth of zero.
     metrics.measuring(
         connected && config == null ? 0 : Math.max(1, Set.copyOf(queues).size()), false);
     if (!connected || config == null || closed) {

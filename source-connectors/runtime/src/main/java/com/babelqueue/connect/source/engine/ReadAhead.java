@@ -4,35 +4,39 @@ import java.time.Duration;
 import java.util.function.DoubleSupplier;
 
 /**
- * Says how far a task reads ahead of Kafka, within its limits (SOURCE-3). Owned by the engine's
+ * Decides how far a task reads ahead of Kafka, within its limits (SOURCE-3). Owned by the engine's
  * thread.
  *
- * <p>Bodies that only wait for Kafka gain nothing, and the garbage collector copies them again and
- * again. So a task begins with a part of {@code max.in.flight.bytes}, and measures where those
- * bytes spend their time. If it is mostly in round trips, to the broker or to Kafka, they double;
- * if it is mostly in a line before the producer's requests, they shrink by a quarter.
+ * <p>Bodies that only wait for Kafka gain nothing, and the garbage collector copies them
+ * repeatedly. So a task begins with a part of {@code max.in.flight.bytes}, and measures where those
+ * bytes spend their time. If mostly in round trips, to the broker or to Kafka, the read-ahead
+ * doubles; if mostly queued behind the producer's requests, it shrinks by a quarter.
  */
 final class ReadAhead {
-  /** Several round trips to a broker that is far away. */
+  /** The measuring period, which covers several round trips to a distant broker. */
   private static final long MOMENT = Duration.ofMillis(200).toNanos();
 
-  /** A message that stays longer, such as a held one, must not keep others out. */
+  /**
+   * The message age at which the read-ahead widens, so that a held message does not block others.
+   */
   private static final long OVERDUE = Duration.ofSeconds(1).toNanos();
 
-  /** A round that takes longer has lacked messages, which says nothing about the read-ahead. */
+  /** A round that takes longer than this lacked messages, so its measurement is discarded. */
   private static final long QUIET = Duration.ofSeconds(10).toNanos();
 
-  /** Eight full requests of Connect's producer. */
+  /** The smallest read-ahead: eight full requests of Connect's producer. */
   private static final long LEAST_BYTES = 8L << 20;
 
-  /** A task begins with one of so many parts of a higher limit. */
+  /**
+   * The initial read-ahead is the byte limit divided by this, if that exceeds {@link #LEAST_BYTES}.
+   */
   private static final int PARTS = 8;
 
   private final int batch;
   private final long leastBytes;
   private final long maxBytes;
 
-  /** A round trip of Connect's producer; NaN if unknown. */
+  /** The round-trip time of Connect's producer; NaN if unknown. */
   private final DoubleSupplier requestNanos;
 
   /** Ticker value at which Connect had taken {@link #counted} records. */
@@ -40,12 +44,15 @@ final class ReadAhead {
 
   private long counted;
 
-  /** How many it took in the {@link #MOMENT} before. */
+  /** How many records Connect took in the previous {@link #MOMENT}. */
   private long lately;
 
   private long bytes;
 
-  /** Ticker value. A round lasts until {@link #bytes} have arrived, and a moment at least. */
+  /**
+   * The ticker value at which this round began. A round lasts until {@link #bytes} have arrived,
+   * and at least one {@link #MOMENT}.
+   */
   private long roundStart;
 
   private long arrivedBefore;
@@ -58,7 +65,10 @@ final class ReadAhead {
 
   private long observedAt;
 
-  /** With exactly-once the bytes are not restricted, since a transaction gains by its size. */
+  /**
+   * Creates the read-ahead. With exactly-once it does not restrict bytes, since larger transactions
+   * are more efficient.
+   */
   ReadAhead(int batch, long maxBytes, boolean exactlyOnce, DoubleSupplier requestNanos, long now) {
     this.requestNanos = requestNanos;
     this.batch = batch;
@@ -71,11 +81,11 @@ final class ReadAhead {
   }
 
   /**
-   * How many records may wait for Connect or be asked for: as many as it takes in a moment. One
-   * batch would be all that a round trip brings; with the whole free capacity, a pause would keep
-   * that many messages from other consumers.
+   * Returns how many records may wait for Connect or be requested: as many as it takes in one
+   * {@link #MOMENT}. A single batch would cap what each round trip brings; with all free capacity,
+   * a pause would keep that many messages from other consumers.
    *
-   * @param taken how many Connect has taken since the start
+   * @param taken how many records Connect has taken since the start
    */
   int records(long taken, long now) {
     long passed = now - countedAt;
@@ -84,7 +94,7 @@ final class ReadAhead {
       counted = taken;
       countedAt = now;
     }
-    // After a lull it doubles with each round trip, and does not wait for the moment to end.
+    // Counting the current period lets it double with each round trip after a quiet time.
     return (int) Math.max(batch, Math.max(lately, taken - counted));
   }
 
@@ -94,11 +104,11 @@ final class ReadAhead {
   }
 
   /**
-   * Takes note of what is in flight, and adjusts the bytes.
+   * Samples what is in flight, and adjusts the bytes.
    *
    * @param arrived the bytes of all messages since the start
    * @param forKafka the bytes that wait for Kafka now
-   * @param oldestNanos for how long the oldest message has been in flight
+   * @param oldestNanos the age of the oldest message in flight
    */
   void observe(long arrived, long forKafka, long oldestNanos, long now) {
     waited += (double) waiting * (now - observedAt);

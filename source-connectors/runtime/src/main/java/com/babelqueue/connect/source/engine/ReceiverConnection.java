@@ -14,14 +14,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens and closes the receiver, with the queues that it has to read now. {@link Reconnector} says
- * when. Owned by the engine's thread.
+ * Opens and closes the receiver with its current queues, when {@link Reconnector} says so. Owned by
+ * the engine's thread.
  */
 final class ReceiverConnection {
 
   private final String task;
 
-  /** Null where the queues never change. */
+  /** Finds the queues to read; null if they never change. */
   private final @Nullable QueueSearch search;
 
   private final Receiver receiver;
@@ -30,7 +30,7 @@ final class ReceiverConnection {
   private final RepeatedWarnings warnings;
   private final SourceMetrics metrics;
 
-  /** What the receiver reads, where {@link #search} has found it; else null. */
+  /** The queues that the receiver reads, if {@link #search} chose them; otherwise null. */
   private @Nullable Set<String> reading;
 
   private boolean replacing;
@@ -61,7 +61,7 @@ final class ReceiverConnection {
     return replacing || (search != null && search.hasChanged());
   }
 
-  /** Has the engine reconnect once Kafka has the messages in flight, since a queue is silent. */
+  /** Schedules a reconnect for a silent queue; it happens once Kafka has the messages in flight. */
   void replace(String queue) {
     warnings.warn(
         "silent",
@@ -82,7 +82,7 @@ final class ReceiverConnection {
         && (reading == null || reading.contains(delivery.queue()));
   }
 
-  /** How long until the next attempt to connect is due; not positive when it is. */
+  /** Nanoseconds until the next connection attempt; zero or less when it is due. */
   long nanosToRetry() {
     if (search != null && search.isEmpty()) {
       return Long.MAX_VALUE;
@@ -102,7 +102,10 @@ final class ReceiverConnection {
     isolation.opened();
   }
 
-  /** Takes note of time that has passed, and of messages that are gone. */
+  /**
+   * Counts the messages that the receiver reports as requeued or deleted, and updates the reconnect
+   * and isolation state.
+   */
   void check() {
     metrics.requeued.add(receiver.takeRequeued());
     long deleted = receiver.takeDeleted();
@@ -122,18 +125,21 @@ final class ReceiverConnection {
     }
   }
 
-  /** Whether the connection may still settle the messages of other queues. */
+  /**
+   * Whether this failure concerns one queue, so that the connection may still settle other queues'
+   * messages.
+   */
   boolean outlives(BrokerException failure) {
     return search != null && isOpen() && failure.isOfPlace();
   }
 
-  /** A message went through. */
+  /** Notes that a message got through, which ends an outage. */
   void works() {
     reconnector.works();
   }
 
   /**
-   * Closes the receiver after a failure and, if that may pass, begins the backoff.
+   * Closes the receiver after a failure, and begins the backoff if the failure may be temporary.
    *
    * @return the failure, classified as an outage or as a misconfiguration that fails the task
    */
@@ -155,7 +161,10 @@ final class ReceiverConnection {
     return cause;
   }
 
-  /** Makes the next {@link #open} due; see {@link Receiver#prepareReconnect}. */
+  /**
+   * Makes the next {@link #open} due, and closes the receiver unless the connections overlap; see
+   * {@link Receiver#prepareReconnect}.
+   */
   void closeToReconnect(boolean overlaps) {
     reconnector.closed();
     if (!overlaps) {

@@ -25,13 +25,12 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one place where the engine's thread and Connect's threads meet. Records go out through {@link
- * #add} and {@link #take}, followed by the engine's failure if there is one. Connect's reports come
- * back through {@link #report} and {@link #drainReports}.
+ * Passes records from the engine's thread to Connect's threads, and reports back; they meet nowhere
+ * else. Records go out through {@link #add} and {@link #take}, followed by the engine's failure if
+ * there is one. Connect's reports come back through {@link #report} and {@link #drainReports}.
  *
  * <p>It has no limit of its own: {@link Backpressure} receives only as much as fits, and only while
- * Connect polls. A paused connector is not polled, which is all that a task learns of it
- * (CONNECT-8).
+ * Connect polls. The absence of polls is a task's only sign of a pause (CONNECT-8).
  */
 public final class RecordHandoff {
   /**
@@ -41,8 +40,8 @@ public final class RecordHandoff {
   static final Duration POLL_LEASE = Duration.ofSeconds(1);
 
   /**
-   * The lease after a transaction, which the next poll follows at once. It applies where a message
-   * that is prefetched during a pause could later be taken for a redelivery.
+   * The shorter lease after a transaction, which the next poll follows at once. It applies if a
+   * message prefetched during a pause could later be mistaken for a redelivery.
    */
   static final Duration SHORT_LEASE = Duration.ofMillis(100);
 
@@ -52,7 +51,7 @@ public final class RecordHandoff {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition filled = lock.newCondition();
 
-  /** Guarded by {@link #lock}. */
+  /** The records that wait for a poll; guarded by {@link #lock}. */
   private final Deque<BridgeSourceRecord> records = new ArrayDeque<>();
 
   /** How many records the task's thread waits for; guarded by {@link #lock}. */
@@ -61,24 +60,28 @@ public final class RecordHandoff {
   /** Whether one of the records must not wait for others; guarded by {@link #lock}. */
   private boolean urgent;
 
-  // Written by the engine's thread.
+  // The task's first failure; null if there is none. This and the next field are written by the
+  // engine's thread.
 
   private volatile @Nullable RuntimeException failure;
 
   /** How many reports are worth waking the engine for. */
   private volatile int wakeAt = 1;
 
-  /** What waits here or is with Connect, in order; owned by the engine's thread. */
+  /**
+   * The messages whose records wait here or are with Connect, in order; owned by the engine's
+   * thread.
+   */
   private final Set<InFlightMessage> unreported = new LinkedHashSet<>();
 
   /** The last value of {@link #finished} that the engine has acted on; owned by its thread. */
   private long drained;
 
-  // Written by the task's thread.
+  // Whether a poll is running. This and the next five fields are written by the task's thread.
 
   private volatile boolean polling;
 
-  /** Ticker value. */
+  /** The ticker value until which the task counts as polled. */
   private volatile long leaseEnds;
 
   /** How many records Connect has taken since the start. */
@@ -90,17 +93,23 @@ public final class RecordHandoff {
   /** How many taken records belong to transactions that have ended; task's thread only. */
   private long inEndedTransactions;
 
-  /** {@link #inEndedTransactions}, once a further poll has shown that the task is not stopping. */
+  /**
+   * The value of {@link #inEndedTransactions}, once a further poll has shown that the task is not
+   * stopping.
+   */
   private volatile long finished;
 
-  // Filled by any thread.
+  // Any thread adds to the following queues and counters.
 
-  /** In the order of their reports, so that a queue stops before a later message is settled. */
+  /**
+   * Written and refused records in the order of their reports, so that a queue stops before a later
+   * message is settled.
+   */
   private final Queue<BridgeSourceRecord> writtenOrRefused = new ConcurrentLinkedQueue<>();
 
   /**
-   * Connect also reports as dropped what a stop cuts off (CONNECT-2), so a drop counts only once a
-   * poll follows.
+   * Records dropped since the last poll. Connect also reports as dropped what a stop cuts off
+   * (CONNECT-2), so a drop counts only once a poll follows.
    */
   private final Queue<BridgeSourceRecord> droppedSincePoll = new ConcurrentLinkedQueue<>();
 
@@ -110,13 +119,13 @@ public final class RecordHandoff {
   /** How many records Connect has reported since the start. */
   private final AtomicLong reportedTotal = new AtomicLong();
 
-  /** Whether the last record went alone; owned by the task's thread. */
+  /** Whether the last record was taken in a batch of its own; owned by the task's thread. */
   private boolean lastWasAlone;
 
-  /** Whether the task's thread, which writes it, waits until all records are reported. */
+  /** Whether the task's thread waits until all records are reported. Written by that thread. */
   private volatile boolean awaitsReports;
 
-  /** An empty handoff whose records get their offsets from the given tracking. */
+  /** Creates an empty handoff whose records get their offsets from {@code tracking}. */
   public RecordHandoff(DeliveryTracking tracking, LongSupplier ticker) {
     this.tracking = tracking;
     this.ticker = ticker;
@@ -152,7 +161,10 @@ public final class RecordHandoff {
     }
   }
 
-  /** Fails the task once the records before are taken; the first failure stays. Engine's thread. */
+  /**
+   * Fails the task once the earlier records are taken; only the first failure is kept. Engine's
+   * thread.
+   */
   void fail(RuntimeException cause) {
     lock.lock();
     try {
@@ -170,7 +182,7 @@ public final class RecordHandoff {
   }
 
   /**
-   * Takes back the records of some messages before Connect sees them, and returns those messages.
+   * Removes the records of matching messages before Connect polls them, and returns those messages.
    * Engine's thread.
    */
   List<InFlightMessage> takeBack(Predicate<InFlightMessage> which) {
@@ -190,14 +202,15 @@ public final class RecordHandoff {
   }
 
   /**
-   * A poll begins. Task's thread.
+   * Notes the start of a poll. Task's thread.
    *
    * @return whether there are reports to wake the engine for
    */
   public boolean pollBegins() {
     takenBeforePoll = taken;
     boolean wake = confirmDrops();
-    // After the drops, or the engine would take those for unreported and count them twice.
+    // Set after confirming the drops, or the engine would see them as unreported and count them
+    // twice.
     finished = inEndedTransactions;
     polling = true;
     return wake;
@@ -214,14 +227,14 @@ public final class RecordHandoff {
     return wake;
   }
 
-  /** A poll ends. Task's thread. */
+  /** Notes the end of a poll. Task's thread. */
   public void pollEnds() {
     leaseEnds = ticker.getAsLong() + POLL_LEASE.toNanos();
     polling = false;
   }
 
   /**
-   * A transaction has ended, so what Connect took before the last poll and has not reported was
+   * Notes the end of a transaction: records taken before the last poll and not reported were
    * dropped (CONNECT-15). Task's thread.
    */
   public void transactionEnded() {
@@ -236,11 +249,11 @@ public final class RecordHandoff {
   }
 
   /**
-   * Waits for a full batch, within a limit. Task's thread.
+   * Waits for {@code max} records, for {@code wait} at most. Task's thread.
    *
-   * @param lull so long without a record ends the wait too: more may come only when these are
-   *     settled
-   * @return whether it was a lull that ended the wait
+   * @param lull the time without a new record that also ends the wait, since more may come only
+   *     once these are settled
+   * @return whether a lull ended the wait
    */
   boolean gather(int max, Duration wait, Duration lull) throws InterruptedException {
     return gatherUnless(() -> false, max, wait, lull);
@@ -278,10 +291,10 @@ public final class RecordHandoff {
   }
 
   /**
-   * Takes what is there, waiting for the first record. All records of a message come together.
+   * Takes the next batch, waiting for its first record. A message's records stay in one batch.
    * Task's thread.
    *
-   * @return null when nothing came in time, as {@code poll} is to return
+   * @return null if no record came in time, as {@code poll} expects
    */
   public @Nullable List<SourceRecord> take(int max, Duration wait) throws InterruptedException {
     long nanos = wait.toNanos();
@@ -327,7 +340,7 @@ public final class RecordHandoff {
   }
 
   /**
-   * Passes on what became of a record. Any thread; never blocks (CONNECT-3).
+   * Passes Connect's report of a record to the engine. Any thread; never blocks (CONNECT-3).
    *
    * @return whether to wake the engine
    */
@@ -348,7 +361,7 @@ public final class RecordHandoff {
     return counts && reports.incrementAndGet() == wakeAt;
   }
 
-  /** Gives out each message of which all records are reported, once. Engine's thread. */
+  /** Passes each message whose records are all reported to {@code done}, once. Engine's thread. */
   void drainReports(Consumer<InFlightMessage> done) {
     long known = finished;
     if (reports.getAndSet(0) > 0) {
@@ -382,7 +395,7 @@ public final class RecordHandoff {
         .toList();
   }
 
-  /** What waits here or is with Connect, in order. Engine's thread. */
+  /** The messages whose records wait here or are with Connect, in order. Engine's thread. */
   Stream<InFlightMessage> unreportedMessages() {
     return unreported.stream();
   }
@@ -392,8 +405,8 @@ public final class RecordHandoff {
   }
 
   /**
-   * Sets how many reports wake the engine. Those that came before woke nobody, so ask {@link
-   * #hasReports} before a wait. Engine's thread.
+   * Sets how many reports wake the engine. Earlier reports do not wake it, so check {@link
+   * #hasReports} before waiting. Engine's thread.
    */
   void wakeAt(int count) {
     wakeAt = count;

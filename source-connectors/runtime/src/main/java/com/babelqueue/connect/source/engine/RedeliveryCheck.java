@@ -13,7 +13,10 @@ import java.util.function.Consumer;
  * in their order. Owned by the engine's thread.
  */
 final class RedeliveryCheck {
-  /** Redeliveries come together, so one that is still alone after this is the only one. */
+  /**
+   * How long a delivery waits for the next one. Redeliveries arrive together, so after this no more
+   * are expected.
+   */
   private static final Duration ALONE_AFTER = Duration.ofSeconds(2);
 
   private final String task;
@@ -23,7 +26,7 @@ final class RedeliveryCheck {
   private final RepeatedWarnings warnings;
   private final SourceMetrics metrics;
 
-  /** By queue, a delivery that is judged together with the next one. */
+  /** Each queue's delivery that waits to be judged together with the next one. */
   private final Map<String, InFlightMessage> waiting = new HashMap<>();
 
   RedeliveryCheck(
@@ -41,7 +44,10 @@ final class RedeliveryCheck {
     this.metrics = metrics;
   }
 
-  /** Passes a delivery on if it is new, after one that waited for it. */
+  /**
+   * Judges a delivery, after any that waited for it, and passes it on if it is new. It may be held
+   * for the next one.
+   */
   void offer(InFlightMessage message, Consumer<InFlightMessage> now) {
     String queue = message.delivery().queue();
     InFlightMessage first = waiting.isEmpty() ? null : waiting.remove(queue);

@@ -11,11 +11,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that one call to the broker settles, from the first decision to the broker's answer.
- * Owned by the engine's thread, and by the one that makes the call while it is under way.
+ * The messages that one broker call settles, from the first decision to the response. Owned by the
+ * engine's thread, and by the calling thread while the call is in flight.
  */
 final class SettlementBatch {
-  /** What the broker is told. */
+  /** The kinds of settlement. */
   enum Kind {
     ACCEPT("settled"),
     REJECT("rejected"),
@@ -27,7 +27,7 @@ final class SettlementBatch {
       this.done = done;
     }
 
-    /** How the log calls it. */
+    /** Returns the past participle for log lines. */
     @Override
     public String toString() {
       return done;
@@ -39,18 +39,25 @@ final class SettlementBatch {
   private final long due;
   private final List<InFlightMessage> messages = new ArrayList<>();
 
-  /** Set by the thread that makes the call, or by the engine's when it takes the batch back. */
+  /**
+   * Whether the batch is taken: by the thread that makes the call, or by the engine's to cancel it.
+   */
   private final AtomicBoolean claimed = new AtomicBoolean();
 
-  /** Written, like {@link #failure}, by the thread that makes the call. */
+  /**
+   * The messages that the broker refused. Written, like {@link #failure}, by the thread that makes
+   * the call.
+   */
   private List<Unsettled> unsettled = List.of();
 
   private @Nullable BrokerException failure;
 
   /**
-   * @param part what its messages have in common: the reason of a rejection; their queue, where one
-   *     call settles messages of one queue only
-   * @param due ticker value at which it has waited long enough for more
+   * Creates an empty batch.
+   *
+   * @param part what its messages have in common: the reason of a rejection, or their queue if a
+   *     call settles only one queue's messages
+   * @param due ticker value at which its linger ends
    */
   SettlementBatch(Kind kind, String part, long due) {
     this.kind = kind;
@@ -58,7 +65,7 @@ final class SettlementBatch {
     this.due = due;
   }
 
-  /** Messages with the same key may share a batch. */
+  /** Returns the key that the messages of one batch share. */
   static String key(Kind kind, String part) {
     return kind + part;
   }
@@ -75,17 +82,17 @@ final class SettlementBatch {
     return part;
   }
 
-  /** Ticker value at which it has waited long enough for more. */
+  /** The ticker value at which the linger ends. */
   long due() {
     return due;
   }
 
-  /** In the order in which they were decided. */
+  /** The messages, in the order in which they were decided. */
   List<InFlightMessage> messages() {
     return messages;
   }
 
-  /** Whether the caller is the first to ask, and so has the batch to itself. */
+  /** Claims the batch; only the first caller gets true. */
   boolean claim() {
     return claimed.compareAndSet(false, true);
   }

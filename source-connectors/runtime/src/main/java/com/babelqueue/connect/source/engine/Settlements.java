@@ -26,13 +26,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the broker what became of messages: acknowledged, rejected or requeued. They are gathered
- * in batches, and each batch is one call, on a thread of its own where the receiver allows that.
+ * Acknowledges, rejects and requeues messages at the broker. They are collected in batches, and
+ * each batch is one call, on a settle thread if the receiver allows that.
  *
- * <p>A message counts as in flight until its call is answered. A settlement that fails is counted
- * and logged, never repeated: the broker delivers the message again (SET-2). One of an older epoch
- * is dropped, since its handle died with its connection. Owned by the engine's thread, which each
- * answer wakes.
+ * <p>A message counts as in flight until its call has a response. A failed settlement is counted
+ * and logged, never repeated: the broker redelivers the message (SET-2). One of an older epoch is
+ * dropped, since its handle died with its connection. Owned by the engine's thread, which each
+ * response wakes.
  */
 final class Settlements {
   /** How long an incomplete batch waits for more; short against any lock or visibility timeout. */
@@ -42,7 +42,7 @@ final class Settlements {
   private static final int MAX_EARLY_BATCHES = 4;
 
   /**
-   * With several settle threads, the size of a call in full batches. One call for a whole
+   * The most full batches in one call if there are several settle threads. One call for a whole
    * transaction would leave the other threads idle, and time out.
    */
   private static final int MAX_BATCHES_PER_CALL = 8;
@@ -65,25 +65,28 @@ final class Settlements {
   /** The waiting batches that take more messages, by {@link SettlementBatch#key()}. */
   private final Map<String, SettlementBatch> growing = new HashMap<>();
 
-  /** How many messages wait in all. */
+  /** How many messages are in waiting batches. */
   private int decided;
 
   /** Ticker value of the last acknowledgement that was decided. */
   private long acceptedAt;
 
   /**
-   * Whether acknowledgements follow each other so fast that waiting gathers three or more. Where
-   * each call is paid for, that saves up to nine of ten.
+   * Whether acknowledgements come so fast that a linger collects three or more. If each call is
+   * billed, that saves up to nine calls in ten.
    */
   private boolean steady;
 
-  /** Calls that are with the threads, and are neither answered nor given up; the oldest first. */
+  /** The calls on settle threads that have no response and were not given up, oldest first. */
   private final Map<SettlementBatch, FutureTask<?>> calls = new LinkedHashMap<>();
 
-  /** Filled by whichever thread made the call. */
+  /** The batches whose call has ended. Filled by whichever thread made the call. */
   private final BlockingQueue<SettlementBatch> answered = new LinkedBlockingQueue<>();
 
-  /** Uses the threads only if {@link Receiver#settlementThreads()} is not zero. */
+  /**
+   * Creates the settlements. They use {@code threads} only if {@link Receiver#settlementThreads()}
+   * is positive.
+   */
   Settlements(
       Receiver receiver,
       Executor threads,
@@ -104,7 +107,9 @@ final class Settlements {
     this.acceptedAt = ticker.getAsLong() - Duration.ofDays(1).toNanos();
   }
 
-  /** Removes the message from its queue: Kafka has its record, or there will be none. */
+  /**
+   * Acknowledges the message as soon as that is safe. Kafka has its record, or there will be none.
+   */
   void acknowledge(InFlightMessage message) {
     tracking.whenSafe(message, () -> accept(message));
   }
@@ -131,8 +136,8 @@ final class Settlements {
   }
 
   /**
-   * A short linger means that the queue waits for the acknowledgement, and so does a batch that
-   * would take most of the limits.
+   * Updates {@link #steady}. It is false if the queue would wait for the acknowledgement: with a
+   * short linger, or a batch that would take most of the limits.
    */
   private void notePace(Duration linger, Delivery delivery) {
     long now = ticker.getAsLong();
@@ -176,7 +181,7 @@ final class Settlements {
   }
 
   /**
-   * Nanoseconds until a batch is due; {@link Long#MAX_VALUE} when there is none, or an answer has
+   * Nanoseconds until a batch is due; {@link Long#MAX_VALUE} if there is none, or if a response has
    * to come first, which wakes the engine.
    */
   long nanosToDue() {
@@ -203,8 +208,8 @@ final class Settlements {
   }
 
   /**
-   * How many more decisions are worth waking the engine for: any one where nothing waits, or where
-   * it may be the last that can come; otherwise what a batch lacks. At least 1.
+   * How many more decisions should wake the engine, at least 1: one if no batch waits, otherwise as
+   * many as fill the batch or can still come.
    */
   int missing() {
     if (decided == 0) {
@@ -215,10 +220,10 @@ final class Settlements {
   }
 
   /**
-   * Begins the calls that are due, as far as threads are free.
+   * Begins the calls that are due, while threads are free.
    *
    * @return whether the broker confirmed any acknowledgement
-   * @throws BrokerException when a call failed as a whole; what has not begun goes on waiting
+   * @throws BrokerException when a call failed as a whole; batches that have not begun keep waiting
    */
   boolean settleDue() throws BrokerException {
     boolean done = false;
@@ -290,7 +295,7 @@ final class Settlements {
   boolean takeAnswers() throws BrokerException {
     boolean done = false;
     for (SettlementBatch batch = answered.poll(); batch != null; batch = answered.poll()) {
-      // An answer to a call that was given up comes too late.
+      // Ignore the late response to a call that was given up.
       if (calls.remove(batch) != null) {
         done |= finish(batch, batch.failure()) && batch.kind() == Kind.ACCEPT;
         if (batch.failure() != null) {
@@ -318,8 +323,8 @@ final class Settlements {
   }
 
   /**
-   * A call that still waited for its thread is made over the next connection. Its receiver has not
-   * heard of it, and might keep the messages from being delivered again for ever.
+   * Gives up a call without a response. One that has not started is repeated over the next
+   * connection: its receiver never saw it, and might otherwise block the redelivery for ever.
    */
   private void giveUp(SettlementBatch batch, FutureTask<?> call) {
     if (batch.claim()) {
@@ -336,9 +341,9 @@ final class Settlements {
   }
 
   /**
-   * Closes the messages, counts and logs.
+   * Closes a batch's messages, and counts and logs the outcome.
    *
-   * @param failure of the whole call; null when there was none
+   * @param failure the failure of the whole call; null if there was none
    * @return whether any message was settled
    */
   private boolean finish(SettlementBatch batch, @Nullable BrokerException failure) {
@@ -358,7 +363,9 @@ final class Settlements {
     return unsettled.size() < messages.size();
   }
 
-  /** Counts and logs what still waits when the task stops, since no call will follow. */
+  /**
+   * Counts and logs the waiting batches as failed when the task stops, since no call will follow.
+   */
   void reportWaiting() {
     waiting.forEach(batch -> report(batch, unsettled(batch, "the task stopped first")));
   }
@@ -406,7 +413,10 @@ final class Settlements {
     };
   }
 
-  /** Forgets messages that were given up. Others may outlive a connection, and go on waiting. */
+  /**
+   * Removes closed messages from the batches. The others can outlive a connection, and keep
+   * waiting.
+   */
   void dropClosed() {
     waiting.forEach(batch -> batch.messages().removeIf(message -> !message.isOpen()));
     waiting.removeIf(batch -> batch.messages().isEmpty());

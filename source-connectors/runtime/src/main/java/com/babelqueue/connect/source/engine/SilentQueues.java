@@ -12,24 +12,27 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Finds queues that have messages and deliver none, whatever their neighbours do (SOURCE-13). An
- * empty queue is no reason to reconnect, which requeues what busy ones have prefetched. Owned by
- * the engine's thread.
+ * Finds queues that have messages but deliver none, even if other queues are busy (SOURCE-13). An
+ * empty queue is no reason to reconnect, which would requeue what busy ones have prefetched. Owned
+ * by the engine's thread.
  */
 final class SilentQueues {
   private static final long INTERVAL = Duration.ofSeconds(5).toNanos();
 
-  /** Depths name a queue as the settings do, which on Pulsar is not how its messages do. */
+  /**
+   * Maps a queue's name in the settings, which depths use, to its name in deliveries. They differ
+   * on Pulsar.
+   */
   private final Map<String, String> deliveryNames = new HashMap<>();
 
   private final Map<String, Silence> silences = new HashMap<>();
 
-  /** Each queue's lowest depth since it last delivered: so many messages may be deferred. */
+  /** Each queue's lowest depth since it last delivered; that many messages may be deferred. */
   private final Map<String, Long> lowest = new HashMap<>();
 
   private final SourceMetrics metrics;
 
-  /** Ticker value. */
+  /** The ticker value of the last check. */
   private long checkedAt;
 
   private static final class Silence {
@@ -51,7 +54,7 @@ final class SilentQueues {
     silences.values().forEach(silence -> silence.nanos = 0);
   }
 
-  /** Returns the deliveries, whose queues are not silent. */
+  /** Ends the silence of these deliveries' queues, and returns the deliveries. */
   List<Delivery> received(List<Delivery> deliveries) {
     if (!silences.isEmpty()) {
       deliveries.forEach(delivery -> silences.remove(delivery.queue()));
@@ -63,8 +66,9 @@ final class SilentQueues {
   }
 
   /**
-   * The queues that have just reached their limit. It doubles each time, since the messages may be
-   * another consumer's. Only time in which this is called counts, so a pause does not.
+   * Returns the queues whose silence has just reached its limit. The limit then doubles, since the
+   * messages may be another consumer's. Only time in which this is called counts, so a pause does
+   * not.
    *
    * @param skipped queues that the receiver cannot read on this connection, whatever their depth
    */

@@ -22,23 +22,26 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives, passes records on, renews locks and settles: the loop behind a source task, one {@link
- * #step} at a time, so that a test can walk it with a clock of its own.
+ * The loop behind a source task: it receives, passes records on, renews locks and settles. It runs
+ * one {@link #step} at a time, so that a test can drive it with its own clock.
  *
  * <p>Owned by {@link EngineThread}'s thread; other threads reach it through {@link RecordHandoff}
  * only.
  */
 public final class SourceEngine {
-  /** No wait is longer, so a stop is felt within it even if a wake-up were lost. */
+  /** The longest wait in a step, so that a stop is noticed even if a wake-up is lost. */
   static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
-  /** How long a stop and a reconnect wait for the answers to settlements. */
+  /** How long a stop or a reconnect waits for the responses to settlements. */
   private static final Duration ANSWER_WAIT = Duration.ofSeconds(2);
 
   /** How long a stop waits for a receive call that is in progress at the broker. */
   private static final Duration DRAIN_WAIT = Duration.ofMillis(1_500);
 
-  /** How long one queue's failure waits for Kafka to acknowledge the records in flight. */
+  /**
+   * How long the reconnect after one queue's failure waits for Kafka to acknowledge the records in
+   * flight.
+   */
   private static final Duration POSTPONEMENT = Duration.ofSeconds(10);
 
   private static final EscapingLogger LOG = EscapingLogger.of(SourceEngine.class);
@@ -66,7 +69,7 @@ public final class SourceEngine {
   /** One queue's failure, which ends the connection once the others' messages are settled. */
   private @Nullable BrokerException postponed;
 
-  /** Ticker value. */
+  /** The ticker value at which that failure was {@link #postponed}. */
   private long postponedAt;
 
   SourceEngine(
@@ -236,10 +239,13 @@ public final class SourceEngine {
     }
   }
 
-  /** A reconnect of our own choice waits for Kafka, since it requeues all that is unsettled. */
+  /**
+   * Whether a voluntary reconnect is due. It waits for Kafka, since it requeues all that is
+   * unsettled.
+   */
   private boolean isTimeToReconnect() {
     if (connection.isOutdated() && watch.isSilent()) {
-      // The topic of one queue must not keep the task from others.
+      // Do not wait: one queue's stalled topic must not keep the task from reading other queues.
       return true;
     }
     return (connection.isOutdated() || receiver.needsReconnect())
@@ -290,7 +296,7 @@ public final class SourceEngine {
     stopped.drainWritten(processor::written);
   }
 
-  /** Tells the metrics, the handoff and the receiver what waits now. */
+  /** Updates the metrics, the handoff's wake-up threshold and the receiver's paused queues. */
   private void publish() {
     metrics.holds = held.describe();
     metrics.stoppedAt = stopped.describe();
@@ -303,7 +309,10 @@ public final class SourceEngine {
     inFlight.extended = !paused.isEmpty();
   }
 
-  /** A failed task settles nothing, but can still spare the next one a duplicate. */
+  /**
+   * Stores the id of a written message. A failed task settles nothing, but this spares the next
+   * task a duplicate.
+   */
   private void rememberIfInKafka(InFlightMessage message) {
     if (!stopped.keeps(message)
         && message.isInKafka()
@@ -341,7 +350,9 @@ public final class SourceEngine {
     return true;
   }
 
-  /** Messages of a lost connection cannot be settled; the broker redelivers them. */
+  /**
+   * Closes the messages of a lost connection, which cannot be settled; the broker redelivers them.
+   */
   private void dropOldEpoch() {
     List<InFlightMessage> stale = inFlight.select(one -> !connection.isCurrent(one.delivery()));
     if (stale.isEmpty()) {
@@ -359,7 +370,7 @@ public final class SourceEngine {
   private void disconnect(BrokerException failure) throws InterruptedException {
     postponed = null;
     if (Thread.interrupted()) {
-      // Only a stop interrupts this thread; the client's exception is then no outage.
+      // Only a stop interrupts this thread, so the client's exception is not an outage.
       throw new InterruptedException(failure.getMessage());
     }
     settlements.awaitAnswers(ANSWER_WAIT);
@@ -375,7 +386,7 @@ public final class SourceEngine {
     if (handoff.hasReports()) {
       return Duration.ZERO;
     }
-    // Nothing wakes the engine when polls end.
+    // Wait only briefly, since nothing wakes the engine when Connect stops polling.
     return tracking.recognizesContent() && handoff.isPolled()
         ? bounded(Math.min(untilDue().toNanos(), RecordHandoff.SHORT_LEASE.toNanos()))
         : untilDue();

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state and the counters of one task, as an operator reads them over JMX. Counters may be
- * bumped from any thread and never go back.
+ * The state and counters of one source task, which operators read over JMX. Any thread may
+ * increment a counter; none ever decreases.
  */
 public final class SourceMetrics extends TaskState implements SourceMetricsMXBean {
   final LongAdder received = new LongAdder();
@@ -43,95 +43,111 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   final LongAdder deletedUnread = new LongAdder();
 
   /**
-   * Prefetched messages that the receiver requeued; those that the engine did are {@link
+   * Counts prefetched messages that the receiver requeued; the engine's requeues are in {@link
    * #released}.
    */
   final LongAdder requeued = new LongAdder();
 
-  /** Written by the engine's thread. */
+  /** The highest delivery count so far. Written by the engine's thread. */
   private final AtomicLong highestDeliveryCount = new AtomicLong();
 
-  /** Owned by the engine's thread. */
+  /** The count behind {@link #firstDeliveries()}. Owned by the engine's thread. */
   private long firstDeliveries;
 
-  /** Written by the thread of {@link QueueDepths}. */
+  /** The latest depth of each queue. Written by the thread of {@link QueueDepths}. */
   private volatile Map<String, Long> depths = Map.of();
 
-  /** How many depths make a total. Likewise. */
+  /** How many queues are measured. Written by the thread of {@link QueueDepths}. */
   private volatile int queues = 1;
 
-  /** Whether the depths include deferred messages. Likewise. */
+  /** Whether the depths include deferred messages. Written by the thread of {@link QueueDepths}. */
   volatile boolean includesDeferred;
 
-  // Owned by that thread: the lowest depth since the task last received, and what it had received.
+  // The lowest depth since the task last received, and its received count then. Owned by the thread
+  // of QueueDepths.
   private long lowestDepth = Long.MAX_VALUE;
   private long receivedAtLookup;
 
   /**
-   * Ticker value since which every lookup has found messages; null if the last found none. Written
-   * by that thread.
+   * The ticker value since which every lookup has found messages; null if the last found none.
+   * Written by the thread of {@link QueueDepths}.
    */
   private volatile @Nullable Long backlogSince;
 
   /** The backlog's age at the last lookup, in ns. Written by the thread of {@link QueueDepths}. */
   private volatile long backlogNanos;
 
-  /** Written by the engine's thread. */
+  /**
+   * The latest message's age at receipt, in seconds; -1 if unknown. Written by the engine's thread.
+   */
   volatile double latestMessageAge = -1;
 
-  /** See {@link HeldMessages#describe}. Likewise. */
+  /** The result of {@link HeldMessages#describe}. Written by the engine's thread. */
   volatile String holds = "";
 
-  /** See {@link StoppedQueues#describe}. Likewise. */
+  /** The result of {@link StoppedQueues#describe}. Written by the engine's thread. */
   volatile String stoppedAt = "";
 
-  /** See {@link DeliveryProcessor#refusalAdvice}. Set before the engine's thread starts. */
+  /**
+   * The result of {@link DeliveryProcessor#refusalAdvice}. Set before the engine's thread starts.
+   */
   volatile String refusalAdvice = "";
 
-  /** Set before JMX shows it. */
+  /**
+   * Supplies the number of messages in doubt. This and the next three suppliers are set before JMX
+   * registration.
+   */
   private volatile LongSupplier inDoubt = () -> 0;
 
-  /** Likewise. */
   private volatile LongSupplier waiting = () -> -1;
 
-  /** Likewise. */
   private volatile Supplier<Map<String, String>> unreadable = Map::of;
 
-  /** Likewise. */
   private volatile Supplier<List<SkippedMatches>> skipped = List::of;
 
-  /** Written by the engine's thread. */
+  /** The topic for {@link #getSilentTopic}. Written by the engine's thread. */
   private volatile String silentTopic = "";
 
-  /** The topic that Kafka has kept waiting for long; empty without one. Engine's thread writes. */
+  /**
+   * The topic whose records Kafka has long left unacknowledged; empty if none. Written by the
+   * engine's thread.
+   */
   volatile String awaitedTopic = "";
 
-  /** Whether the producer keeps splitting batches in vain. Written by the engine's thread. */
+  /**
+   * Whether the producer keeps splitting batches and gets none through. Written by the engine's
+   * thread.
+   */
   volatile boolean batchesRefused;
 
   /** Whether Connect's producer has lately limited the rate. Written by the engine's thread. */
   volatile boolean limitedByProducer;
 
-  /** Null once Kafka has acknowledged a record. Written by the engine's thread. */
+  /**
+   * The current series of drops; null once Kafka has acknowledged a record. Written by the engine's
+   * thread.
+   */
   private volatile @Nullable Drops drops;
 
   /**
-   * Dropped records whose messages are tried again, in ticker values.
+   * A series of dropped records whose messages are retried, in ticker values.
    *
-   * @param due when the last of these messages is tried again
+   * @param due when the last of these messages is retried
    */
   private record Drops(long first, long last, long due) {}
 
   /**
-   * Counts nothing yet.
+   * Creates the metrics.
    *
-   * @param ticker gives nanoseconds that only ever grow
+   * @param ticker a monotonic clock in nanoseconds
    */
   public SourceMetrics(LongSupplier ticker) {
     super(ticker);
   }
 
-  /** Connect dropped a record, and its message is tried again after the delay. Engine's thread. */
+  /**
+   * Notes that Connect dropped a record, whose message is retried after the delay. Engine's thread.
+   */
   void droppedForNow(Duration delay) {
     long now = now();
     long due = now + delay.toNanos();
@@ -142,7 +158,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
             : new Drops(before.first(), now, due - before.due() > 0 ? due : before.due());
   }
 
-  /** Kafka has acknowledged a record. Engine's thread. */
+  /** Counts a message whose records Kafka has acknowledged. Engine's thread. */
   void written() {
     acknowledged.increment();
     if (drops != null) {
@@ -150,7 +166,10 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
     }
   }
 
-  /** For how long Connect has dropped every record; zero once their messages no longer return. */
+  /**
+   * Returns how long Connect has dropped every record; zero once their messages are no longer
+   * retried.
+   */
   Duration dropping() {
     Drops current = currentDrops();
     return current == null ? Duration.ZERO : Duration.ofNanos(current.last() - current.first());
@@ -163,7 +182,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
         : current;
   }
 
-  /** Counts messages whose redelivery will no longer be recognized. */
+  /** Returns the counter of messages whose redelivery will no longer be recognized. */
   public LongAdder forgottenMessages() {
     return forgottenMessages;
   }
@@ -277,7 +296,10 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
     this.includesDeferred = includesDeferred;
   }
 
-  /** Where deferred messages count, only growth shows that any could be received. */
+  /**
+   * Whether a queue has messages that could be received. If depths include deferred messages, only
+   * a growing depth shows that.
+   */
   private boolean hasReceivableMessages() {
     if (!includesDeferred) {
       return knownDepth() > 0;
@@ -298,7 +320,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
     backlogNanos = since == null ? 0 : now() - since;
   }
 
-  /** For how long messages are known to have waited while none was received. */
+  /** Returns how long messages are known to have waited while none was received. */
   Duration starved() {
     return Duration.ofNanos(Math.min(backlogNanos, (long) (getSecondsSinceLastReceive() * 1e9)));
   }
@@ -318,7 +340,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
     return deletedUnread.sum();
   }
 
-  /** Takes note of how often a message was delivered. Engine's thread. */
+  /** Records a message's delivery count. Engine's thread. */
   void delivered(Delivery delivery) {
     int count = Math.max(delivery.deliveryCount(), delivery.isRedelivered() ? 2 : 1);
     firstDeliveries += count == 1 ? 1 : 0;
@@ -327,7 +349,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
     }
   }
 
-  /** How many messages came for the first time. Engine's thread. */
+  /** How many messages were first deliveries. Engine's thread. */
   long firstDeliveries() {
     return firstDeliveries;
   }
@@ -342,7 +364,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
     return released.sum() + requeued.sum();
   }
 
-  /** Notes which topic acknowledges nothing; empty when all do. Engine's thread. */
+  /** Sets the topic whose records Kafka does not acknowledge; empty if none. Engine's thread. */
   void silentTopic(String topic) {
     silentTopic = PrintableText.of(topic);
   }
@@ -352,7 +374,6 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
     return silentTopic;
   }
 
-  /** Sets the supplier of the number of messages in doubt. */
   void inDoubt(LongSupplier count) {
     inDoubt = count;
   }
@@ -363,7 +384,8 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   }
 
   /**
-   * {@inheritDoc} What was counted elsewhere keeps its last value, and nothing else of the task.
+   * {@inheritDoc} Replaces the suppliers with constants, so that the metrics keep no reference to
+   * the task.
    */
   @Override
   public void failed(Throwable cause) {

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class StoppedQueue {
-  /** Rounds are 1 s to 32 s apart. */
+  /** How often the 1 s backoff between rounds doubles, which gives 32 s at most. */
   private static final int DOUBLINGS = 5;
 
-  /** For so long a round may probe one untried message after another. */
+  /** How long a round may keep probing with untried messages. */
   private static final long SEARCH = Duration.ofSeconds(2).toNanos();
 
-  /** So long without a message ends a run; a FIFO group's next messages come sooner. */
+  /** The time without a message that ends a run; a FIFO group's next messages come sooner. */
   private static final long RUN_GAP = Duration.ofSeconds(5).toNanos();
 
   private enum Phase {
@@ -57,13 +57,16 @@ final class StoppedQueue {
   private Phase phase = Phase.NEW_HEAD;
   private @Nullable InFlightMessage head;
 
-  /** Later messages that Kafka took before this one have to be written again. */
+  /**
+   * The last message that Kafka took in order. Later messages that it took before this one must be
+   * written again.
+   */
   private @Nullable InFlightMessage lastAcknowledged;
 
-  /** Ticker value. */
+  /** The ticker value at which the head became the first message. */
   private long headSince;
 
-  /** Ticker value at which this round began, or during a backoff that of the next round. */
+  /** The ticker value at which this round began or, during a backoff, the next one begins. */
   private long roundAt;
 
   StoppedQueue(long now) {
@@ -87,7 +90,10 @@ final class StoppedQueue {
     }
   }
 
-  /** Kafka has taken an ordinary record, of whichever queue. */
+  /**
+   * Notes that Kafka has taken an ordinary record of any queue, which may show that the head's
+   * topic works.
+   */
   void written(InFlightMessage message) {
     if (head != null && phase != Phase.LAST_CHANCE && overtook(message, head)) {
       phase = Phase.TOPIC_WORKS;
@@ -102,7 +108,10 @@ final class StoppedQueue {
         && other.sharesTopicWith(refused);
   }
 
-  /** Removes the first message if Kafka has it behind all earlier ones; otherwise returns null. */
+  /**
+   * Removes and returns the first message if Kafka has it after all earlier ones; otherwise returns
+   * null.
+   */
   @Nullable InFlightMessage pollWritten() {
     if (messages.isEmpty() || !messages.first().isOpen() || !isWrittenInOrder(messages.first())) {
       return null;
@@ -121,7 +130,10 @@ final class StoppedQueue {
     return message.takenAs() > (lastAcknowledged == null ? 0 : lastAcknowledged.takenAs());
   }
 
-  /** A stop outlasts a lost connection, so that redeliveries do not all go to Connect at once. */
+  /**
+   * Whether the stop has ended. It outlasts a lost connection, so that redeliveries do not all go
+   * to Connect at once.
+   */
   boolean isOver(long now) {
     if (!messages.isEmpty()) {
       return false;
@@ -156,14 +168,18 @@ final class StoppedQueue {
     return currentPhase() == Phase.BACKOFF ? roundAt - now : 0;
   }
 
-  /** The head can leave in any phase: filtered, dead-lettered, or lost with its connection. */
+  /**
+   * Returns the phase, which is {@code NEW_HEAD} if the head has left. That can happen in any
+   * phase: by a filter, a dead letter or a lost connection.
+   */
   private Phase currentPhase() {
     return phase == Phase.RESUMING || messages.first().equals(head) ? phase : Phase.NEW_HEAD;
   }
 
   /** Sends messages in batches again, up to the first one that has to go alone. */
   private void resume(DeliveryProcessor processor, InFlightMessage first) {
-    // Inside a run, a batch would copy the probe again, and the next stop would count from zero.
+    // Inside a run, a batch would duplicate the probe again, and the next stop would count from
+    // zero.
     if (first.alone || isSentInOrder(first) || blamed.isInRun()) {
       phase = Phase.NEW_HEAD;
       return;
@@ -185,7 +201,10 @@ final class StoppedQueue {
     phase = !backingOff && wasOvertaken(first) ? Phase.TOPIC_WORKS : Phase.ROUND_DUE;
   }
 
-  /** A record that Kafka has taken already saves a probe, which might be a duplicate. */
+  /**
+   * Whether Kafka has taken another record of the topic since it refused this one. That saves a
+   * probe, which might be a duplicate.
+   */
   private boolean wasOvertaken(InFlightMessage first) {
     InFlightMessage next = messages.higher(first);
     return overtook(next == null ? lastAcknowledged : next, first)
@@ -238,8 +257,8 @@ final class StoppedQueue {
   }
 
   /**
-   * A probe overtakes the head if an outage ends just before it, so the rounds of a short outage,
-   * after the first, have only one.
+   * Sends a later message of the head's topic as a probe. A probe overtakes the head if an outage
+   * ends just before it, so in a short outage each round after the first has only one.
    */
   private void sendProbe(DeliveryProcessor processor, InFlightMessage first, long now) {
     boolean searches = (!backingOff || first.retries > DOUBLINGS) && now - roundAt < SEARCH;

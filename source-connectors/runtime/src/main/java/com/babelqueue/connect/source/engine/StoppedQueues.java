@@ -17,8 +17,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way into the {@link RecordHandoff}, which a refusal closes for the messages of its queue and
- * topic (SOURCE-18). Dead letters have no order to keep, and pass. Owned by the engine's thread.
+ * The gate before the {@link RecordHandoff}: after a refusal it holds back the messages of that
+ * queue and topic (SOURCE-18). Dead letters have no order to keep, and pass. Owned by the engine's
+ * thread.
  */
 final class StoppedQueues {
   private final Map<Scope, StoppedQueue> stopped = new HashMap<>();
@@ -35,7 +36,7 @@ final class StoppedQueues {
 
   StoppedQueues(SourceConfig config, RecordHandoff handoff, LongSupplier ticker) {
     this.handoff = handoff;
-    // A router may merge two topics, whose records then have an order.
+    // Stop by topic only without a router, which may merge two topics and so order their records.
     this.byTopic =
         config.messagesChooseTopics() && ConnectorSettings.of(config).transforms().keepsTopic();
     this.ticker = ticker;
@@ -48,16 +49,17 @@ final class StoppedQueues {
   }
 
   /**
-   * The order of a FIFO group or session holds across topics. A producer's batch is redelivered as
-   * a whole, so one stopped message would bring back other topics' old values behind newer ones.
+   * Whether a message ties its queue's topics together. The order of a FIFO group or session holds
+   * across topics. A producer's batch is redelivered as a whole, so one stopped message would bring
+   * back other topics' old values after newer ones.
    */
   private static boolean spansTopics(Delivery delivery) {
     return delivery.orderedGroup() != null || !delivery.batch().isEmpty();
   }
 
   /**
-   * From its first group or producer's batch on, a queue stops as a whole. Call this before the
-   * message is mapped.
+   * Makes a queue stop as a whole once it has delivered a group or a producer's batch. Call this
+   * before the message is mapped.
    */
   void received(Delivery delivery) {
     String name = delivery.queue();
@@ -90,7 +92,7 @@ final class StoppedQueues {
     handoff.add(passing);
   }
 
-  /** Takes a message that Connect is done with, and returns whether it stays in a stopped queue. */
+  /** Takes a message that Connect has reported, and returns whether it stays in a stopped queue. */
   boolean keeps(InFlightMessage message) {
     boolean written = message.isInKafka() && !message.wasSentAsLetter();
     if (message.stopsItsQueue()) {
@@ -122,7 +124,7 @@ final class StoppedQueues {
     }
   }
 
-  /** Gives out the messages that Kafka now has in their order. */
+  /** Removes the messages that Kafka now has in order, and passes them to {@code done}. */
   void drainWritten(Consumer<InFlightMessage> done) {
     for (StoppedQueue queue : stopped.values()) {
       for (InFlightMessage one = queue.pollWritten(); one != null; one = queue.pollWritten()) {
@@ -132,7 +134,7 @@ final class StoppedQueues {
     stopped.values().removeIf(queue -> queue.isOver(ticker.getAsLong()));
   }
 
-  /** Has each queue take its next step, if that is due. */
+  /** Advances each stopped queue whose next step is due. */
   void advance(DeliveryProcessor processor) {
     for (StoppedQueue queue : stopped.values()) {
       queue.messages.stream()
@@ -154,7 +156,8 @@ final class StoppedQueues {
   }
 
   /**
-   * Without polls the task may be stopping, which makes Connect report refusals too (CONNECT-2).
+   * Nanoseconds until this queue's next step. None is due without polls: the task may be stopping,
+   * which makes Connect report refusals too (CONNECT-2).
    */
   private long nanosToDue(StoppedQueue queue) {
     boolean ready =
@@ -169,7 +172,10 @@ final class StoppedQueues {
     return stopped.values().stream().allMatch(queue -> queue.messages.isEmpty());
   }
 
-  /** The queues that back off with several messages, once these take a quarter of the limits. */
+  /**
+   * Returns the queues that back off with several messages, once these take a quarter of the
+   * limits.
+   */
   Set<String> queuesToPause(InFlightMessages inFlight) {
     Map<String, LongSummaryStatistics> sizes = new HashMap<>();
     stopped.forEach(

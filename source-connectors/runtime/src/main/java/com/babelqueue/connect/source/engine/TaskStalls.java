@@ -15,22 +15,31 @@ import java.util.Optional;
 import org.apache.kafka.common.config.Config;
 
 /**
- * Tells the command line's {@code status} why a source's tasks on this worker stall. A source has
- * no commit to which it could add a report. Stateless.
+ * Finds out why a source's tasks on this worker stall, for the command line's {@code status}.
+ * Unlike a sink, a source has no commit to carry that report. Stateless.
  */
 public final class TaskStalls {
-  /** Long enough for Kafka to elect another leader. */
+  /** The wait for Kafka that counts as a stall; long enough to elect another leader. */
   static final Duration KAFKA_PATIENCE = Duration.ofSeconds(20);
 
-  /** Reached with a message's third attempt. */
+  /**
+   * The time after which drops and holds count as a stall; a message reaches it with its third
+   * attempt.
+   */
   private static final Duration DROP_PATIENCE = Duration.ofSeconds(2);
 
-  /** SQS' count may trail by a minute. */
+  /**
+   * The time after which a backlog without deliveries counts as a stall; SQS' count may lag by a
+   * minute.
+   */
   private static final Duration DEPTH_PATIENCE = Duration.ofMinutes(1);
 
   private TaskStalls() {}
 
-  /** Empty unless the settings have {@link CheckKey#TASKS} and a task stalls. */
+  /**
+   * Returns the first stalled task as a validation result; empty unless the settings have {@link
+   * CheckKey#TASKS} and a task stalls.
+   */
   public static Optional<Config> asValidation(Map<String, String> settings) {
     String connector = settings.get(CheckKey.TASKS.key());
     // A command line that asks for the depth also asks for the reports, which have codes.
@@ -48,8 +57,8 @@ public final class TaskStalls {
   }
 
   /**
-   * What follows the task's name in a sentence, for the command line of 1.1.0; empty unless nothing
-   * moves.
+   * Returns the stall as text to follow the task's name, for the command line of 1.1.0; empty
+   * unless the task is stalled.
    */
   static Optional<String> of(SourceMetrics task) {
     TaskReport report = report(0, task);
@@ -66,7 +75,7 @@ public final class TaskStalls {
         number, found.code(), task.depth(), (long) task.getLatestMessageAgeSeconds(), text);
   }
 
-  /** The stalls that only a source has. */
+  /** Finds the stalls that only a source can have. */
   static Stall find(SourceMetrics task) {
     String head = PrintableText.of(task.stoppedAt);
     if (!head.isEmpty() && task.getOldestInFlightSeconds() >= DROP_PATIENCE.toSeconds()) {

@@ -15,28 +15,33 @@ import org.jspecify.annotations.Nullable;
  * Polls for a task whose records Connect writes in transactions, and decides where those end. Owned
  * by the task's thread.
  *
- * <p>Each batch is a transaction of its own, since one that stays open between two polls would stay
- * so while the connector is paused (CONNECT-21). An empty one is asked for where nothing came, or a
- * batch that a transform dropped would stay unsettled until there is another (CONNECT-15).
+ * <p>Each batch is one transaction, since one left open between two polls would stay open during a
+ * pause (CONNECT-21). A poll without records also requests a commit; otherwise a batch that a
+ * transform dropped would stay unsettled until the next batch (CONNECT-15).
  */
 public final class Transactions {
-  /** The wait for a first record is short, so that offsets soon stop naming settled messages. */
+  /**
+   * The wait for a first record. It is short, so that offsets soon stop naming settled messages.
+   */
   private static final Duration POLL_WAIT = Duration.ofMillis(100);
 
   private static final Duration LULL = Duration.ofMillis(15);
 
-  /** Time for a broker to widen a prefetch window; see {@link DeliveryTracking#needsSample}. */
+  /** The time for a broker to widen a prefetch window; see {@link DeliveryTracking#needsSample}. */
   private static final Duration SAMPLE_LULL = Duration.ofMillis(250);
 
   private static final Duration SAMPLE_WAIT = SAMPLE_LULL.multipliedBy(3);
 
-  /** While records wait, since each correction delays them. */
+  /**
+   * The shortest interval between offset corrections while records wait, since each one delays
+   * them.
+   */
   private static final Duration BETWEEN_CORRECTIONS = Duration.ofMillis(250);
 
   private final RecordHandoff handoff;
   private final DeliveryTracking tracking;
 
-  /** Null where Connect itself ends a transaction with each poll. */
+  /** Ends transactions; null if Connect itself ends one with each poll. */
   private final @Nullable TransactionContext context;
 
   private final Map<String, String> settings;
@@ -46,10 +51,10 @@ public final class Transactions {
   /** The latest record in Kafka. */
   private @Nullable BridgeSourceRecord committed;
 
-  /** Ticker value at which it last looked for offsets to correct. */
+  /** The ticker value of the last check for offsets to correct. */
   private long correctedAt;
 
-  /** Takes the task's context where it may end transactions, and its settings. */
+  /** Creates the poller. The context is null unless the task may end transactions. */
   public Transactions(
       RecordHandoff handoff,
       DeliveryTracking tracking,
@@ -66,7 +71,7 @@ public final class Transactions {
     this.linger = new Linger(maxInFlight, ticker);
   }
 
-  /** The records of the next transaction; null for none. */
+  /** Returns the records of the next transaction; null if there are none. */
   public @Nullable List<SourceRecord> poll(int max) throws InterruptedException {
     long began = ticker.getAsLong();
     handoff.linger(max, linger(), LULL);
@@ -108,8 +113,9 @@ public final class Transactions {
   }
 
   /**
-   * Only a record that is sent has its offset stored. An empty one may not get through transforms,
-   * nor into a compacted topic; the latest one did.
+   * Returns the records that carry corrected offsets, since Connect stores an offset only for a
+   * record that it sends. With transforms or keys they copy the latest record: an empty one might
+   * be dropped, or refused by a compacted topic.
    */
   private List<SourceRecord> corrections() {
     boolean busy = handoff.size() > 0;

@@ -4,10 +4,7 @@ import com.babelqueue.connect.source.flow.CreditAllocator.Grant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Shares the capacity on brokers where a window can change while its consumer runs, so that a
- * change costs nothing.
- */
+/** Shares the capacity on brokers where a running consumer's window can change at no cost. */
 final class AdjustableWindows<Q> extends WindowSharing<Q> {
 
   AdjustableWindows(Windows<Q> windows) {
@@ -60,6 +57,6 @@ final class AdjustableWindows<Q> extends WindowSharing<Q> {
 
   @Override
   void ended(Window<Q> window) {
-    // The queue's next window does not have to wait for settlements.
+    // Nothing to do: the queue's next window need not wait for settlements.
   }
 }

@@ -19,10 +19,10 @@ import com.babelqueue.connect.logging.EscapingLogger;
  */
 public final class ByteBudget {
 
-  /** Enough for a few large messages. */
+  /** The smallest byte limit, enough for a few large messages. */
   private static final long SMALLEST_LIMIT = 4L << 20;
 
-  /** Half of the default {@code max.in.flight.bytes}. */
+  /** The usual byte limit, half of the default {@code max.in.flight.bytes}. */
   private static final long USUAL_LIMIT = 32L << 20;
 
   /** Recovery ends after at least this many first deliveries in a row. */
@@ -33,7 +33,7 @@ public final class ByteBudget {
   private final long maxInFlightBytes;
   private final long limit;
 
-  /** This field and all that follow are guarded by {@code this}. */
+  /** The usual message size. This field and all that follow are guarded by {@code this}. */
   private final UsualSize usual = new UsualSize();
 
   private int alwaysAdmitted = 1;
@@ -49,7 +49,7 @@ public final class ByteBudget {
 
   private boolean overflowed;
 
-  /** For how many more messages recovery lasts. */
+  /** How many more messages the recovery lasts. */
   private int recoveryLeft;
 
   private int largestRequeued;
@@ -103,7 +103,10 @@ public final class ByteBudget {
     largest = Math.max(largest, size);
   }
 
-  /** Frees what was counted with these arguments. */
+  /**
+   * Frees the bytes and messages that {@link #admit} or {@link #count} counted with these
+   * arguments.
+   */
   public synchronized void release(int count, int size, boolean redelivered) {
     messages = Math.max(0, messages - count);
     bytes = Math.max(0, bytes - size);
@@ -126,8 +129,8 @@ public final class ByteBudget {
   }
 
   /**
-   * Called when all consumers have ended, and the broker has requeued the messages that were not
-   * taken.
+   * Clears the counts, and starts recovery after an overflow. Call it when all consumers have ended
+   * and the broker has requeued the messages that were not taken.
    */
   public synchronized void reset() {
     if (overflowed) {
@@ -158,12 +161,12 @@ public final class ByteBudget {
     }
   }
 
-  /** Counts messages that went back to their queues before the engine had them. */
+  /** Counts messages that were requeued before the engine took them. */
   public synchronized void requeued(long count) {
     requeuedUnseen += count;
   }
 
-  /** How many were {@link #requeued} since the last call. */
+  /** Returns how many messages were {@link #requeued} since the last call. */
   public synchronized long takeRequeued() {
     long count = requeuedUnseen;
     requeuedUnseen = 0;

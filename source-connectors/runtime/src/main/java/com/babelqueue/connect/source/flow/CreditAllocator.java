@@ -40,7 +40,7 @@ public final class CreditAllocator<Q> {
   private int pinnedWindow;
 
   /**
-   * An allocator without queues.
+   * Creates an allocator without queues.
    *
    * @param maxMessages {@code max.in.flight.messages}
    */
@@ -53,7 +53,7 @@ public final class CreditAllocator<Q> {
     this.turns = new Turns<>(windows);
   }
 
-  /** An allocator with a budget of its own, for a task with these settings. */
+  /** Creates an allocator with its own budget, for a task with these settings. */
   public static <Q> CreditAllocator<Q> of(SourceConfig config, CreditTerms terms) {
     return new CreditAllocator<>(
         SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config),
@@ -124,12 +124,12 @@ public final class CreditAllocator<Q> {
     paused = queues;
   }
 
-  /** See {@link #pause}. */
+  /** Whether the receiver must stop fetching from this queue. */
   public boolean isPaused(String queue) {
     return paused.contains(queue);
   }
 
-  /** See {@link #pause}. */
+  /** Whether any queue is {@link #pause paused}. */
   public boolean hasPaused() {
     return !paused.isEmpty();
   }
@@ -156,7 +156,7 @@ public final class CreditAllocator<Q> {
     windows.isolated = oneAtATime;
   }
 
-  /** See {@link #isolate}. */
+  /** Whether {@link #isolate isolation} is on. */
   public boolean isIsolated() {
     return windows.isolated;
   }
@@ -181,7 +181,7 @@ public final class CreditAllocator<Q> {
     return !windows.waiting.isEmpty();
   }
 
-  /** The window that was last granted; zero without one. */
+  /** Returns the queue's last granted window; zero if it has none. */
   public int window(Q queue) {
     return windows.of(queue).size;
   }
@@ -191,7 +191,7 @@ public final class CreditAllocator<Q> {
     return windows.reserved();
   }
 
-  /** Called when the receiver has given the broker this window, of at least one message. */
+  /** Notes that the receiver has given the broker this window, of at least one message. */
   public void granted(Q queue, int size, long now) {
     Window<Q> window = windows.of(queue);
     if (windows.waiting.remove(window)) {
@@ -204,7 +204,7 @@ public final class CreditAllocator<Q> {
     windows.setCredit(window, Math.max(window.credit, size));
   }
 
-  /** Called when the queue's consumer has ended, and the broker has no credit for it any more. */
+  /** Notes that the queue's consumer has ended, so that it has no credit at the broker. */
   public void ended(Q queue) {
     Window<Q> window = windows.of(queue);
     window.size = 0;
@@ -214,12 +214,12 @@ public final class CreditAllocator<Q> {
     turns.ended(window);
   }
 
-  /** Called when all consumers have ended. */
+  /** Notes that all consumers have ended. */
   public void endedAll() {
     windows.all().forEach(window -> ended(window.queue));
   }
 
-  /** Called when the engine has taken a message of this size. */
+  /** Notes that the engine has taken a message of this size. */
   public void received(Q queue, int bytes, boolean redelivered, long now) {
     sharing.tick(now);
     windows.budget.seen(bytes);
@@ -238,7 +238,7 @@ public final class CreditAllocator<Q> {
   }
 
   /**
-   * Called when unsettled messages, such as held ones, have filled the queue's window for a long
+   * Notes that unsettled messages, such as held ones, have filled the queue's window for a long
    * time. The window may then grow.
    */
   public void starved(Q queue) {
@@ -250,7 +250,7 @@ public final class CreditAllocator<Q> {
   }
 
   /**
-   * The changes that should be made now.
+   * Returns the window changes that should be made now.
    *
    * @param held messages that use capacity and that no window covers, such as those that an ended
    *     consumer left unsettled
@@ -291,13 +291,13 @@ public final class CreditAllocator<Q> {
   }
 
   /**
-   * A change to make.
+   * A proposed change of a queue's window.
    *
    * @param window the queue's new window. Zero ends its consumer, which the receiver does only when
    *     no message can be in transit to that consumer; the queue's next window is proposed
    *     afterwards
-   * @param pressing whether the queue seems to have a backlog, so that it is worth waiting for the
-   *     messages in transit in order to make the change
+   * @param pressing whether the queue seems to have a backlog, so that the change is worth waiting
+   *     for the messages in transit
    */
   public record Grant<Q>(Q queue, int window, boolean pressing) {}
 }

@@ -8,37 +8,37 @@ package com.babelqueue.connect.source.flow;
  */
 public record CreditTerms(Refill refill, int largestWindow, int parts) {
 
-  /** As in AMQP 0-9-1; see {@link Refill#ON_SETTLEMENT}. */
+  /** Returns the terms of AMQP 0-9-1; see {@link Refill#ON_SETTLEMENT}. */
   public static CreditTerms refilledOnSettlement() {
     return new CreditTerms(Refill.ON_SETTLEMENT, Integer.MAX_VALUE, 1);
   }
 
-  /** As in a client with a receive queue of its own; see {@link Refill#ON_TAKE}. */
+  /** Returns the terms of a client with its own receive queue; see {@link Refill#ON_TAKE}. */
   public static CreditTerms refilledOnTake(int largestWindow, int parts) {
     return new CreditTerms(Refill.ON_TAKE, largestWindow, parts);
   }
 
-  /** As on an AMQP 1.0 link with manual credit; see {@link Refill#ON_REQUEST}. */
+  /** Returns the terms of an AMQP 1.0 link with manual credit; see {@link Refill#ON_REQUEST}. */
   public static CreditTerms refilledOnRequest(int largestWindow) {
     return new CreditTerms(Refill.ON_REQUEST, largestWindow, 1);
   }
 
-  /** When the credit that a message has used comes back. */
+  /** The moment at which the credit that a message used is refilled. */
   public enum Refill {
     /**
-     * When the message is settled. A window is fixed while its consumer lives, so each change costs
-     * round trips, and what the old consumer left unsettled still uses capacity.
+     * Credit returns when the message is settled. A window is fixed while its consumer lives, so
+     * each change costs round trips, and what the old consumer left unsettled still uses capacity.
      */
     ON_SETTLEMENT,
 
     /**
-     * When the message is taken from the client. Prefetched messages then count in addition to the
-     * unsettled ones, so all windows together get half of the capacity. Every queue always has a
-     * window, because a requeue costs no delivery on such a broker.
+     * Credit returns when the message is taken from the client. Prefetched messages then count in
+     * addition to the unsettled ones, so all windows together get half of the capacity. Every queue
+     * always has a window, because a requeue costs no delivery on such a broker.
      */
     ON_TAKE,
 
-    /** When the receiver asks for more, which it does to fill the window up again. */
+    /** Credit returns when the receiver requests it to fill the window again. */
     ON_REQUEST
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * waits for those settlements.
  */
 final class FixedWindows<Q> extends WindowSharing<Q> {
-  /** At most this many queues count as busy, since each change of a window costs round trips. */
+  /** The most queues that count as busy, since each change of a window costs round trips. */
   private static final int MOST_BUSY = 64;
 
   /**
@@ -25,7 +25,10 @@ final class FixedWindows<Q> extends WindowSharing<Q> {
     super(windows);
   }
 
-  /** Changes are costly, so the share also allows for queues that are about to become busy. */
+  /**
+   * Returns a busy queue's share. Changes are costly, so it allows for queues that are about to
+   * become busy.
+   */
   @Override
   int share(int held) {
     long alike = Math.min(activeQueues, 3 * arrivals / 2 / Math.max(1, mostArrivals));
@@ -50,8 +53,8 @@ final class FixedWindows<Q> extends WindowSharing<Q> {
   }
 
   /**
-   * A window that jumps to its full size leaves few messages with the old consumer, which then need
-   * not be drained.
+   * Whether to jump straight to the full window. That leaves few messages with the old consumer,
+   * which then need not be drained.
    */
   @Override
   boolean skipsToMost(long next, int most) {
@@ -60,7 +63,7 @@ final class FixedWindows<Q> extends WindowSharing<Q> {
 
   @Override
   int resize(Window<Q> window, int wanted, int free, long now, List<Grant<Q>> grants) {
-    // The new consumer does not get what the old one has unsettled.
+    // The old consumer's unsettled messages still use capacity, so only the free part is available.
     int withoutDrain = Math.min(wanted, free);
     int gainByDrain = reachable(window, wanted, free) - window.size;
     window.toDrain = false;

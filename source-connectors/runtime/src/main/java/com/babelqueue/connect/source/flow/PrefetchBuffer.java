@@ -29,7 +29,7 @@ public final class PrefetchBuffer<T> {
   private final ByteBudget budget;
   private final WakeupSignal signal = new WakeupSignal();
 
-  /** This field and all that follow are guarded by {@code this}. */
+  /** The waiting messages. This field and all that follow are guarded by {@code this}. */
   private final Deque<Entry<T>> entries = new ArrayDeque<>();
 
   private final Set<String> refusedQueues = new HashSet<>();
@@ -37,7 +37,7 @@ public final class PrefetchBuffer<T> {
   private long arrivals;
   private boolean closed;
 
-  /** An empty buffer, which has the budget to itself until it is closed. */
+  /** Creates an empty buffer, which is the budget's only user until it is closed. */
   public PrefetchBuffer(ByteBudget budget) {
     this.budget = budget;
   }
@@ -120,7 +120,7 @@ public final class PrefetchBuffer<T> {
     return entry.message();
   }
 
-  /** Forgets waiting messages, such as those whose locks are gone. */
+  /** Removes matching messages, such as those whose locks have expired. */
   public synchronized void removeIf(Predicate<T> condition) {
     entries.stream().filter(entry -> condition.test(entry.message())).forEach(this::release);
     entries.removeIf(entry -> condition.test(entry.message()));
@@ -193,7 +193,8 @@ public final class PrefetchBuffer<T> {
   }
 
   /**
-   * Ignores whatever still arrives, and leaves the budget to the next buffer. Idempotent.
+   * Closes the buffer: later arrivals are ignored, and the budget is reset for the next buffer.
+   * Idempotent.
    *
    * @return how many messages were refused or not taken
    */

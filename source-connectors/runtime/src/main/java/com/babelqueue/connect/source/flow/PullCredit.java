@@ -10,8 +10,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Credit for brokers that send only when they are asked, over one connection. They need no windows:
- * each pull takes its credit from the engine's free capacity, and returns what it has not used.
+ * The credit for brokers that send only on request, for one connection. They need no windows: each
+ * pull takes its credit from the engine's free capacity, and returns what it has not used.
  *
  * <p>Pulls of empty queues hold little credit, however long the broker lets them wait. When there
  * are many queues, such pulls hold no credit and ask for one message, so a task may exceed its
@@ -21,7 +21,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class PullCredit {
 
-  /** What a pull thread gets instead of credit once this is closed. */
+  /** The result of acquiring credit after {@link #close}. */
   public static final int CLOSED = -1;
 
   /** Pulls of empty queues together hold at most the credit divided by this number. */
@@ -44,7 +44,7 @@ public final class PullCredit {
   private final PrefetchBuffer<Delivery> buffer;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** Where pulls of empty queues wait while nothing may be received. */
+  /** The condition on which pulls of empty queues wait while receiving is not allowed. */
   private final Condition resumed = lock.newCondition();
 
   /**
@@ -53,10 +53,10 @@ public final class PullCredit {
    */
   private final Deque<Condition> line = new ArrayDeque<>();
 
-  /** Below zero when empty queues have brought messages without credit. */
+  /** The unused credit; negative when empty queues have brought messages without credit. */
   private int credit;
 
-  /** No pull begins once these are used up. */
+  /** The free capacity in bytes; no pull begins once it is used up. */
   private long freeBytes;
 
   /** The credit of pulls in flight. */
@@ -66,7 +66,7 @@ public final class PullCredit {
   private boolean suspended = true;
   private boolean closed;
 
-  /** Nothing may be pulled before the first {@link #take}. */
+  /** Creates the credit suspended: nothing is pulled before the first {@link #take}. */
   public PullCredit(int queues, ByteBudget budget) {
     this.queues = queues;
     this.budget = budget;
@@ -210,9 +210,7 @@ public final class PullCredit {
     return acquired;
   }
 
-  /**
-   * Called when a pull has ended. Buffers its messages, and returns the credit that it did not use.
-   */
+  /** Ends a pull: buffers its messages, and frees the credit that it did not use. */
   public void complete(int acquired, List<Delivery> pulled) {
     boolean awaited;
     lock.lock();

@@ -13,7 +13,7 @@ import java.util.Set;
  * thread.
  */
 final class Turns<Q> {
-  /** See {@link CreditAllocator#TURN}. */
+  /** How long a turn waits for a message; see {@link CreditAllocator#TURN}. */
   static final Duration LENGTH = Duration.ofMillis(200);
 
   private final Windows<Q> windows;
@@ -33,7 +33,7 @@ final class Turns<Q> {
     return windows.terms.refill() != Refill.ON_TAKE && windows.safeCredit() < windows.count();
   }
 
-  /** Called when a queue that had no credit has been granted some. */
+  /** Notes that a queue without credit was granted some. */
   void started(Window<Q> window, long now) {
     if (areNeeded()) {
       window.turnStart = now;

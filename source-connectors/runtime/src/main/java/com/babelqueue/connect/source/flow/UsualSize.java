@@ -29,7 +29,7 @@ final class UsualSize {
     meanBytes = Math.max(meanBytes, bytes);
   }
 
-  /** The mean; zero before the first message. */
+  /** Returns the mean size; zero before the first message. */
   int bytes() {
     return (int) Math.ceil(meanBytes);
   }

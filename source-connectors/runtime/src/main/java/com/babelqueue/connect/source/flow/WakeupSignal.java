@@ -28,16 +28,16 @@ public final class WakeupSignal {
     }
   }
 
-  /** Ends the present or the next wait. */
+  /** Ends the current or the next wait. */
   public void wakeup() {
     woken.set(true);
     signal();
   }
 
   /**
-   * Ends all waits from now on. Only the first cause is kept.
+   * Ends the current and all later waits. Only the first cause is kept.
    *
-   * @param cause a {@link BrokerException}, or unchecked
+   * @param cause a {@link BrokerException} or an unchecked throwable
    */
   public void fail(Throwable cause) {
     failure.compareAndSet(null, cause);
@@ -82,7 +82,10 @@ public final class WakeupSignal {
     }
   }
 
-  /** As {@link #check}, for a settlement: one queue's failure leaves the connection usable. */
+  /**
+   * Like {@link #check}, but ignores the failure of a single queue, which leaves the connection
+   * usable for settlements.
+   */
   public void checkConnection() throws BrokerException {
     if (!(failure.get() instanceof BrokerException broker && broker.isOfPlace())) {
       check();

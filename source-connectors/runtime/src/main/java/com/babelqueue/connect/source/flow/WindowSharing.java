@@ -67,7 +67,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
   /** The window that each busy queue is entitled to. */
   abstract int share(int held);
 
-  /** Whether a queue that uses up its window counts as busy. */
+  /** Whether a queue that uses up its window should count as busy. */
   abstract boolean isWorthAChange(Window<Q> window);
 
   /** How many of the queues without a window may get one now. */
@@ -92,7 +92,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
    */
   abstract @Nullable Grant<Q> shrink(Window<Q> window, int enough);
 
-  /** Called when the queue's consumer has ended. */
+  /** Notes that the queue's consumer has ended. */
   abstract void ended(Window<Q> window);
 
   final void remove(Window<Q> window) {
@@ -123,7 +123,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
     }
   }
 
-  /** See {@link CreditAllocator#due}. */
+  /** Adds the changes that are due; see {@link CreditAllocator#due}. */
   final void propose(int held, long now, List<Grant<Q>> grants) {
     if (!windows.waiting.isEmpty()) {
       start(held, now, grants);
@@ -167,7 +167,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
     return lacking;
   }
 
-  /** As much of the wanted window as its own and the free credit cover. */
+  /** Returns as much of the wanted window as the queue's own and the free credit cover. */
   static int reachable(Window<?> window, int wanted, int free) {
     return Math.min(wanted, free + window.credit);
   }
@@ -222,7 +222,10 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
     return Math.max(1, (total - (windows.count() > sharing ? total / HEADROOM : 0)) / sharing);
   }
 
-  /** The most that a queue can use, by the broker's terms and by the size of its own messages. */
+  /**
+   * Returns the largest window that a queue can use, given the broker's terms and the size of its
+   * messages.
+   */
   final int largest(Window<Q> window) {
     CreditTerms terms = windows.terms;
     int part = Math.min(windows.total(), windows.capacity() / terms.parts());

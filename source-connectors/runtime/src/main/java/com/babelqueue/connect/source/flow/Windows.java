@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * decisions. Owned by the engine's thread.
  */
 final class Windows<Q> {
-  /** See {@link #isMany}. */
+  /** The number of queues from which {@link #isMany} holds. */
   private static final int MANY = 10;
 
   final int maxMessages;
@@ -26,7 +26,7 @@ final class Windows<Q> {
 
   boolean isolated;
 
-  /** See {@link CreditAllocator#readAhead}. */
+  /** The read-ahead in bytes; see {@link CreditAllocator#readAhead}. */
   volatile long readAhead = Long.MAX_VALUE;
 
   private final Map<Q, Window<Q>> byQueue = new LinkedHashMap<>();
@@ -80,12 +80,12 @@ final class Windows<Q> {
     return count() >= MANY;
   }
 
-  /** See {@link CreditAllocator#capacity}. */
+  /** How many messages may be unsettled or prefetched; at least 1. */
   int capacity() {
     return Math.max(1, budget.fitting(budget.maxInFlightBytes(), maxMessages));
   }
 
-  /** See {@link CreditAllocator#safeCredit}. */
+  /** The most credit during recovery or isolation; otherwise {@link Integer#MAX_VALUE}. */
   int safeCredit() {
     return isolated ? 1 : budget.safeCredit();
   }
@@ -101,7 +101,7 @@ final class Windows<Q> {
     return isMany() ? total : Math.max(total, count());
   }
 
-  /** What is left of {@link #total}. */
+  /** The part of {@link #total} that neither windows nor held messages use. */
   int free(int held) {
     return total() + (isMany() ? count() : 0) - credit - held;
   }

@@ -26,12 +26,12 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the dead letter of a message as its topic takes it, whole or in parts (POI-2). Shared by
- * the engine's thread and the task's.
+ * Builds a message's dead letter in a form that its topic accepts, whole or in parts (POI-2).
+ * Shared by the engine's thread and the task's.
  */
 final class DeadLetters {
 
-  /** Parts that are smaller are not worth their headers, in bytes. */
+  /** The smallest part in bytes that is worth its headers. */
   private static final int SMALLEST_PART = 256;
 
   private static final NativeHeader BASE64 = new NativeHeader(DeadLetterHeaders.ENCODING, "base64");
@@ -48,10 +48,13 @@ final class DeadLetters {
   private final TransformChain chain;
   private final boolean hasTransforms;
 
-  /** Grows from the wall clock, so that the keys of parts stay unique over restarts. */
+  /**
+   * Numbers the keys of parts. It starts from the wall clock, so that keys stay unique over
+   * restarts.
+   */
   private final AtomicLong sequence;
 
-  /** Set by the producer's thread. */
+  /** Whether Kafka has refused a dead letter without a key. Set by the producer's thread. */
   private volatile boolean keylessRefused;
 
   DeadLetters(
@@ -74,7 +77,7 @@ final class DeadLetters {
     this.sequence = new AtomicLong(Math.multiplyExact(clock.millis(), 1_000_000L));
   }
 
-  /** In one record, however large. */
+  /** Builds the dead letter as one record, however large. */
   SourceRecord whole(InboundMessage message, Poison poison) {
     Delivery delivery = message.delivery();
     List<NativeHeader> carried = headers.all(message);
@@ -105,13 +108,17 @@ final class DeadLetters {
     return RecordValues.record(topic, letterKey, value, timestamp(), explained);
   }
 
-  /** A transform may need one; null leaves the time to the producer. */
+  /**
+   * Returns the current time if there are transforms, which may need one; null leaves it to the
+   * producer.
+   */
   private @Nullable Long timestamp() {
     return hasTransforms ? clock.millis() : null;
   }
 
   /**
-   * The message's key, or a generated one where the topic needs it, which the headers then name.
+   * Returns the message's key, or a generated one if a compacted topic needs it. A generated key
+   * also goes into a header.
    */
   private SchemaAndValue keyFor(String topic, SchemaAndValue own, ConnectHeaders explained) {
     String id = own.value() == null && mayBeCompacted(topic) ? UUID.randomUUID().toString() : null;
@@ -125,7 +132,10 @@ final class DeadLetters {
         || topics.isCompacted(topic);
   }
 
-  /** Connect does not say why Kafka refused a dead letter without a key, and a key does no harm. */
+  /**
+   * Gives all later dead letters a key. Connect does not say why Kafka refused one without, and a
+   * key does no harm.
+   */
   void generateKeys() {
     keylessRefused = true;
   }
@@ -134,7 +144,7 @@ final class DeadLetters {
     return chain.renamesOf(topic, clock.millis()).stream().reduce(topic, (earlier, later) -> later);
   }
 
-  /** The most bytes that a dead letter takes behind its converter. */
+  /** Returns an upper bound of a dead letter's size after conversion. */
   long size(SourceRecord letter) {
     long size = RecordSize.upperBound(letter);
     return size + values.growth(size);
@@ -152,7 +162,7 @@ final class DeadLetters {
   /**
    * Completes a record that a transform has routed to a dead-letter topic. Task's thread.
    *
-   * @param topic where it was going before
+   * @param topic the record's topic before that transform
    * @return the dead letter, or its parts
    */
   List<SourceRecord> routed(InboundMessage message, String topic, SourceRecord refused) {
@@ -176,8 +186,8 @@ final class DeadLetters {
     ConnectHeaders explained = headers.ofRouted(message, refused.headers());
     SchemaAndValue value = new SchemaAndValue(refused.valueSchema(), refused.value());
     byte[] body = message.delivery().body();
-    // What earlier transforms made of the body could not pass them again, and StringConverter would
-    // write the address of bytes.
+    // Restore the original body: its transformed form could not pass the transforms again, and
+    // StringConverter would write a byte array's address.
     if (values.areLettersTyped()
         || (values.areLettersText() && refused.value() instanceof byte[])) {
       value = values.ofLetter(body);
@@ -222,7 +232,10 @@ final class DeadLetters {
     }
   }
 
-  /** In as many records as it takes; none where even their own headers leave no capacity. */
+  /**
+   * Splits a dead letter into as many records as it needs; none if their headers leave too little
+   * space for content.
+   */
   List<SourceRecord> inParts(InboundMessage message, Poison reason) {
     String topic = topics.deadLetterOf(message.delivery());
     return new Parts(
@@ -231,8 +244,9 @@ final class DeadLetters {
   }
 
   /**
-   * The parts of one message. One key brings them into one partition, in order. Compaction would
-   * then leave only the last, so parts with an id have a key each, and name their partition.
+   * The parts of one dead letter. A shared key puts them into one partition, in order. Compaction
+   * would then keep only the last, so parts with an id each have their own key and an explicit
+   * partition.
    */
   private final class Parts {
     private final InboundMessage message;
@@ -242,7 +256,7 @@ final class DeadLetters {
     private final @Nullable String id;
     private final String sharedKey = "delivery-" + sequence.getAndIncrement();
 
-    /** The same for all, since a router may make the topic of it. */
+    /** The timestamp that all parts share, since a router may derive the topic from it. */
     private final @Nullable Long timestamp = timestamp();
 
     private SchemaAndValue ownKey;
@@ -261,14 +275,14 @@ final class DeadLetters {
     List<SourceRecord> all() {
       byte[] content = message.delivery().body();
       if (capacity() < SMALLEST_PART) {
-        // What would fill each part comes once, before the body.
+        // The headers would fill each part, so pack them once, before the body.
         byte[] packed = headers.pack(message);
         content =
             ByteBuffer.allocate(packed.length + content.length).put(packed).put(content).array();
         ownKey = SchemaAndValue.NULL;
         carried = List.of(new NativeHeader(DeadLetterHeaders.HEADER_BYTES, packed.length));
       }
-      // A part may end in the middle of a character.
+      // Text parts are Base64, since a part may end in the middle of a character.
       return of(values.areLettersText() ? Base64.getEncoder().encode(content) : content);
     }
 

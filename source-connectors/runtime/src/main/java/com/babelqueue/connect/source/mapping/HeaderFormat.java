@@ -21,17 +21,19 @@ import org.jspecify.annotations.Nullable;
  * its Base64 form, and JsonConverter keeps types (CON-1, CONNECT-10).
  */
 public enum HeaderFormat {
-  /** Chosen by the converter's name. */
+  /** The format that suits the converter, chosen by its class name. */
   AUTO,
-  /** Strings. */
+  /** All values are strings. */
   TEXT,
-  /** Byte arrays: UTF-8 text, or the very bytes of a binary header. */
+  /** All values are byte arrays: text as UTF-8, and binary headers unchanged. */
   BYTES,
-  /** The broker's types, as far as Connect has them; lists and tables as JSON text. */
+  /**
+   * Values keep the broker's types, as far as Connect has them; lists and tables become JSON text.
+   */
   TYPED;
 
   /**
-   * Settles {@link #AUTO}.
+   * Returns this format, or for {@link #AUTO} the one that suits the converter.
    *
    * @param converter the connector's own converter class; null when it has none
    */

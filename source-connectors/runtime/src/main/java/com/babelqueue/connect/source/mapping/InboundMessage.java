@@ -13,7 +13,9 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A delivery as keys, templates and headers see it. Used by the engine's thread alone. */
+/**
+ * A view of a delivery for computing keys, topics and headers. Used only by the engine's thread.
+ */
 final class InboundMessage {
 
   private final Delivery delivery;
@@ -21,11 +23,13 @@ final class InboundMessage {
   private final @Nullable Envelope envelope;
   private final boolean raw;
 
-  /** Null until somebody asks. */
+  /** The cached result of {@link #head()}; null until the first call. */
   private @Nullable MessageHead head;
 
   /**
-   * @param envelope null unless the body is an acceptable one
+   * Wraps a delivery.
+   *
+   * @param envelope null unless the body is an acceptable envelope
    * @param raw whether it is an ordinary message of {@code message.format} raw or auto
    */
   InboundMessage(Delivery delivery, NativeFields fields, @Nullable Envelope envelope, boolean raw) {
@@ -47,7 +51,7 @@ final class InboundMessage {
     return raw;
   }
 
-  /** Its properties and headers, with all that a sink had to carry in headers restored. */
+  /** Returns the properties and headers, restoring those that a sink had to carry in headers. */
   MessageHead head() {
     if (head == null) {
       MessageProperties own =
@@ -61,7 +65,7 @@ final class InboundMessage {
     return head;
   }
 
-  /** Null for a message without a body, even if its broker could only say so in a header. */
+  /** Returns the body; null if the message has none, even if only a header says so. */
   byte @Nullable [] body() {
     boolean none =
         delivery.hasNullBody()
@@ -71,13 +75,16 @@ final class InboundMessage {
     return none ? null : delivery.body();
   }
 
-  /** Null where the message has none, as with all that follow. */
+  /** Returns a property, preferring the envelope's value; null if the message has none. */
   @Nullable Object property(MessageProperty property) {
     String projected = envelope == null ? null : property.projectedFrom(envelope);
     return projected == null ? head().properties().get(property) : projected;
   }
 
-  /** The message's own header, or else the one that its record may get under that name. */
+  /**
+   * Returns the message's header of this name, or else the one that its record may get; null if
+   * neither exists.
+   */
   @Nullable Object header(String name) {
     Object value = CarrierHeaders.last(raw ? head().headers() : delivery.headers(), name);
     if (value == null) {

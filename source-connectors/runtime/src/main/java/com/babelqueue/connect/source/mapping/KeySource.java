@@ -13,16 +13,16 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
-/** Says what becomes the record key (KFK-2: none unless asked for). Immutable. */
+/** Extracts the record key from a message; by default there is none (KFK-2). Immutable. */
 public final class KeySource {
 
   /** The setting that {@link #parse} reads. */
   public static final String SETTING_KEY = Keys.KAFKA_KEY;
 
-  /** No record has a key. */
+  /** The setting's value for records without a key. */
   public static final String NONE = Keys.NO_KEY;
 
-  /** The metadata with the id that a broker assigns, where no property has that id. */
+  /** The metadata headers that hold a broker-assigned id which no property has. */
   public static final List<String> ID_METADATA = List.of("pulsar.message.id", "redis.stream.id");
 
   private static final String HEADER_PREFIX = "header:";
@@ -33,7 +33,7 @@ public final class KeySource {
 
   private final Function<InboundMessage, @Nullable Object> key;
 
-  /** Whether only an envelope gave it in release 1.0.0. */
+  /** Whether release 1.0.0 took this key only from an envelope. */
   private final boolean ofEnvelope;
 
   private KeySource(boolean ofEnvelope, Function<InboundMessage, @Nullable Object> key) {
@@ -53,7 +53,7 @@ public final class KeySource {
   private static KeySource parse(String setting, String text) {
     if (text.startsWith(HEADER_PREFIX) && text.length() > HEADER_PREFIX.length()) {
       String name = text.substring(HEADER_PREFIX.length());
-      // People write a space after the colon; a header's name hardly ever begins with one.
+      // Tolerate a space after the colon; a header's name hardly ever begins with one.
       String meant = name.strip();
       return new KeySource(
           false,
@@ -110,7 +110,7 @@ public final class KeySource {
     };
   }
 
-  /** This key, and another for the messages that lack it. */
+  /** Returns a key source that uses {@code fallback} for messages that lack this key. */
   public KeySource orElse(KeySource fallback) {
     return new KeySource(
         ofEnvelope,
@@ -125,7 +125,10 @@ public final class KeySource {
     return key.apply(message);
   }
 
-  /** The same for a dead letter, whose keys in the format babelqueue are a stored format. */
+  /**
+   * Returns a dead letter's key. With {@code message.format=babelqueue} envelope keys give null, as
+   * in 1.0.0, since that is a stored format.
+   */
   @Nullable Object ofDeadLetter(InboundMessage message) {
     return ofEnvelope && !message.isRaw() ? null : of(message);
   }
@@ -144,7 +147,10 @@ public final class KeySource {
     return group == null ? message.delivery().groupKey() : group;
   }
 
-  /** Without an envelope the payload is the member {@code data}, or else the body itself. */
+  /**
+   * Reads a path in the payload. Without an envelope it tries the body's member {@code data}, then
+   * the body itself.
+   */
   private static @Nullable String inData(InboundMessage message, MemberPath path) {
     Envelope envelope = message.envelope();
     if (envelope != null) {
@@ -154,7 +160,7 @@ public final class KeySource {
     return found == null ? JsonScalars.at(message.delivery().body(), path) : found;
   }
 
-  /** Checks the setting. */
+  /** Validates a key setting. */
   public static final class Validator implements ConfigDef.Validator {
     @Override
     public void ensureValid(String name, Object value) {

@@ -10,7 +10,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** When a message was sent, as its broker or its producer says. Stateless. */
+/**
+ * Reads the time at which a message was sent, according to its broker or its producer. Stateless.
+ */
 final class MessageTime {
   private static final Set<String> OF_BROKER =
       Set.of(
@@ -21,12 +23,12 @@ final class MessageTime {
           "artemis.timestamp",
           "rabbitmq.timestamp");
 
-  /** A stream's id has a counter behind its time. */
+  /** Matches epoch milliseconds, optionally followed by the counter of a Redis stream id. */
   private static final Pattern MILLIS = Pattern.compile("(\\d{1,15})(-\\d+)?");
 
   private MessageTime() {}
 
-  /** In ms since the epoch; null if the message does not say. */
+  /** Returns the broker's time of the message in epoch ms; null if it has none. */
   static @Nullable Long sent(Delivery delivery) {
     for (NativeHeader header : delivery.metadata()) {
       if (OF_BROKER.contains(header.name())) {
@@ -36,7 +38,7 @@ final class MessageTime {
     return null;
   }
 
-  /** The same, but the producer's own timestamp comes first. */
+  /** Returns the producer's timestamp, or else {@link #sent}. */
   static @Nullable Long own(Delivery delivery) {
     Long own = millis(delivery.properties().get(MessageProperty.TIMESTAMP));
     return own == null ? sent(delivery) : own;

@@ -8,8 +8,8 @@ import com.babelqueue.connect.logging.PrintableText;
 /**
  * Why a message cannot become an ordinary record.
  *
- * @param code stable, for headers, counters and searches
- * @param detail what an operator needs beside it; never the payload
+ * @param code a stable code for headers, counters and searches
+ * @param detail the explanation for an operator; never the payload
  */
 public record Poison(String code, String detail) {
   static final String GATE = "schema_version_gate";
@@ -27,13 +27,16 @@ public record Poison(String code, String detail) {
   static final String INTERNAL = "internal_error";
   static final String REFUSED = "record_refused";
 
-  /** Connect does not tell a task why it dropped a record. */
+  /**
+   * The reason for a refused record. It is generic, since Connect does not tell a task why it
+   * dropped one.
+   */
   public static final Poison OF_REFUSED =
       new Poison(
           REFUSED,
           "A transform, a converter or Kafka refused its record; errors.log.enable=true logs the cause");
 
-  /** A message has a word in the detail. */
+  /** Makes the detail printable, since it may contain text from the message. */
   public Poison {
     detail = PrintableText.of(detail);
   }
@@ -42,7 +45,7 @@ public record Poison(String code, String detail) {
     return new Poison(refusal.code(), MessageFormat.explain(scanned, refusal));
   }
 
-  /** A message over which our own code, or a client's, trips. */
+  /** Returns the reason for a message that made the connector or its client throw. */
   public static Poison of(Throwable fault) {
     return new Poison(INTERNAL, "The connector cannot handle it: " + fault.getClass().getName());
   }

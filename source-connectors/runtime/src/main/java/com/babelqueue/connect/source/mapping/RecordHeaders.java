@@ -36,8 +36,8 @@ import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a record's headers: the six of the contract, then the native ones that may travel, sorted
- * by name (PRJ-5, HDR-1 to HDR-6). Immutable.
+ * Builds a record's headers: the six of the contract, then the native ones that may be copied,
+ * sorted by name (PRJ-5, HDR-1 to HDR-6). Immutable.
  */
 final class RecordHeaders {
   private static final Comparator<NativeHeader> BY_NAME = Comparator.comparing(NativeHeader::name);
@@ -48,7 +48,10 @@ final class RecordHeaders {
   /** Whether records get properties and types; dead letters get them in every format. */
   private final boolean typed;
 
-  /** False for a binding of release 1.0.0, which cannot say what a message's properties are. */
+  /**
+   * Whether dead letters get properties and types. False for a binding of release 1.0.0, which
+   * declares no properties.
+   */
   private final boolean typedDeadLetters;
 
   private final HeaderFilter filter;
@@ -57,13 +60,13 @@ final class RecordHeaders {
   private final HeaderFilter notExcluded;
   private final String broker;
 
-  /** Metadata that every dead letter has. All but the user id are among its properties too. */
+  /** The metadata that every dead letter has. All but the user id are also among its properties. */
   private final Set<String> aboutBody;
 
   /** The headers and metadata that choose a topic or key, which every dead letter keeps. */
   private final Set<String> choosing = new HashSet<>();
 
-  /** Names that the source's or Kafka's own projection owns (HDR-3, HDR-6). */
+  /** The header names reserved for the source's or Kafka's own projection (HDR-3, HDR-6). */
   private final Set<String> owned;
 
   RecordHeaders(SourceConfig config, BrokerBinding binding) {
@@ -100,7 +103,7 @@ final class RecordHeaders {
     owned.add(ContractHeaders.SINK);
   }
 
-  /** The headers of an accepted message. */
+  /** Returns the headers for an accepted envelope. */
   ConnectHeaders of(InboundMessage message, Envelope envelope, int attempts) {
     ConnectHeaders headers = new ConnectHeaders();
     ContractHeaders.project(envelope, attempts, (name, text) -> add(headers, name, text));
@@ -108,7 +111,7 @@ final class RecordHeaders {
     return headers;
   }
 
-  /** The headers of a message that is bridged without being an envelope (PRJ-3). */
+  /** Returns the headers for a message that is not an envelope (PRJ-3). */
   ConnectHeaders ofRaw(InboundMessage message) {
     ConnectHeaders headers = new ConnectHeaders();
     outOfBand(headers, message);
@@ -116,9 +119,9 @@ final class RecordHeaders {
   }
 
   /**
-   * All properties and headers of a message, none filtered out, for its dead letter. They are
-   * renamed, since a redrive writes them to the topic as they are. The metadata that chooses its
-   * topic or key follows under its own name, by which a sink knows to leave it out.
+   * Returns all properties and headers of a message, unfiltered, for its dead letter. They are
+   * renamed here, since a redrive writes them to the topic unchanged. Metadata that chooses the
+   * topic or key follows under its own name, so that a sink knows to leave it out.
    */
   List<NativeHeader> all(InboundMessage message) {
     return all(message, bytes);
@@ -147,9 +150,9 @@ final class RecordHeaders {
   }
 
   /**
-   * The given headers, then why the message is here. A header over which a converter trips is named
-   * in the detail. The transforms of this project know the record by these headers and leave it as
-   * it is.
+   * Returns a dead letter's headers: the given ones, then the reason and origin. A header that
+   * cannot be encoded is named in the detail. This project's transforms recognize the record by
+   * these headers and leave it unchanged.
    */
   ConnectHeaders ofDeadLetter(Delivery delivery, List<NativeHeader> carried, Poison poison) {
     ConnectHeaders headers = new ConnectHeaders();
@@ -189,8 +192,9 @@ final class RecordHeaders {
   }
 
   /**
-   * The headers of a record that a transform has refused, with what only the source knows: the
-   * origin, what chose its topic or key, and the type that suits the header converter. Any thread.
+   * Completes the headers of a record that a transform has refused with what only the source knows:
+   * the origin, the headers that chose its topic or key, and the type for the header converter. Any
+   * thread.
    */
   ConnectHeaders ofRouted(InboundMessage message, Headers routed) {
     ConnectHeaders headers = new PutAsideHeaders(routed);
@@ -207,7 +211,7 @@ final class RecordHeaders {
     return headers;
   }
 
-  /** Writes the only header of a name, or none. Any thread. */
+  /** Replaces all headers of this name with one; null removes them. Any thread. */
   void set(ConnectHeaders headers, String name, @Nullable String text) {
     headers.remove(name);
     if (text != null) {
@@ -216,9 +220,9 @@ final class RecordHeaders {
   }
 
   /**
-   * The same as a dead letter's, for one of several records that hold the message together.
+   * Returns the headers for one part of a split dead letter.
    *
-   * @param carried the native headers, or what stands for them
+   * @param carried the native headers, or the header that stands for them
    * @param part counted from 1
    */
   ConnectHeaders ofPart(
@@ -229,8 +233,8 @@ final class RecordHeaders {
   }
 
   /**
-   * Headers as a JSON list of names and values, for {@link DeadLetterHeaders#HEADER_BYTES}. One
-   * that has no text is a name alone.
+   * Packs the headers as a JSON list of names and values, for {@link
+   * DeadLetterHeaders#HEADER_BYTES}. A header that cannot be written as text keeps only its name.
    */
   byte[] pack(InboundMessage message) {
     List<NativeHeader> headers = all(message, Bytes.BASE64);
@@ -274,7 +278,10 @@ final class RecordHeaders {
     }
   }
 
-  /** Beside an envelope a blank value is no header (HDR-2), and the contract's names are taken. */
+  /**
+   * Whether a header is copied to the record. For an envelope, blank values (HDR-2) and the
+   * contract's names are not.
+   */
   private boolean travels(NativeHeader header, boolean raw) {
     return !AsciiWhitespace.isBlank(header.name())
         && (raw || (!header.isBlank() && !owned.contains(header.name())))

@@ -31,8 +31,9 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a delivery becomes: gate first, then decode, then accept, then check what Kafka
- * would refuse (GATE-1, CON-4, POI-1), so that a record handed to Connect can be written.
+ * Maps a delivery to a record, a dead letter or another outcome. It checks the version gate,
+ * decodes and validates the envelope, and then checks what Kafka would refuse (GATE-1, CON-4,
+ * POI-1), so that Connect gets only writable records.
  *
  * <p>Used by the engine's thread, and as a {@link RecordOrigin} by the task's.
  */
@@ -69,7 +70,9 @@ public final class RecordMapper implements RecordOrigin {
   private final AttemptsWrite attemptsWrite;
 
   /**
-   * @param states what Kafka says of topics; null where it is not asked
+   * Creates a mapper with one clock.
+   *
+   * @param states the topic lookups; null if Kafka is not asked
    */
   public RecordMapper(
       SourceConfig config, BrokerBinding binding, @Nullable TopicStates states, Clock clock) {
@@ -77,8 +80,10 @@ public final class RecordMapper implements RecordOrigin {
   }
 
   /**
-   * @param clock judges the times that messages have
-   * @param stamps gives the times that records get; a preview fixes them
+   * Creates a mapper with separate clocks.
+   *
+   * @param clock the clock against which messages' times are checked
+   * @param stamps the clock for records' timestamps; a preview fixes it
    */
   public RecordMapper(
       SourceConfig config,
@@ -110,13 +115,13 @@ public final class RecordMapper implements RecordOrigin {
     this.deadLetters = new DeadLetters(config, headers, topics, values, stamps);
   }
 
-  /** Decides about a delivery, whatever is in it: no exception of one message comes out. */
+  /** Maps any delivery; an exception caused by the message becomes a poison result. */
   public RecordMappingResult map(Delivery delivery) {
     return map(delivery, () -> false);
   }
 
   /**
-   * The same where the message can be requeued.
+   * Maps a delivery that can be requeued.
    *
    * @param mayRetry whether it gets another delivery if the heap runs out, which anything in the
    *     worker may have caused
@@ -126,7 +131,7 @@ public final class RecordMapper implements RecordOrigin {
   }
 
   /**
-   * The same for a message that is tried again without a requeue.
+   * Maps a message that is retried without a requeue.
    *
    * @param retries count as deliveries for {@code max.deliveries}
    */
@@ -193,7 +198,7 @@ public final class RecordMapper implements RecordOrigin {
     return maxDeliveries > 0;
   }
 
-  /** Whether so many deliveries and retries make a message poison. */
+  /** Whether this many deliveries, retries included, exceed {@code max.deliveries}. */
   public boolean exceedsMaxDeliveries(int deliveries) {
     return hasMaxDeliveries() && deliveries > maxDeliveries;
   }
@@ -214,7 +219,7 @@ public final class RecordMapper implements RecordOrigin {
     if (oversizePolicy == OversizePolicy.REJECT || poisonPolicy == PoisonPolicy.REJECT) {
       return new RecordMappingResult.Reject(tooLarge);
     }
-    // A log keeps the message, so a dead letter that says where it is loses nothing.
+    // A stream keeps the message, so a dead letter with its offset loses nothing.
     return delivery.position() == null
         ? new RecordMappingResult.Return(tooLarge)
         : deadLetter(
@@ -222,7 +227,9 @@ public final class RecordMapper implements RecordOrigin {
             new Poison(Poison.TOO_LARGE, "Left at offset " + delivery.position() + ". " + detail));
   }
 
-  /** Decides about a message whose record was dropped and that must not be requeued any more. */
+  /**
+   * Maps a message whose record was dropped and that is too near its delivery limit to be requeued.
+   */
   public RecordMappingResult atDeliveryLimit(Delivery delivery) {
     Poison limit =
         new Poison(
@@ -237,12 +244,15 @@ public final class RecordMapper implements RecordOrigin {
         : withoutHold(deadLetter(delivery, limit), delivery, limit);
   }
 
-  /** Decides about a message whose record is refused while others are written. */
+  /** Maps a message whose record was refused, according to {@code poison.policy}. */
   public RecordMappingResult refused(Delivery delivery) {
     return withoutHold(refuse(delivery, Poison.OF_REFUSED), delivery, Poison.OF_REFUSED);
   }
 
-  /** A higher {@code max.record.bytes} would not deliver such a message, so it waits for none. */
+  /**
+   * Replaces a hold with a dead letter in parts, since a higher {@code max.record.bytes} would not
+   * deliver this message.
+   */
   private RecordMappingResult withoutHold(
       RecordMappingResult result, Delivery delivery, Poison poison) {
     return result instanceof RecordMappingResult.Hold ? inParts(delivery, poison) : result;
@@ -335,7 +345,10 @@ public final class RecordMapper implements RecordOrigin {
     };
   }
 
-  /** What has no place yet stays on its queue: a record that Kafka cannot take holds up all. */
+  /**
+   * Maps a message to its dead letter. If the topic would refuse that, the message stays on its
+   * queue, since an unwritable record blocks all others.
+   */
   private RecordMappingResult deadLetter(Delivery delivery, Poison poison) {
     SourceRecord letter = deadLetters.whole(ordinary(delivery), poison);
     Poison refusal = topics.letterRefusedByKafka(letter.topic());
@@ -343,7 +356,7 @@ public final class RecordMapper implements RecordOrigin {
       return new RecordMappingResult.Return(refusal);
     }
     RecordMappingResult sized = sized(new MessageRecord(letter, delivery, this), poison, "");
-    // Its topic may take less than max.record.bytes.
+    // The dead-letter topic's limit may be below max.record.bytes.
     return sized instanceof RecordMappingResult.Produce && !deadLetters.fits(letter)
         ? inParts(delivery, poison)
         : sized;
@@ -354,7 +367,7 @@ public final class RecordMapper implements RecordOrigin {
   }
 
   /**
-   * Decides about a message that is too large for one record and was held for long enough.
+   * Maps a message that is too large for one record, once its hold is over.
    *
    * @param tooLarge why it was held
    */
@@ -377,7 +390,7 @@ public final class RecordMapper implements RecordOrigin {
   }
 
   /**
-   * Decides about a body that is not read.
+   * Maps a message whose body is passed on without being parsed as an envelope.
    *
    * @param forwarded why it is poison, if {@code poison.policy=forward} brought it here
    */
@@ -410,7 +423,10 @@ public final class RecordMapper implements RecordOrigin {
         IdempotencyKeys.ofMessage(delivery.queue(), null, id));
   }
 
-  /** What cannot be forwarded has only the dead-letter topic left. */
+  /**
+   * Applies {@code poison.policy} to a message that cannot be forwarded; {@code forward} then
+   * writes a dead letter.
+   */
   private RecordMappingResult refuse(Delivery delivery, Poison poison) {
     return poisonPolicy == PoisonPolicy.FORWARD
         ? deadLetter(delivery, poison)
@@ -441,7 +457,7 @@ public final class RecordMapper implements RecordOrigin {
     };
   }
 
-  /** Null leaves the time to the producer (KFK-1). */
+  /** Returns {@code meta.created_at}, or null to leave the time to the producer (KFK-1). */
   private static @Nullable Long createdAt(Envelope envelope) {
     return envelope.createdAt() < 0 ? null : envelope.createdAt();
   }
@@ -452,13 +468,16 @@ public final class RecordMapper implements RecordOrigin {
     return sent == null ? -1 : Math.max(0, clock.millis() - sent) / 1e3;
   }
 
-  /** For a message without {@code meta.created_at}; null leaves the time to the producer. */
+  /**
+   * Returns the timestamp for a record without {@code meta.created_at}; null leaves it to the
+   * producer.
+   */
   private @Nullable Long timeOf(Delivery delivery) {
     Long own = timestamp == TimestampSource.MESSAGE ? MessageTime.own(delivery) : null;
     if (own != null && own - clock.millis() <= maxAheadMillis) {
       return own;
     }
-    // Any transform may read it, as InsertField and TimestampRouter do.
+    // A transform may need a timestamp, as InsertField and TimestampRouter do.
     return hasTransforms ? stamps.millis() : null;
   }
 }

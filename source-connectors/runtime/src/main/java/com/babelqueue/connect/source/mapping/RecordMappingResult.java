@@ -4,30 +4,33 @@ import java.util.List;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
-/** What becomes of a delivery before Connect has seen it. A {@link Poison} says why. */
+/** The outcome of mapping a delivery, before Connect sees it. A {@link Poison} gives the reason. */
 public sealed interface RecordMappingResult {
   /**
-   * It goes to Kafka, into its topic or into the dead-letter topic.
+   * The message is written to its topic or to the dead-letter topic.
    *
    * @param record what {@code poll} returns
    * @param poison why it is a dead letter; null for an ordinary record
-   * @param idempotencyKey what deduplication knows the message by (IDM-1); blank for none
+   * @param idempotencyKey the message's key for deduplication (IDM-1); blank for none
    */
   record Produce(SourceRecord record, @Nullable Poison poison, String idempotencyKey)
       implements RecordMappingResult {}
 
-  /** It goes the broker's own dead-letter way. */
+  /** The message is rejected, which leaves it to the broker's own dead-letter mechanism. */
   record Reject(Poison poison) implements RecordMappingResult {}
 
-  /** It is too large for one record and goes to the dead-letter topic in these parts, in order. */
+  /**
+   * The message is too large for one record, and goes to the dead-letter topic in these parts, in
+   * order.
+   */
   record InParts(List<SourceRecord> records, Poison poison) implements RecordMappingResult {}
 
-  /** It stays unsettled for a while. */
+  /** The message is too large, and stays unsettled for a while. */
   record Hold(Poison poison) implements RecordMappingResult {}
 
-  /** It goes back to its queue, since nothing else would keep all of it. */
+  /** The message is requeued, since no other outcome would keep all of it. */
   record Return(Poison poison) implements RecordMappingResult {}
 
-  /** It stops the task. */
+  /** The message fails the task. */
   record Fail(Poison poison) implements RecordMappingResult {}
 }

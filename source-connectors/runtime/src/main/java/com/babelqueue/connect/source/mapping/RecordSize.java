@@ -7,14 +7,14 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates what a record takes in Kafka, from above, so that one the producer would refuse is seen
+ * Computes an upper bound of a record's size in Kafka, so that an oversized record is noticed
  * before Connect gets it. Stateless.
  */
 public final class RecordSize {
   /** A batch header, a record header and the lengths of key, value and headers, rounded up. */
   private static final int RECORD_OVERHEAD = 61 + 21 + 15;
 
-  /** The two lengths of a header. */
+  /** The bytes for the lengths of a header's key and value. */
   private static final int HEADER_OVERHEAD = 10;
 
   /** The most bytes UTF-8 spends on a UTF-16 unit. */
@@ -37,7 +37,7 @@ public final class RecordSize {
     if (value instanceof byte[] bytes) {
       return bytes.length;
     }
-    // Short texts are not worth counting; long ones must not be taken for three times their size.
+    // Short texts are not worth encoding; long ones must not count as three times their size.
     String text = value instanceof String string ? string : NativeText.of(value);
     return text.length() <= 256
         ? (long) text.length() * BYTES_PER_CHAR

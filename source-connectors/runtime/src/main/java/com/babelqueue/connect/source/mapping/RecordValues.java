@@ -24,28 +24,36 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes records whose value suits the value converter. StringConverter would write the address of a
- * byte array, so it gets text. Immutable.
+ * Builds record values that suit the value converter. StringConverter would write a byte array's
+ * address, so it gets text. Immutable.
  */
 final class RecordValues {
 
-  /** Of a message that the converter cannot write unchanged. */
+  /** The reason for a body that StringConverter cannot write unchanged. */
   static final Poison NO_TEXT =
       new Poison(
           Refusal.INVALID_UTF8.code(),
           "The body is not UTF-8, so StringConverter would change it; use ByteArrayConverter as value.converter");
 
-  /** A schema or its id around a body, and the headers of a registry's converter. */
+  /**
+   * The allowance for a schema or its id around a body, and for the headers of a registry's
+   * converter.
+   */
   private static final int FRAME_BYTES = 128;
 
-  /** A stored format: in Avro such a record ends with the body, where the command line finds it. */
+  /**
+   * The Struct that wraps a dead letter's body. It is a stored format: in Avro such a record ends
+   * with the body, where the command line finds it.
+   */
   static final Schema WRAPPED_LETTER =
       SchemaBuilder.struct()
           .name("com.babelqueue.DeadLetter")
           .field("body", Schema.BYTES_SCHEMA)
           .build();
 
-  /** Transforms leave dead letters alone, so these always reach the converter as they are made. */
+  /**
+   * Whether dead letters must be text. Transforms leave them alone, so only the converter decides.
+   */
   private final boolean textLetters;
 
   private final boolean textRecords;
@@ -84,12 +92,18 @@ final class RecordValues {
     return textLetters;
   }
 
-  /** An ordinary record's value; null when the body is {@link #NO_TEXT}. */
+  /**
+   * Returns an ordinary record's value; null if it must be text and the body is not UTF-8 ({@link
+   * #NO_TEXT}).
+   */
   @Nullable SchemaAndValue of(byte @Nullable [] body) {
     return value(mayWriteToString && body != null ? unlikeItsAddress(body) : body, textRecords);
   }
 
-  /** The same bytes with an address of another length; see {@link RecordProgress#mayBeGarbled}. */
+  /**
+   * Returns the body, copied until its {@code toString()} differs from it in length, so that {@link
+   * RecordProgress#mayBeGarbled} can distinguish them.
+   */
   private static byte[] unlikeItsAddress(byte[] body) {
     byte[] copy = body;
     for (int tries = 0;
@@ -102,10 +116,7 @@ final class RecordValues {
     return copy;
   }
 
-  /**
-   * What the converter gets of the value that leaves the transforms. Fails where it would garble
-   * it.
-   */
+  /** Adapts a transformed value to the converter; throws if StringConverter would garble it. */
   @Nullable Object forConverter(@Nullable Object value, Delivery delivery) {
     if (!textLetters) {
       return value;
@@ -131,7 +142,10 @@ final class RecordValues {
     return value;
   }
 
-  /** Kafka's Cast makes Base64 of bytes. For StringConverter, a body that is text stays itself. */
+  /**
+   * Undoes the Base64 that Kafka's Cast makes of bytes, so that StringConverter writes a text body
+   * unchanged.
+   */
   SourceRecord withoutBase64(@Nullable Object before, SourceRecord copy) {
     if (!textLetters
         || !(before instanceof byte[])
@@ -153,12 +167,12 @@ final class RecordValues {
         copy.timestamp());
   }
 
-  /** The same for a dead letter, which then has to be {@link #encoded}. */
+  /** Returns a dead letter's value; null if the body has to be {@link #encoded} as text. */
   @Nullable SchemaAndValue ofLetter(byte[] body) {
     return value(body, textLetters);
   }
 
-  /** Any bytes as text, for {@code bq-error-encoding}. */
+  /** Returns the body as Base64 text, which {@code bq-error-encoding} then declares. */
   static SchemaAndValue encoded(byte[] body) {
     return new SchemaAndValue(Schema.STRING_SCHEMA, Base64.getEncoder().encodeToString(body));
   }
@@ -175,7 +189,7 @@ final class RecordValues {
     return text == null ? null : new SchemaAndValue(Schema.STRING_SCHEMA, text);
   }
 
-  /** A record; the engine gives it its partition and offset. */
+  /** Creates a record without a source partition and offset, which the engine adds. */
   static SourceRecord record(
       String topic,
       SchemaAndValue key,

@@ -26,18 +26,20 @@ import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
 /**
- * Looks during validation at the topics that the settings name: the one for all records, and those
- * that stand in the way of what {@code RouteByUrn} may choose. Stateless.
+ * Validates the topics that the settings name: the one for all records, and existing ones that
+ * collide with names that {@code RouteByUrn} may choose. Stateless.
  */
 public final class SourceTopicRules {
-  /** The key by which {@code RouteByUrn} says what is allowed. */
+  /** Matches the key that lists {@code RouteByUrn}'s allowed topics. */
   private static final Pattern ROUTES = Pattern.compile("transforms\\..+\\.topics\\.allowed");
 
   private static final EscapingLogger LOG = EscapingLogger.of(SourceTopicRules.class);
 
   private SourceTopicRules() {}
 
-  /** Reports what would let a message choose any topic, or stop the task by choosing one. */
+  /**
+   * Reports settings that would let a message choose any topic, or fail the task by choosing one.
+   */
   public static void settings(SourceConfig config, BiConsumer<String, String> problems) {
     config.messageFormat().checkTemplates(config, problems);
     if (!config.messagesChooseTopics()) {
@@ -59,12 +61,15 @@ public final class SourceTopicRules {
     }
   }
 
-  /** Whether Kafka knows the topics by the names that records have here. */
+  /**
+   * Whether records keep their topic names until they reach Kafka, so that the topics can be looked
+   * up.
+   */
   public static boolean canAsk(SourceConfig config) {
     return new SourceTopics(ConnectorSettings.of(config)).canBeLookedUp();
   }
 
-  /** Reports what the connector's own producer settings would do to messages. */
+  /** Reports producer overrides that could lose a message or fail the task. */
   public static void producer(SourceConfig config, BiConsumer<String, String> problems) {
     ConnectorSettings settings = ConnectorSettings.of(config);
     String acks = ProducerSettings.PREFIX + "acks";
@@ -76,7 +81,7 @@ public final class SourceTopicRules {
               + "=0: a message would leave its queue before Kafka has it");
     }
     String largest = ProducerSettings.PREFIX + "max.request.size";
-    // Connect itself reports what is no number.
+    // Connect itself reports a value that is not a number.
     long bytes = settings.number(largest, Integer.MAX_VALUE).orElse(Integer.MAX_VALUE);
     if (bytes < SourceConfig.MAX_RECORD_BYTES.of(config)) {
       problems.accept(
@@ -86,10 +91,10 @@ public final class SourceTopicRules {
   }
 
   /**
-   * Reaches the cluster, if the settings say where it is.
+   * Checks the topics in Kafka, if the settings have its address.
    *
-   * @throws BrokerException naming the setting at fault, which is never the queue broker's
-   * @throws InterruptedException when the time is up
+   * @throws BrokerException naming the setting at fault, which is never one of the queue broker's
+   * @throws InterruptedException at the timeout
    */
   public static void run(SourceConfig config) throws BrokerException, InterruptedException {
     if (!config.kafka().isPresent()) {
@@ -111,8 +116,8 @@ public final class SourceTopicRules {
   }
 
   /**
-   * Refuses a batch size on which the task stalls once it has a backlog. Only warns of one that
-   * this worker copes with, or that only some messages would meet.
+   * Refuses a batch size that would stall the task once it has a backlog. Only warns if this worker
+   * copes with it, or if only some messages are affected.
    *
    * @param worker the version of the worker's Kafka client
    */
@@ -157,7 +162,10 @@ public final class SourceTopicRules {
     fault.ifPresent(found -> PluginFindings.report(config, found));
   }
 
-  /** A record that a transform routes is looked at by nobody before Connect's producer has it. */
+  /**
+   * Refuses routes whose names collide with an existing topic, since nothing checks a routed record
+   * before Connect's producer gets it.
+   */
   private static void checkRoutes(SourceConfig config, Set<String> existing)
       throws BrokerException {
     for (Map.Entry<String, String> setting : config.originalsStrings().entrySet()) {
@@ -176,7 +184,10 @@ public final class SourceTopicRules {
     }
   }
 
-  /** Refuses named queues whose messages would all be dead letters, or warns if others work. */
+  /**
+   * Reports queues whose names give an illegal topic: as an error if all do, otherwise as a
+   * warning.
+   */
   public static void queueNames(SourceConfig config, BiConsumer<String, String> problems) {
     if (SourceConfig.TOPIC_SANITIZE.of(config) || config.queuesSetting().endsWith(".pattern")) {
       return;

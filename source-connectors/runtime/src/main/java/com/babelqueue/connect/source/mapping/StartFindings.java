@@ -14,27 +14,30 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Logs the {@link SourceSettingRules} and the findings of the {@link TopicRules} of a task that
- * starts. Immutable.
+ * Logs the findings of {@link SourceSettingRules} and {@link TopicRules} when a task starts.
+ * Immutable.
  */
 public final class StartFindings {
   private static final EscapingLogger LOG = EscapingLogger.of(StartFindings.class);
 
-  /** Each lookup delays the first message. The command line checks them all. */
+  /**
+   * The most queues that are checked, since each lookup delays the first message. The command line
+   * checks all.
+   */
   private static final int MOST_QUEUES = 10;
 
   private final SourceConfig config;
   private final ConnectorSettings settings;
   private final List<String> queues;
 
-  /** Takes the task's queues as far as they are known at its start. */
+  /** Creates the findings for the queues that are known at the task's start. */
   public StartFindings(SourceConfig config, List<String> queues) {
     this.config = config;
     this.settings = ConnectorSettings.of(config);
     this.queues = queues.stream().limit(MOST_QUEUES).toList();
   }
 
-  /** Those that need no request to Kafka. */
+  /** Logs the findings that need no request to Kafka. */
   public void ofSettings() {
     SourceSettingRules.of(settings).forEach(this::warn);
     if (new ErrorCounter(config.connectorName(), config.taskId(), "total-record-errors")
@@ -57,7 +60,7 @@ public final class StartFindings {
     }
   }
 
-  /** Those of the topics, by what Kafka says of each. */
+  /** Logs the findings about the topics, from Kafka's facts on each. */
   public void ofTopics(TopicFacts.Lookup kafka) {
     try {
       TopicRules.ofSource(settings, queues).findings(kafka).forEach(this::warn);

@@ -16,8 +16,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the topic of a message, and says beforehand why its record may not or cannot go there: what
- * Kafka refuses afterwards fails the task. Any thread.
+ * Chooses a message's topic, and checks beforehand whether its record may and can go there, since a
+ * later refusal by Kafka fails the task. Any thread.
  */
 final class TopicChoice {
   private final TopicTemplate template;
@@ -25,13 +25,15 @@ final class TopicChoice {
   private final AllowedNames allowed;
   private final boolean sanitizes;
 
-  /** Whether a record without a key may have one when Kafka gets it. */
+  /** Whether a transform may give a keyless record its key. */
   private final boolean keyedLater;
 
-  /** Null where nothing is known of the topics. */
+  /** The topic lookups; null if Kafka is not asked. */
   private final @Nullable TopicStates states;
 
-  /** The last name that the settings allow; null before the first. Any thread. */
+  /**
+   * The last topic name that passed {@link #refusal(String)}; null before the first. Any thread.
+   */
   private volatile @Nullable String lastAllowed;
 
   TopicChoice(SourceConfig config, @Nullable TopicStates states) {
@@ -93,18 +95,21 @@ final class TopicChoice {
       return "";
     }
     String legal = sanitizes ? TopicTemplate.legalized(name) : name;
-    // Cut short, different names would share a topic.
+    // Keep a name that sanitizing would truncate, since different names would then share a topic.
     return legal.length() == name.length() ? legal : name;
   }
 
-  /** The topic of all messages of its queue; empty where each message chooses. */
+  /** Returns the topic for all messages of this queue; empty if it depends on the message. */
   String ofQueue(Delivery delivery) {
     return render(
         template,
         variable -> variable.equals(SourceConfig.VARIABLE_QUEUE) ? delivery.queue() : null);
   }
 
-  /** Where a dead letter of this message goes: a name that Kafka takes and no message chooses. */
+  /**
+   * Returns the message's dead-letter topic, whose name is legal and does not depend on the
+   * message's content.
+   */
   String deadLetterOf(Delivery delivery) {
     String queue = TopicTemplate.legalized(delivery.queue());
     String destination = ofQueue(delivery);
@@ -115,7 +120,7 @@ final class TopicChoice {
             variable -> variable.equals(SourceConfig.VARIABLE_TOPIC) ? main : queue));
   }
 
-  /** Why no record may go to a topic of this name; null when one may. */
+  /** Returns why this topic name is illegal or not allowed; null if it is acceptable. */
   @Nullable Poison refusal(String topic) {
     // Most messages go to the topic of the one before them.
     if (topic.equals(lastAllowed)) {
@@ -145,8 +150,8 @@ final class TopicChoice {
   }
 
   /**
-   * Why Kafka would refuse this record; null when it would not, or nobody knows. Where the settings
-   * alone name the topic, a fault of the topic is not the message's.
+   * Returns why Kafka would refuse this record; null if it would not, or that is unknown. A fixed
+   * topic's own fault is not blamed on the message.
    *
    * @param keyless whether the record has no key
    */
@@ -168,19 +173,19 @@ final class TopicChoice {
     return refusal(state, "The topic " + topic);
   }
 
-  /** Why Kafka would refuse a dead letter; null when it would not, or nobody knows. */
+  /** Returns why Kafka would refuse a dead letter; null if it would not, or that is unknown. */
   @Nullable Poison letterRefusedByKafka(String topic) {
     return states == null
         ? null
         : refusal(states.of(topic).state(), "The dead-letter topic " + topic);
   }
 
-  /** The most bytes that a topic takes; the largest int where nobody knows. */
+  /** Returns the topic's size limit in bytes; {@link Integer#MAX_VALUE} if unknown. */
   int maxBytes(String topic) {
     return states == null ? Integer.MAX_VALUE : states.of(topic).maxBytes();
   }
 
-  /** False also where nobody knows. */
+  /** Whether the topic is known to be compacted. */
   boolean isCompacted(String topic) {
     return states != null && states.of(topic).state() == TopicState.COMPACTED;
   }

@@ -17,7 +17,7 @@ class AtLeastOnceTracking implements DeliveryTracking {
   /** One source partition for each queue, shared by its records. */
   private final Map<String, Map<String, String>> partitions = new HashMap<>();
 
-  /** Starts from the wall clock, so that offsets stay unique over restarts. */
+  /** The next offset. It starts from the wall clock, so that offsets stay unique over restarts. */
   private long sequence;
 
   AtLeastOnceTracking(Clock clock) {

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Doubt {
   /**
-   * A broker notices a dead connection within this time. From then on it delivers that connection's
-   * unsettled messages before any new ones.
+   * The time within which a broker notices a dead connection. From then on it delivers that
+   * connection's unsettled messages before any new ones.
    */
   static final Duration REQUEUED_WITHIN = Duration.ofMinutes(3);
 
@@ -40,7 +40,7 @@ final class Doubt {
    */
   private final boolean ofThisTask;
 
-  /** By identity, in the order of their deliveries. */
+  /** The messages by identity, in the order of their deliveries. */
   private final Map<String, Entry> entries = new LinkedHashMap<>();
 
   /** Whether the broker may have forgotten that it has delivered them. */

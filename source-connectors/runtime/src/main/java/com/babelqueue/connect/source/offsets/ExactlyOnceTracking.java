@@ -50,7 +50,7 @@ final class ExactlyOnceTracking implements DeliveryTracking {
 
   private static final EscapingLogger LOG = EscapingLogger.of(ExactlyOnceTracking.class);
 
-  /** By {@link Delivery#queue}. */
+  /** The offsets by {@link Delivery#queue}. */
   private final Map<String, QueueOffset> queues = new ConcurrentHashMap<>();
 
   private final OffsetStorageReader reader;
@@ -69,7 +69,8 @@ final class ExactlyOnceTracking implements DeliveryTracking {
    */
   private final Set<QueueOffset> sampling = ConcurrentHashMap.newKeySet();
 
-  // Both are set before the first message.
+  // The connector's name and the limit of remembered settled messages; both are set before the
+  // first message.
   private volatile String connector = "";
   private volatile int mostUnsaved;
 
@@ -79,7 +80,7 @@ final class ExactlyOnceTracking implements DeliveryTracking {
    */
   private volatile boolean asked;
 
-  /** Written by the engine's thread. */
+  /** Whether any message so far lacked a number. Written by the engine's thread. */
   private volatile boolean recognizesContent;
 
   /** When the rate limit allows the next correction, in epoch ms; owned by the task's thread. */
@@ -282,7 +283,7 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   @Override
   public boolean needsSample() {
     for (QueueOffset queue : List.copyOf(sampling)) {
-      // Asked again, since the engine may have added a message just before the removal.
+      // Check again, since the engine may have added a message just before the removal.
       if (!queue.needsSample() && sampling.remove(queue) && queue.needsSample()) {
         sampling.add(queue);
       }

@@ -12,14 +12,20 @@ import java.util.concurrent.ConcurrentHashMap;
  * transaction, that is enough for exactly-once.
  */
 final class LogTracking extends AtLeastOnceTracking {
-  /** By queue, the first position that no offset may pass; written by Connect's threads. */
+  /**
+   * The position of each queue's first unwritten message, which no offset may pass; written by
+   * Connect's threads.
+   */
   private final Map<String, Long> unwritten = new ConcurrentHashMap<>();
 
   LogTracking(Clock clock) {
     super(clock);
   }
 
-  /** Only the last record of a message advances the position past that message. */
+  /**
+   * Returns the stream position as the offset. Only a message's last record advances it past that
+   * message.
+   */
   @Override
   public Map.Entry<Map<String, String>, Map<String, Object>> offsetOf(
       TrackedDelivery message, boolean last) {

@@ -38,7 +38,7 @@ final class MessageContent {
           "JMSXDeliveryCount",
           "JMSXGroupFirstForConsumer",
           "artemis.redelivered",
-          // The client adds a message's time to live to the time of its arrival.
+          // The client computes this from the time to live and the time of arrival.
           "artemis.expiration");
 
   /**

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Then comes its version and a dot, from version 2 on. Version 1 left out headers and properties.
  */
 public final class MessageIdentity {
-  /** Identities must be short, since an offset can name thousands of them. */
+  /** The longest identity. Identities must be short, since an offset can name thousands of them. */
   static final int MAX_LENGTH = 64;
 
   private static final char CONTENT = '~';
@@ -26,14 +26,12 @@ public final class MessageIdentity {
 
   private static final String VERSION = "2";
 
-  /** Long enough that nobody can construct two messages with the same digest. */
+  /** The digest length, enough that nobody can construct two messages with the same digest. */
   private static final int DIGEST_BYTES = 16;
 
   private static final Base64.Encoder TEXT = Base64.getUrlEncoder().withoutPadding();
 
-  /**
-   * One for each thread, since creating an instance takes longer than hashing a typical message.
-   */
+  /** A digest for each thread, since creating one takes longer than hashing a typical message. */
   private static final ThreadLocal<MessageDigest> SHA_256 =
       ThreadLocal.withInitial(MessageIdentity::sha256);
 
@@ -62,7 +60,7 @@ public final class MessageIdentity {
     return ofOwn(own);
   }
 
-  /** The name of a delivery that has this {@link Delivery#identity}. */
+  /** Returns the offset's name for a delivery with this {@link Delivery#identity}. */
   static String ofOwn(String own) {
     return isPlain(own) ? own : DIGESTED + digest(own.getBytes(UTF_8));
   }
@@ -123,7 +121,7 @@ public final class MessageIdentity {
     MessageDigest digest = newDigest();
     ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
     for (byte[] part : parts) {
-      // Its length says where one part ends and the next begins.
+      // The length prefix separates one part from the next.
       digest.update(length.putInt(0, part.length).array());
       digest.update(part);
     }

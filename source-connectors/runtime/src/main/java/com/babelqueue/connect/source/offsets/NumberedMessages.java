@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * QueueOffset}.
  */
 final class NumberedMessages {
-  /** As long as any broker keeps a message: SQS's longest retention. */
+  /** How long a message is remembered; SQS's longest retention. */
   static final Duration REMEMBERED = Duration.ofDays(14);
 
   private final Map<String, RecordedMessage> known = new HashMap<>();
@@ -49,7 +49,7 @@ final class NumberedMessages {
   /** Returns the message of which this is a redelivery, or null if the delivery is new. */
   @Nullable RecordedMessage find(Delivery delivery) {
     RecordedMessage message = known.get(MessageIdentity.of(delivery));
-    // A Redis that has lost entries in a crash may give their ids to others.
+    // After losing entries in a crash, Redis may reuse their ids, so compare the body too.
     return message == null || (message.checksum != null && message.checksum != checksum(delivery))
         ? null
         : message;
@@ -95,8 +95,8 @@ final class NumberedMessages {
   }
 
   /**
-   * Removes the message at once. That cannot wait for the next offset, because none is stored while
-   * a transform drops every record.
+   * Removes a settled message at once. That cannot wait for the next offset, because none is stored
+   * while a transform drops every record.
    */
   void settled(RecordedMessage message) {
     unsettled.remove(message);

@@ -6,7 +6,7 @@ import com.babelqueue.connect.source.settings.ExactlyOnceSettings.IdenticalMessa
 import java.util.Map;
 
 /**
- * What a task's settings mean for the offset of each of its queues.
+ * The rules for each queue's offset, derived from the task's settings.
  *
  * @param mostNamed the most unsettled messages that an offset names
  * @param leastSettled the fewest settled messages that are remembered, since a redelivery can

@@ -37,7 +37,9 @@ import org.jspecify.annotations.Nullable;
  * own lock.
  */
 final class QueueOffset {
-  /** This many identities of the greatest length fit into a record of 1 MiB. */
+  /**
+   * The most identities in an offset: this many of the greatest length fit into a record of 1 MiB.
+   */
   private static final int MOST_IDENTITIES = 15_000;
 
   private static final Duration BETWEEN_SWEEPS = Duration.ofMinutes(1);
@@ -79,9 +81,11 @@ final class QueueOffset {
   private long sweepAt;
 
   /**
+   * Restores a queue's state from its stored offsets.
+   *
    * @param queue as {@link Delivery#queue} names it
    * @param earlier the offsets that earlier starts wrote, oldest first
-   * @param isSettled tells whether all messages that an offset names are known to be acknowledged
+   * @param isSettled whether all messages that an offset names are known to be acknowledged
    */
   QueueOffset(
       String queue,
@@ -165,12 +169,12 @@ final class QueueOffset {
     return Verdict.WAIT;
   }
 
-  /** See {@link Doubt#needsNextDelivery}. */
+  /** Whether the delivery must wait for the next one; see {@link Doubt#needsNextDelivery}. */
   synchronized boolean needsNextDelivery(Delivery delivery) {
     return unnumbered.doubts().anyMatch(doubt -> doubt.needsNextDelivery(delivery));
   }
 
-  /** See {@link Doubt#compare}. */
+  /** Checks the order of two redeliveries; see {@link Doubt#compare}. */
   synchronized void compare(Delivery first, Delivery second) {
     unnumbered.doubts().forEach(doubt -> doubt.compare(first, second));
   }
@@ -238,22 +242,19 @@ final class QueueOffset {
     return true;
   }
 
-  /** See {@link Repeats#needsSample}. */
   synchronized boolean needsSample() {
     return unnumbered.repeats().needsSample();
   }
 
-  /** See {@link DeliveryTracking#mayDeliver}. */
   synchronized void mayDeliver(Predicate<String> queues) {
     unnumbered.repeats().mayDeliver(queues.test(queue));
   }
 
-  /** See {@link Repeats#sampleTaken}. */
   synchronized void sampleTaken(boolean drained) {
     unnumbered.repeats().sampleTaken(drained);
   }
 
-  /** See {@link LateCopy#ignore}. */
+  /** Releases a postponed acknowledgement; see {@link LateCopy#ignore}. */
   synchronized Runnable ignoreLateCopy() {
     return unnumbered.lateCopy().ignore();
   }
@@ -305,11 +306,10 @@ final class QueueOffset {
   }
 
   /**
-   * See {@link ExactlyOnceTracking#corrections}.
-   *
-   * @return the partition and a corrected offset, or null if no correction is needed. One is needed
-   *     if the last offset names settled messages that a new message could be mistaken for, or if
-   *     it does not name those that a lost connection may bring back
+   * Returns the partition and a corrected offset, or null if none is needed; see {@link
+   * ExactlyOnceTracking#corrections}. One is needed if the last offset names settled messages that
+   * a new message could be mistaken for, or if it does not name those that a lost connection may
+   * bring back.
    */
   synchronized Map.@Nullable Entry<Map<String, String>, Map<String, Object>> update() {
     return settledOffset() == null && !(lacksDoubtful && settled.areDoubtful(clock.millis()))
@@ -353,7 +353,7 @@ final class QueueOffset {
     return messages.stream().filter(message -> message.isNumbered() == numbers).toList();
   }
 
-  /** See {@link DeliveryTracking#unverified}. */
+  /** Keeps the message out of offsets; see {@link DeliveryTracking#unverified}. */
   synchronized void leaveUnnamed(RecordedMessage message) {
     message.unnamed = true;
   }
@@ -414,7 +414,7 @@ final class QueueOffset {
   private final class UpTo extends AbstractMap<String, Object> {
     private final long position;
 
-    /** Null for a record that only corrects the offset. */
+    /** The identity of the record's message; null for a record that only corrects the offset. */
     private final @Nullable String identity;
 
     private @Nullable Map<String, Object> fields;

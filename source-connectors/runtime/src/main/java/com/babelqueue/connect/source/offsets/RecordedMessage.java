@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * fields that change are guarded by the lock of that {@code QueueOffset}.
  */
 final class RecordedMessage {
-  /** See {@link MessageIdentity}. */
+  /** The name under which offsets list the message; see {@link MessageIdentity}. */
   final String identity;
 
   /** The number of the start that wrote the message to Kafka. */
@@ -45,15 +45,15 @@ final class RecordedMessage {
   /** Whether offsets leave it out, so that the next task writes it again. */
   boolean unnamed;
 
-  /** Of a numbered message: a checksum of its body; null where an offset gave the number alone. */
+  /** The checksum of a numbered message's body; null if an offset gave only the number. */
   @Nullable Long checksum;
 
-  // The rest is of messages without a number.
+  // The following fields apply to messages without a number.
 
   /** Whether its sender or its envelope gave it an id. */
   boolean hasId;
 
-  /** Whether the broker may have had its acknowledgement. */
+  /** Whether the broker may have received its acknowledgement. */
   boolean acknowledged;
 
   /** The number of connections that were lost before the message was delivered. */

@@ -11,9 +11,9 @@ import java.util.Map;
  */
 final class Repeats {
   /**
-   * Ids count as unique again after this many messages without a repeat: a producer that once sent
-   * a message twice, having missed its confirmation, must not cost the queue its guarantee for
-   * ever.
+   * The number of messages without a repeat after which ids count as unique again. A producer that
+   * once resent a message, having missed its confirmation, must not cost the queue its guarantee
+   * for ever.
    */
   static final int IDS_UNTIL_UNIQUE = 100_000;
 
@@ -32,7 +32,7 @@ final class Repeats {
 
   private final boolean mayDuplicate;
 
-  /** By identity, the latest message that has a record and is not forgotten. */
+  /** The latest message of each identity that has a record and is not forgotten. */
   private final Map<String, RecordedMessage> recent = new HashMap<>();
 
   private boolean contentRepeats;

@@ -25,20 +25,20 @@ final class SettledMessages {
   static final int MOST_NAMED = 5_000;
 
   /**
-   * Messages a second. Below this rate, a transaction holds only a few messages, and offsets that
-   * named settled ones would be many times the size of their records.
+   * The messages per second from which offsets name settled messages. Below this rate a transaction
+   * holds only a few messages, and such offsets would be many times the size of their records.
    */
   private static final int BUSY = 500;
 
-  /** In the order in which they were settled. */
+  /** The messages, in the order in which they were settled. */
   private final Deque<RecordedMessage> messages = new ArrayDeque<>();
 
-  /** After a lost connection, acknowledgements from this time on are doubtful. */
+  /** The time from which acknowledgements are doubtful after a lost connection. */
   private long doubtfulFrom;
 
   /**
-   * Until when offsets name the messages with doubtful acknowledgements; {@link Long#MAX_VALUE}
-   * while there is no connection.
+   * The time until which offsets name the messages with doubtful acknowledgements; {@link
+   * Long#MAX_VALUE} while there is no connection.
    */
   private long doubtfulUntil;
 

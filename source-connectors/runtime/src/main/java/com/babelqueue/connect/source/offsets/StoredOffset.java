@@ -40,7 +40,7 @@ public record StoredOffset(
   private static final String IDS_UNTIL_UNIQUE = "idsUntilUnique";
   private static final String CONTENT_REPEATS = "contentRepeats";
 
-  /** An offset of version 1. */
+  /** Creates an offset of version 1. */
   public StoredOffset(long start, long since, Instant written, List<String> messages) {
     this(start, since, written, messages, Evidence.NONE);
   }
@@ -79,7 +79,7 @@ public record StoredOffset(
     return Map.of(QUEUE, queue + "/" + start % STARTS);
   }
 
-  /** The form that Connect stores. */
+  /** Returns the form that Connect stores. */
   public Map<String, Object> toMap() {
     Map<String, Object> fields = new TreeMap<>();
     fields.put(START, start);
@@ -120,7 +120,7 @@ public record StoredOffset(
             identities(messages),
             hasEvidence ? evidence(fields) : Evidence.NONE);
       } catch (DateTimeException e) {
-        // Refused below like everything else that is no offset.
+        // Falls through to the error for a malformed offset.
       }
     }
     throw ConnectErrors.fatal(
@@ -151,9 +151,9 @@ public record StoredOffset(
   }
 
   /**
-   * An offset of any kind has version 1 unless it says otherwise.
+   * Checks that an offset of any kind has version 1, which is the default.
    *
-   * @param what begins the error's sentence
+   * @param what the subject of the error's sentence
    * @throws ConnectException if the offset has another version
    */
   public static void requireKnownVersion(String what, Map<String, ?> fields) {

@@ -3,13 +3,11 @@ package com.babelqueue.connect.source.offsets;
 import com.babelqueue.connect.source.Delivery;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What {@link DeliveryTracking} needs to know of a message in flight. Owned by the engine's thread.
- */
+/** A message in flight, as {@link DeliveryTracking} sees it. Owned by the engine's thread. */
 public abstract class TrackedDelivery {
   private final Delivery delivery;
 
-  /** What exactly-once offsets know of the message; null while they know nothing. */
+  /** The message's exactly-once state; null while it has none. */
   @Nullable RecordedMessage recorded;
 
   boolean skippedOnAssumption;

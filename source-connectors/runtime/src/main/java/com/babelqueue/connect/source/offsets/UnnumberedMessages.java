@@ -270,7 +270,7 @@ final class UnnumberedMessages {
     return received.stream().anyMatch(RecordedMessage::isWithConnect) || !ofThisStart().isEmpty();
   }
 
-  /** Called when new messages come; time is epoch ms. */
+  /** Forgets old messages in doubt. Called when new messages arrive; the time is in epoch ms. */
   void forgetOld(long now) {
     doubts.forEach(doubt -> doubt.forgetOld(now));
   }

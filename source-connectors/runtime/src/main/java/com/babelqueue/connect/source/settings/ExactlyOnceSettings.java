@@ -10,12 +10,12 @@ import java.util.Map;
  * whether the worker supports it. Stateless.
  */
 public final class ExactlyOnceSettings {
-  /** Connect's own setting. */
+  /** Connect's own key that asks for exactly-once. */
   public static final String SUPPORT = Keys.EXACTLY_ONCE;
 
   /**
-   * An offset names all that is in flight, and as many more after lost connections, in one record
-   * of at most 1 MiB.
+   * The highest {@code max.in.flight.messages} with exactly-once. An offset names all messages in
+   * flight, and more after lost connections, in one record of at most 1 MiB.
    */
   public static final int MOST_IN_FLIGHT = 10_000;
 
@@ -32,7 +32,7 @@ public final class ExactlyOnceSettings {
 
   private ExactlyOnceSettings() {}
 
-  /** Which risk is taken where a redelivery cannot be told from a new, identical message. */
+  /** The risk to take if a redelivery cannot be distinguished from a new, identical message. */
   public enum IdenticalMessages {
     MAY_LOSE,
     MAY_DUPLICATE
@@ -43,10 +43,11 @@ public final class ExactlyOnceSettings {
   }
 
   /**
-   * What holds in place of the usual defaults. Connect hands nothing to Kafka while it commits, so
-   * the fewer transactions, the better: half of what may be in flight is received meanwhile.
+   * Returns the defaults that differ with exactly-once. Connect sends nothing to Kafka while it
+   * commits, so large transactions are best: a batch is half of the in-flight limit, and the other
+   * half is received meanwhile.
    *
-   * @param settings as the user gave them, which win
+   * @param settings the user's settings, which take precedence
    */
   public static Map<String, Object> defaults(
       Map<String, ?> settings, Setting<Integer> inFlight, Setting<Integer> batch) {

@@ -1,5 +1,6 @@
 /**
- * Settings that {@code SourceConfig} defines and the packages of the runtime read. It uses neither.
+ * Settings that {@code SourceConfig} defines and the runtime's packages read. This package depends
+ * on none of them.
  */
 @NullMarked
 package com.babelqueue.connect.source.settings;

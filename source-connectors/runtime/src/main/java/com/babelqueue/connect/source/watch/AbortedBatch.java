@@ -8,9 +8,9 @@ import java.util.Map;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * The records of a transaction that Connect is to abort. It does so as soon as it has gone through
- * them, and logs an error for each that its producer had not sent yet (CONNECT-23). So their end
- * comes a moment late. Task's thread.
+ * The records of a transaction that Connect will abort. Connect aborts as soon as it has iterated
+ * over them, and logs an error for each that its producer has not sent yet (CONNECT-23). So the
+ * iterator pauses briefly at its end. Task's thread.
  */
 public final class AbortedBatch extends AbstractList<SourceRecord> {
   private static final Duration SENDING = Duration.ofMillis(50);
@@ -19,7 +19,10 @@ public final class AbortedBatch extends AbstractList<SourceRecord> {
   private final Duration wait;
 
   /**
-   * @param settings the task's; a producer that lingers for a second or more is not waited for
+   * Wraps the records.
+   *
+   * @param settings the task's settings; the pause includes the producer's linger if that is below
+   *     a second
    */
   public AbortedBatch(List<SourceRecord> records, Map<String, String> settings) {
     String linger = String.valueOf(settings.get("producer.override.linger.ms"));

@@ -9,8 +9,8 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record that carries its message. Connect passes the very object that {@code poll} returned to
- * {@code commitRecord}, so the way back needs no lookup (CONNECT-3).
+ * A record that carries its message. Connect passes the same object that {@code poll} returned to
+ * {@code commitRecord}, so the report needs no lookup (CONNECT-3).
  *
  * <p>Equality is identity: two messages with the same content must stay two (CONNECT-4).
  */
@@ -20,10 +20,13 @@ public final class BridgeSourceRecord extends SourceRecord {
   private final boolean last;
   private final int attempt;
 
-  /** Whether a dead letter has taken its place; owned by the task's thread. */
+  /** Whether a dead letter has replaced this record; owned by the task's thread. */
   private boolean replaced;
 
-  /** Set by the task's thread where the offset is a position in a log. */
+  /**
+   * The tracking, if the offset is a position in a stream; otherwise null. Set by the task's
+   * thread.
+   */
   @Nullable DeliveryTracking log;
 
   public BridgeSourceRecord(
@@ -61,7 +64,9 @@ public final class BridgeSourceRecord extends SourceRecord {
     return content instanceof MessageRecord own ? own.progress() : new RecordProgress();
   }
 
-  /** Returns the dead letter that takes its place and its offset; null if there is none. */
+  /**
+   * Returns the dead letter that replaces this record, with the same offset; null if there is none.
+   */
   @Nullable BridgeSourceRecord replace() {
     MessageRecord letter = content instanceof MessageRecord own ? own.replacement() : null;
     if (letter == null) {
@@ -72,7 +77,7 @@ public final class BridgeSourceRecord extends SourceRecord {
     return withSameOffset(letter);
   }
 
-  /** See {@link MessageRecord#nextPart}. */
+  /** Returns the next part of a split dead letter, with the same offset; null if there is none. */
   @Nullable BridgeSourceRecord nextPart() {
     MessageRecord part = content instanceof MessageRecord own ? own.nextPart() : null;
     return part == null ? null : withSameOffset(part);
@@ -84,7 +89,8 @@ public final class BridgeSourceRecord extends SourceRecord {
   }
 
   /**
-   * Connect reads it behind the transforms. A position passes a message only with its last part.
+   * Returns the offset, which Connect reads after the transforms. A stream position passes a
+   * message only with its last part.
    */
   @Override
   public Map<String, ?> sourceOffset() {
@@ -109,7 +115,7 @@ public final class BridgeSourceRecord extends SourceRecord {
     return replaced;
   }
 
-  /** See {@link MessageRecord#follow}. */
+  /** Wraps a transform's copy so that it is watched too; see {@link MessageRecord#follow}. */
   public SourceRecord follow(SourceRecord copy) {
     return content instanceof MessageRecord own ? own.follow(copy) : copy;
   }

@@ -2,17 +2,19 @@ package com.babelqueue.connect.source.watch;
 
 import com.babelqueue.connect.source.SourceConfig.DroppedRecords;
 
-/** What becomes of a message without a record in Kafka. A task and a preview both ask here. */
+/**
+ * The outcome for a message that has no record in Kafka. Tasks and previews both use {@link #of}.
+ */
 public enum Fate {
   ACKNOWLEDGED,
-  /** As {@code poison.policy} says. */
+  /** The message is handled according to {@code poison.policy}. */
   POISON,
   HELD,
   REJECTED,
   REQUEUED,
   FAILED;
 
-  /** Why Kafka has no record. After either refusal, no dead letter has taken the record's place. */
+  /** Why Kafka has no record. Both refusals mean that no dead letter has replaced the record. */
   public enum Cause {
     TOO_LARGE,
     UNWRITABLE,
@@ -21,7 +23,11 @@ public enum Fate {
     LETTER_REFUSED
   }
 
-  /** If {@code offsetsPass}, a later record's offset would count a waiting message as written. */
+  /**
+   * Returns the outcome for a cause.
+   *
+   * @param offsetsPass whether a later record's offset would count a waiting message as written
+   */
   public static Fate of(Cause cause, DroppedRecords drops, boolean offsetsPass) {
     boolean settles = drops == DroppedRecords.SETTLE;
     Fate otherwise = drops == DroppedRecords.REJECT ? REJECTED : REQUEUED;

@@ -15,7 +15,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record of a message, and each copy that a transform makes of it. So the source sees what
+ * A message's record, and each copy that a transform makes of it. Through it the source sees what
  * leaves the transforms, completes what they route to a dead-letter topic, and keeps a dead letter
  * intact. Made by the engine's thread, copied by the task's.
  */
@@ -81,7 +81,7 @@ public final class MessageRecord extends SourceRecord {
     return new MessageRecord(records.get(0), delivery, mapper, shared);
   }
 
-  /** The part of its dead letter that follows it; null if there is none. */
+  /** Returns the next part of a split dead letter; null if there is none. */
   public @Nullable MessageRecord nextPart() {
     SplitLetter split = progress.split;
     return split != null && split.hasNext() ? ofSameLetter(split.next(progress.topic)) : null;
@@ -93,14 +93,20 @@ public final class MessageRecord extends SourceRecord {
     return letter;
   }
 
-  /** The topic may be compacted, so later dead letters get a key. Producer's thread. */
+  /**
+   * Notes Kafka's refusal. If this was a keyless dead letter, the topic may be compacted, so later
+   * ones get a key. Producer's thread.
+   */
   void refusedByKafka() {
     if (progress.keylessLetter) {
       mapper.keylessLetterRefused();
     }
   }
 
-  /** Connect converts the headers first. */
+  /**
+   * Returns the headers, and notes when the transforms are over, since Connect converts the headers
+   * first.
+   */
   @Override
   public Headers headers() {
     if (progress.step == Step.TRANSFORMS
@@ -111,7 +117,10 @@ public final class MessageRecord extends SourceRecord {
     return content.headers();
   }
 
-  /** Connect asks for it only once all converters have succeeded. */
+  /**
+   * Returns the timestamp, and notes that all converters have succeeded, since Connect reads it
+   * only then.
+   */
   @Override
   public @Nullable Long timestamp() {
     if (progress.step == Step.CONVERTERS) {
@@ -176,7 +185,10 @@ public final class MessageRecord extends SourceRecord {
         : firstOf(mapper.transformed(delivery, content, copy), progress);
   }
 
-  /** A router may rename the topic of a dead letter, but not to that of ordinary records. */
+  /**
+   * Whether a router may move this dead letter to the topic: never to that of ordinary records, and
+   * not after its first part.
+   */
   private boolean mayGoTo(String topic) {
     return (progress.split == null || !progress.split.isPastFirst())
         && !mapper.routesRecordsTo(

@@ -12,7 +12,7 @@ public final class PartRecord extends SourceRecord {
   private final int from;
   private final int to;
 
-  /** A record like the given one, whose value is a range of the content. */
+  /** Creates a record like the given one, whose value is a range of the content. */
   public PartRecord(
       SourceRecord like, @Nullable Integer partition, byte[] content, int from, int to) {
     super(

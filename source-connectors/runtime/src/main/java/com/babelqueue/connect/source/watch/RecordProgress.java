@@ -11,19 +11,22 @@ import org.jspecify.annotations.Nullable;
  * (CONNECT-28). Owned by the task's thread; the producer's reads it afterwards.
  */
 public final class RecordProgress {
-  /** What Connect has done with the record. */
+  /** The stage that the record has reached in Connect. */
   public enum Step {
-    /** Connect is not at this record, or the settings leave nothing to watch for. */
+    /** Connect is not processing this record, or the settings need no watching. */
     UNWATCHED,
-    /** Also final if a transform filtered it, failed on it, or built a record of its own. */
+    /**
+     * The record is in the transforms. It stays here if one filtered it, failed on it, or built a
+     * record of its own.
+     */
     TRANSFORMS,
     CONVERTERS,
     PRODUCER
   }
 
   /**
-   * The least length of Java's text for a byte array, such as {@code [B@7b4ceb}; one in 30,000 is
-   * shorter.
+   * The shortest length of a byte array's {@code toString()}, such as {@code [B@7b4ceb}; only one
+   * in 30,000 is shorter.
    */
   private static final int SHORTEST_ADDRESS = 8;
 
@@ -31,10 +34,10 @@ public final class RecordProgress {
 
   Step step = Step.UNWATCHED;
 
-  /** Whether the transforms are shown no value. */
+  /** Whether the value is hidden from the transforms. */
   boolean hides;
 
-  /** Where the latest copy goes; the engine's thread reads it too. */
+  /** The topic of the latest copy; the engine's thread reads it too. */
   volatile String topic = "";
 
   /** Whether the latest copy is a dead letter. */
@@ -46,7 +49,7 @@ public final class RecordProgress {
   /** Whether the latest copy is a dead letter without a key. */
   boolean keylessLetter;
 
-  /** The dead letter of which it has become a part, if any. */
+  /** The split dead letter of which the record is a part, if any. */
   @Nullable SplitLetter split;
 
   /** Whether the value converter has read the value. */
@@ -58,12 +61,12 @@ public final class RecordProgress {
   /** The last value that was seen, if it has fields and no converter was seen to take it. */
   private @Nullable Object structure;
 
-  /** Connect takes the record. */
+  /** Notes that Connect starts on the record. */
   public void begin() {
     step = Step.TRANSFORMS;
   }
 
-  /** Connect is done with it; returns the last step. */
+  /** Notes that Connect is done with the record, and returns the last step. */
   public Step end() {
     Step last = step;
     step = Step.UNWATCHED;
@@ -77,14 +80,17 @@ public final class RecordProgress {
     structure = hasFields && step == Step.TRANSFORMS ? value : null;
   }
 
-  /** Whether a value of this size in Kafka may be Java's text for the last one that was seen. */
+  /**
+   * Whether a value of this size in Kafka may be the {@code toString()} of the last value that was
+   * seen.
+   */
   public boolean mayBeGarbled(int size) {
     return structure != null
         ? size == structure.toString().getBytes(UTF_8).length
         : bytes >= 0 && size != bytes && size >= SHORTEST_ADDRESS && size <= LONGEST_ADDRESS;
   }
 
-  /** Whether a size that is not garbled shows that transforms and converter fit together. */
+  /** Whether this size, if not garbled, proves that the converter suits the transforms' output. */
   public boolean provesChain(int size) {
     return structure != null || (bytes >= 0 && size > LONGEST_ADDRESS);
   }

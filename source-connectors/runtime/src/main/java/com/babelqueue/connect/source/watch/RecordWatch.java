@@ -22,9 +22,9 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out why Connect drops a record, which it does not say (CONNECT-5): by how far the record
- * got, and by Connect's error counters. It acts before Connect takes the next record, whose offset
- * could pass the message. Owned by the task's thread, but for {@link #accepts}.
+ * Finds out why Connect drops a record, which Connect does not say (CONNECT-5), from the record's
+ * progress and Connect's error counters. It acts before Connect takes the next record, whose offset
+ * could pass the message. Owned by the task's thread, except for {@link #accepts}.
  */
 public final class RecordWatch {
   private static final String SKIPPED =
@@ -49,10 +49,10 @@ public final class RecordWatch {
   /** Whether the offset of a later record counts a message as written. */
   private final boolean offsetsPass;
 
-  /** Rises when a transform or converter fails for good. */
+  /** Counts the final failures of transforms and converters. */
   private final ErrorCounter errors;
 
-  /** Rises with each failed attempt, the producer's too. */
+  /** Counts every failed attempt, including the producer's. */
   private final ErrorCounter failures;
 
   private OptionalLong errorsSeen = OptionalLong.empty();
@@ -69,10 +69,10 @@ public final class RecordWatch {
    */
   private volatile boolean mayWriteToString;
 
-  /** Written by either thread. */
+  /** The error that fails the task. Written by the task's thread or the producer's. */
   private volatile @Nullable RuntimeException failure;
 
-  /** Watches the records of one task. */
+  /** Creates the watch for one task. */
   public RecordWatch(SourceConfig config, DeliveryTracking tracking) {
     ConnectorSettings settings = ConnectorSettings.of(config);
     this.tracking = tracking;
@@ -99,7 +99,7 @@ public final class RecordWatch {
     return WorkerVersion.isBefore42(WorkerVersion.current()) && !ErrorCounter.workerHasJmx();
   }
 
-  /** Fails the task if going on could lose a message. */
+  /** Throws the failure, if any, after which continuing could lose a message. */
   public void check() {
     if (failure != null) {
       throw failure;
@@ -121,7 +121,7 @@ public final class RecordWatch {
   /**
    * Takes Connect's report of a record, on the task's thread or the producer's.
    *
-   * @return false if the engine must not hear of it, so that the message stays unsettled
+   * @return false if the engine must not get the report, so that the message stays unsettled
    */
   public boolean accepts(
       SourceRecord record, @Nullable RecordMetadata metadata, boolean onTaskThread) {
@@ -135,8 +135,8 @@ public final class RecordWatch {
   }
 
   /**
-   * Whether a record that {@link #accepts} has passed stands for parts that Kafka does not all
-   * have.
+   * Whether an {@linkplain #accepts accepted} record belongs to a split dead letter of which Kafka
+   * has only some parts.
    */
   public static boolean isTorn(SourceRecord record) {
     SplitLetter split = record instanceof BridgeSourceRecord own ? own.progress().split : null;
@@ -178,8 +178,8 @@ public final class RecordWatch {
   }
 
   /**
-   * Checks the size in Kafka, the only evidence of a transform's own record or an unknown
-   * converter.
+   * Checks from the size in Kafka that the value was not garbled. That is the only evidence for a
+   * transform's own record or an unknown converter.
    */
   private boolean isIntact(BridgeSourceRecord record, int size) {
     if (record.progress().mayBeGarbled(size)) {
@@ -222,7 +222,8 @@ public final class RecordWatch {
     failuresSeen = failures.count();
     boolean failed = !errorsSeen.equals(errorsBefore);
     if (step != Step.TRANSFORMS || failed || (dropped && !failuresSeen.equals(failuresBefore))) {
-      // A converter or Kafka may have an outage, which is better waited for where that is possible.
+      // A converter or Kafka may have an outage, so wait for them if possible instead of
+      // dead-lettering at once.
       boolean atOnce = offsetsPass || (step == Step.TRANSFORMS && failed);
       if (atOnce && Fate.of(Fate.Cause.REFUSED, drops, false) == Fate.POISON) {
         replacement = record.replace();
@@ -279,7 +280,10 @@ public final class RecordWatch {
       return records.size();
     }
 
-    /** Connect goes on with the rest after a retriable error of its producer. */
+    /**
+     * Keeps watching the rest of the batch, with which Connect continues after a retriable producer
+     * error.
+     */
     @Override
     public List<SourceRecord> subList(int from, int to) {
       return new Batch(new ArrayList<>(records.subList(from, to)));
@@ -326,7 +330,10 @@ public final class RecordWatch {
       };
     }
 
-    /** Older workers skip a record after a retriable error even without tolerance (KAFKA-18073). */
+    /**
+     * Fails the task if Connect skipped a record. Older workers do that after a retriable error,
+     * even without tolerance (KAFKA-18073).
+     */
     private void failIfConnectSkipped() {
       if (errorsSeen.isPresent() && errors.count().orElse(0) > errorsSeen.getAsLong()) {
         records.forEach(record -> stop((BridgeSourceRecord) record, SKIPPED));

@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * The parts of a dead letter that take the place of one record while Connect is at it. The engine
- * knows only that record, so it gets one report for all. The task's thread sends, and the
- * producer's may report.
+ * The parts of a dead letter that replace one record while Connect processes it. The engine knows
+ * only that record, so it gets one report for all. The task's thread sends, and the producer's may
+ * report.
  */
 final class SplitLetter {
   private final int count;
@@ -17,7 +17,7 @@ final class SplitLetter {
   private final AtomicInteger written = new AtomicInteger();
   private boolean pastFirst;
 
-  /** The caller sends the first part. */
+  /** Takes all parts; the caller sends the first one itself. */
   SplitLetter(List<SourceRecord> parts) {
     this.count = parts.size();
     this.unsent = parts.listIterator(1);
@@ -27,7 +27,7 @@ final class SplitLetter {
     return unsent.hasNext();
   }
 
-  /** The next part, for the topic to which the transforms have sent the first. */
+  /** Returns the next part, addressed to the topic to which the transforms sent the first. */
   SourceRecord next(String topic) {
     pastFirst = true;
     SourceRecord part = unsent.next();
@@ -41,7 +41,7 @@ final class SplitLetter {
         part.timestamp());
   }
 
-  /** Whether the topic is settled, so that no router may change it again. */
+  /** Whether the first part was sent, so that no router may change the topic again. */
   boolean isPastFirst() {
     return pastFirst;
   }
@@ -54,7 +54,7 @@ final class SplitLetter {
     return reported.incrementAndGet() == count;
   }
 
-  /** After the last report: whether Kafka has some parts and lacks others. */
+  /** Whether Kafka has some parts and lacks others; valid after the last report. */
   boolean isTorn() {
     return written.get() > 0 && written.get() < count;
   }

@@ -17,17 +17,17 @@ final class SpreadGroups {
 
   private final String task;
 
-  /** Where the last record of each recent group went. Guarded by this. */
+  /** The metadata of each recent group's last record. Guarded by this. */
   private final Map<String, RecordMetadata> last = BoundedMap.byInsertion(MOST_GROUPS);
 
-  /** Guarded by this. */
+  /** Whether the warning was logged. Guarded by this. */
   private boolean warned;
 
   SpreadGroups(String task) {
     this.task = task;
   }
 
-  /** Takes a record that Kafka has. */
+  /** Checks the partition of a record that Kafka has acknowledged. */
   void written(Delivery delivery, RecordMetadata metadata) {
     String group = delivery.orderedGroup();
     if (group != null && metadata.serializedKeySize() < 0 && isFirstSpread(group, metadata)) {

@@ -10,13 +10,16 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a dead letter pass Kafka's transforms of fields, which fail on bytes and text. They are
- * shown something that they accept, and their copy is discarded. Stateless.
+ * Lets a dead letter pass Kafka's field transforms, which fail on bytes and text. They are shown a
+ * stand-in that they accept, and their copy is discarded. Stateless.
  */
 public final class StandIns {
   private static final String STOCK = "org.apache.kafka.connect.transforms.";
 
-  /** The others let null pass, which SetSchemaMetadata needs. */
+  /**
+   * The transforms that need a map as a stand-in. The others accept null, which SetSchemaMetadata
+   * needs.
+   */
   private static final Set<String> NEED_A_MAP =
       Set.of("MaskField$Value", "HeaderFrom$Value", "ValueToKey");
 
@@ -28,7 +31,7 @@ public final class StandIns {
     if (name.equals("ExtractField$Key")) {
       return hasFields(letter.key()) ? null : SchemaAndValue.NULL;
     }
-    // These were meant for the keys that ValueToKey makes, and would fail on a generated one.
+    // Key transforms expect the keys that ValueToKey makes, and would fail on a generated one.
     if (name.endsWith("$Key")
         && !name.equals("HoistField$Key")
         && !hasFields(letter.key())

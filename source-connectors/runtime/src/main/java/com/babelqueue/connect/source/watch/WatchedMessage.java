@@ -8,17 +8,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@link RecordWatch} finds out about a message. Connect's threads write it before they
- * report.
+ * A message in flight with the findings of {@link RecordWatch}. Connect's threads write them before
+ * they report.
  */
 public abstract class WatchedMessage extends TrackedDelivery {
   /** Why Connect drops a record. */
   public enum Drop {
     FILTERED,
-    /** Filtered, or failed in a transform; a worker without JMX does not say. */
+    /**
+     * The record was filtered or a transform failed on it; a worker without JMX does not show
+     * which.
+     */
     UNKNOWN,
     REFUSED,
-    /** Kafka refuses a batch as a whole, perhaps for another record. */
+    /** Kafka refused the record's whole batch, perhaps because of another record. */
     BATCH_REFUSED
   }
 
@@ -28,13 +31,16 @@ public abstract class WatchedMessage extends TrackedDelivery {
   /** Whether a dead letter took the place of its refused record. */
   public volatile boolean replaced;
 
-  /** The progress of the latest of its records that Connect has taken up. */
+  /** The progress of the latest of its records that Connect has started on. */
   volatile @Nullable RecordProgress sent;
 
   /** Whether Connect is still transforming, converting or sending that record. */
   volatile boolean sending;
 
-  /** How often it was given records. Written by the engine's thread while Connect has none. */
+  /**
+   * How often the message was mapped to records. Written by the engine's thread while Connect has
+   * none.
+   */
   protected int attempt;
 
   protected WatchedMessage(Delivery delivery) {
@@ -42,8 +48,8 @@ public abstract class WatchedMessage extends TrackedDelivery {
   }
 
   /**
-   * The topic that Connect waits for, as the transforms have named it: that of the record that it
-   * is sending, which blocks while a topic is missing, or else the first one's. Any thread.
+   * Returns the topic that Connect waits for, after the transforms: that of the record being sent,
+   * which blocks while a topic is missing, or else that of the first. Any thread.
    */
   public static Optional<String> awaitedTopic(Collection<? extends WatchedMessage> unreported) {
     return Stream.<WatchedMessage>concat(
