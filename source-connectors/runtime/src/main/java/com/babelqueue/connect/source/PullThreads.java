@@ -264,7 +264,7 @@ final class PullThreads {
     try {
       if (!threads.awaitTermination(END_SECONDS, TimeUnit.SECONDS)
           || !forIdle.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
-        LOG.warn("Threads {}-* have not ended yet and are left to end by themselves", name);
+        LOG.warn("Pull threads {}-* did not stop in time; closing continues without them", name);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

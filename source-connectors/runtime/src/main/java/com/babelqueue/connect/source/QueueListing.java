@@ -25,7 +25,7 @@ public interface QueueListing {
           .low(
               "Wildcard refresh interval",
               "How often, in ms, each task lists the queues that match a wildcard. A new queue is read"
-                  + " once it was listed twice in a row; no task is restarted for it.");
+                  + " after two consecutive listings, without a restart.");
 
   /** The key of the setting that lists the queues and wildcards. */
   String setting();

@@ -83,15 +83,14 @@ public abstract class SourceConfig extends BridgeConfig {
               "The topic that records go to: a name, or a template with ${queue}, "
                   + "${property.NAME} (such as ${property.type}), ${header.NAME}, ${body.PATH} (a "
                   + "value in a JSON body), and for envelopes ${urn} and ${meta.queue}. All but "
-                  + "${queue} are chosen by whoever writes the message, so they need "
-                  + "kafka.topic.allowed.");
+                  + "${queue} come from the message, so they need kafka.topic.allowed.");
 
   public static final Setting<List<String>> TOPIC_DENIED =
       Setting.list("kafka.topic.denied", AllowedNames.STATE_TOPICS)
           .medium(
               "Topics no message may choose",
-              "Topics that no message may choose, whatever kafka.topic.allowed says: names or "
-                  + "patterns. The default protects Kafka Connect's internal topics; add your "
+              "Names or patterns of topics that dynamic routing never writes to; overrides "
+                  + "kafka.topic.allowed. The default protects Kafka Connect's internal topics; add your "
                   + "workers' config.storage.topic, offset.storage.topic and status.storage.topic if "
                   + "no default pattern matches them. Names that begin with __ are always refused.");
 
@@ -99,7 +98,8 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.text("kafka.key.fallback", KeySource.NONE, new KeySource.Validator())
           .low(
               "Fallback key",
-              "The key of a message that lacks the value of kafka.key, such as id. It has no effect with kafka.key=none.");
+              "The record key for a message that lacks the value of kafka.key. It takes the same"
+                  + " values, and has no effect with kafka.key=none.");
 
   public static final Setting<String> KEY =
       Setting.text(KeySource.SETTING_KEY, KeySource.NONE, new KeySource.Validator())
@@ -116,7 +116,7 @@ public abstract class SourceConfig extends BridgeConfig {
           .as(Duration::ofMillis)
           .low(
               "Queue depth interval",
-              "How often, in ms, each task asks the broker for the depth of its queues, for the metric QueueDepth;"
+              "How often, in ms, each task polls its queues' depths for the metric QueueDepth;"
                   + " 0 for never. See docs/monitoring.md.");
 
   public static final Setting<String> TIMESTAMP =
@@ -124,8 +124,8 @@ public abstract class SourceConfig extends BridgeConfig {
           .low(
               "Record timestamp",
               "A record's timestamp: created_at (an envelope's meta.created_at, and now for other messages),"
-                  + " received (now; for backlogs older than the topic's retention) or message (as created_at, but"
-                  + " other messages get their own timestamp, or else the broker's, unless that is too far ahead).");
+                  + " received (now; for backlogs older than the topic's retention) or message (like created_at, but"
+                  + " other messages get their own timestamp, or else the broker's, unless it is too far ahead).");
 
   public static final Setting<Boolean> TOPIC_SANITIZE =
       Setting.flag(Keys.TOPIC_SANITIZE, false)
@@ -151,21 +151,21 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.integer(Keys.MAX_RECORD_BYTES, Keys.DEFAULT_MAX_RECORD_BYTES, Range.atLeast(1024))
           .medium(
               "Largest record",
-              "The largest record in bytes, key, headers and overhead included, that the producer and"
-                  + " the topic take. Keep it at or below the producer's max.request.size and the"
+              "The largest record in bytes, including key, headers and overhead."
+                  + " Keep it at or below the producer's max.request.size and the"
                   + " topic's max.message.bytes. Larger messages follow oversize.policy.");
 
   public static final Setting<Long> MAX_RECEIVE_BYTES =
       Setting.number("max.receive.bytes", 0, Range.atLeast(0))
           .low(
               "Largest message to load",
-              "The largest message body in bytes that a task loads into memory; 0 means an eighth of the"
-                  + " worker's heap. A larger message is logged and stays on its queue while the others are"
-                  + " delivered, unless oversize.policy or poison.policy rejects it or fails the task.");
+              "The largest body in bytes that a task loads; 0 means an eighth of the"
+                  + " worker's heap. A larger message is logged and stays on its queue without blocking"
+                  + " others, unless oversize.policy or poison.policy rejects it or fails the task.");
 
   public static final Setting<Integer> MAX_IN_FLIGHT_MESSAGES =
       inFlightMessagesSetting(
-          "The most messages that one task has received and not yet acknowledged. A crash "
+          "The most unacknowledged messages in one task. A crash "
               + "duplicates those. While a queue waits at a refused record, the task may exceed "
               + "this and max.in.flight.bytes by a tenth. With many queues, one more message "
               + "may arrive from each that was empty. The default is 4000 on Artemis, and "
@@ -173,16 +173,16 @@ public abstract class SourceConfig extends BridgeConfig {
 
   public static final Setting<Long> MAX_IN_FLIGHT_BYTES =
       inFlightBytesSetting(
-          "The most bytes of messages one task holds between receipt and settlement; the last"
-              + " message may exceed it. The client's prefetch comes on top, 32 MiB by default;"
-              + " docs/tuning.md says how much heap to plan.");
+          "The most bytes of unacknowledged messages in one task; the last"
+              + " message may exceed it. The client's prefetch adds 32 MiB by default."
+              + " For the heap size see docs/tuning.md.");
 
   public static final Setting<Integer> MAX_BATCH_RECORDS =
       Setting.integer("max.batch.records", 500, Range.between(1, 10_000))
           .low(
               "Records per poll",
-              "The most records that one poll returns to Connect, and how many are read ahead "
-                  + "unless Connect takes more than that in 200 ms. With "
+              "The most records that one poll returns to Connect. The task reads as many ahead, "
+                  + "or what Connect takes in 200 ms if that is more. With "
                   + "exactly.once.support=required the default is half of max.in.flight.messages, "
                   + "since each poll is a transaction.");
 
@@ -190,7 +190,7 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.integer(Keys.CONSUMERS_PER_QUEUE, 1, Range.between(1, 100))
           .low(
               "Tasks per queue",
-              "How many tasks may read the same queue, within tasks.max. More than one gives up"
+              "How many tasks may read the same queue, within tasks.max. More than one loses"
                   + " the queue's order.");
 
   public static final Setting<PoisonPolicy> POISON_POLICY =
@@ -200,10 +200,9 @@ public abstract class SourceConfig extends BridgeConfig {
               Map.of("dead-letter", PoisonPolicy.DEAD_LETTER_TOPIC))
           .high(
               "Poison messages",
-              "What happens to a message that should be an envelope and is not an acceptable "
-                  + "one, that the version gate refuses, or that Kafka would never accept: "
-                  + "dead-letter-topic (also written dead-letter; body, properties and headers are "
-                  + "kept, and further headers give the reason), reject (the broker's own dead-letter"
+              "What happens to an invalid envelope, an unsupported schema version or a message "
+                  + "that Kafka would never accept: dead-letter-topic or dead-letter (keeps body, "
+                  + "properties and headers, and adds the reason), reject (the broker's own dead-letter"
                   + " mechanism), fail (stop the task) or forward (write body and headers to the "
                   + "topic). It also applies to a refused record with errors.tolerance=all; forward "
                   + "then writes a dead letter. So does fail if a waiting message nears its "
@@ -223,9 +222,9 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.integer(Keys.MAX_DELIVERIES, 0, Range.atLeast(0))
           .low(
               "Delivery limit",
-              "A message with more deliveries than this is handled according to poison.policy;"
-                  + " 0 is off. The task's own retries count too. On RabbitMQ classic queues and"
-                  + " Redis lists, which keep no count, it limits those retries.");
+              "The most deliveries, the task's own retries included, before a message is handled"
+                  + " according to poison.policy; 0 is off. RabbitMQ classic queues and"
+                  + " Redis lists keep no count, so only retries count there.");
 
   public static final Setting<OversizePolicy> OVERSIZE_POLICY =
       Setting.oneOf("oversize.policy", OversizePolicy.HOLD)
@@ -249,13 +248,13 @@ public abstract class SourceConfig extends BridgeConfig {
 
   public static final Setting<List<String>> HEADERS_INCLUDE =
       includedHeadersSetting(
-          "Message headers to copy to the record, as names in which * stands for any text. "
+          "Message headers to copy to the record; * matches any text. "
               + "The native headers of an envelope are never copied, since the bq- headers "
               + "replace them.");
 
   public static final Setting<List<String>> HEADERS_EXCLUDE =
       excludedHeadersSetting(
-          "Message headers not to copy, as names in which * stands for any text. Overrides "
+          "Message headers not to copy; * matches any text. Overrides "
               + "headers.include. Also applies to the mq_ headers of properties and to those that"
               + " headers.metadata adds, but not to dead letters.");
 
@@ -270,8 +269,8 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.oneOf(Keys.HEADERS_FORMAT, HeaderFormat.AUTO)
           .medium(
               "Header format",
-              "The type in which header values reach the header converter: text (strings, right for"
-                  + " StringConverter and SimpleHeaderConverter), bytes (right for"
+              "The type of the header values given to the header converter: text (for"
+                  + " StringConverter and SimpleHeaderConverter), bytes (for"
                   + " ByteArrayConverter), typed (the broker's types, for JsonConverter) or auto"
                   + " (chosen by this connector's header.converter; text where it has none).");
 
@@ -279,9 +278,8 @@ public abstract class SourceConfig extends BridgeConfig {
       Setting.oneOf("attempts.write", AttemptsWrite.HEADER)
           .low(
               "Attempts written to",
-              "Where attempts go when the broker's delivery count is higher than the envelope's:"
-                  + " header (bq-attempts only, the body stays byte for byte) or both (the body's"
-                  + " counter is replaced too).");
+              "Where the attempt count is written if the broker's is higher than the envelope's:"
+                  + " header (only bq-attempts; the body is unchanged) or both (also the body's counter).");
 
   /**
    * The setting values with which messages are rejected to the broker, for {@link

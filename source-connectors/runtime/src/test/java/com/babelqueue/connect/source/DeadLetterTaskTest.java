@@ -235,7 +235,7 @@ class DeadLetterTaskTest {
         sent.get(0).polled(),
         new RecordMetadata(new TopicPartition("orders", 0), 0, 0, 0, 0, "[B@7b4ceb".length()));
 
-    assertThatThrownBy(task::pollOnce).hasMessageContaining("Java's text");
+    assertThatThrownBy(task::pollOnce).hasMessageContaining("the Java toString()");
     task.stop();
     assertThat(broker.readyCount()).isOne();
   }

@@ -349,7 +349,7 @@ final class DeliveryProcessor {
   private void failAtLimit(InFlightMessage message) {
     handoff.fail(
         ConnectErrors.data(
-            "Task %s stops at %s, which stays on its queue: it has used %d of %d deliveries, and neither its record nor a dead letter can be written. Fix the cause, which the log has with errors.log.enable=true, before you restart the task"
+            "Task %s stops at %s, which stays on its queue: it has used %d of %d deliveries, and neither its record nor a dead letter can be written. Set errors.log.enable=true to log the cause, and fix it before you restart the task"
                 .formatted(
                     name,
                     message,
@@ -369,7 +369,7 @@ final class DeliveryProcessor {
       if (message.drop == Drop.UNKNOWN) {
         warnings.warn(
             "unknown drop",
-            "Task {} acknowledges {}, whose record a transform filtered or failed on. Give the worker its JMX reporter, so that a failed one is kept",
+            "Task {} acknowledges {}, whose record a transform filtered or failed on. Enable the worker's JMX reporter, so that failures are recognized and their messages kept",
             name,
             message);
       }

@@ -153,8 +153,8 @@ public final class EngineThread implements Runnable {
       thread.join(STOP_WAIT.toMillis());
       if (thread.isAlive()) {
         LOG.warn(
-            "{} has not requeued everything within {} s and is interrupted; the broker frees the"
-                + " rest by itself",
+            "{} has not requeued everything within {} s and is interrupted; the broker will"
+                + " redeliver the rest",
             thread.getName(),
             STOP_WAIT.toSeconds());
         thread.interrupt();

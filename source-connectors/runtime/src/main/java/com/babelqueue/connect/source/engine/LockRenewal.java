@@ -102,7 +102,7 @@ final class LockRenewal {
       metrics.locksLost.add(lost.size());
       warnings.warn(
           "locks",
-          "{} of {} locks could not be extended, the broker may deliver those messages again, first {}: {}",
+          "{} of {} locks could not be extended, so the broker may redeliver those messages. The first is {}: {}",
           lost.size(),
           due.size(),
           lost.get(0).delivery(),

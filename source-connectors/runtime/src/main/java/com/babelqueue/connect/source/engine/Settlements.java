@@ -336,7 +336,7 @@ final class Settlements {
       growing.remove(batch.key());
     } else {
       call.cancel(true);
-      finish(batch, BrokerException.outage("the broker did not answer in time", null));
+      finish(batch, BrokerException.outage("the broker did not respond in time", null));
     }
   }
 
@@ -379,7 +379,7 @@ final class Settlements {
       metrics.settlementFailures.add(unsettled.size());
       warnings.warn(
           batch.kind().toString(),
-          "{} of {} messages could not be {}, the broker will deliver them again, first {}: {}",
+          "{} of {} messages could not be {}, so the broker will deliver them again. The first is {}: {}",
           unsettled.size(),
           batch.messages().size(),
           batch.kind(),

@@ -229,8 +229,8 @@ public final class SourceEngine {
       }
     } catch (BrokerException e) {
       LOG.warn(
-          "Task {} could not requeue everything while stopping; the broker frees the rest by"
-              + " itself: {}",
+          "Task {} could not requeue everything while stopping; the broker will redeliver"
+              + " the rest: {}",
           name,
           e.getMessage());
     } finally {

@@ -138,8 +138,8 @@ public final class ByteBudget {
       recoveryLeft += messages + RECOVERY_MARGIN;
       usual.assume(largestRequeued);
       LOG.info(
-          "The broker sent more than the {} bytes that may wait for the task. {} messages went back"
-              + " to their queues, and for a while the task prefetches {} at a time",
+          "The prefetched messages exceeded the task's limit of {} bytes. {} messages were"
+              + " requeued, and for a while the task prefetches {} at a time",
           limit,
           messages,
           safeCredit());

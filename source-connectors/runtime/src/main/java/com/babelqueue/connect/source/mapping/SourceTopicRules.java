@@ -177,7 +177,7 @@ public final class SourceTopicRules {
               setting.getKey(),
               "lets messages choose a topic that differs from the existing "
                   + blocking.get()
-                  + " in . and _ only, which Kafka refuses to make: name topics that are apart from it",
+                  + " in . and _ only, which Kafka refuses to create; allow only names that cannot collide with it",
               null);
         }
       }

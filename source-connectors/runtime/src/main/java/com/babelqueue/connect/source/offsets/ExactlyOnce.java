@@ -27,21 +27,21 @@ public final class ExactlyOnce {
           SourceConfig.CONSUMERS_PER_QUEUE.key(),
           "must be 1"
               + with
-              + "a message whose lock runs out in one task would be brought to Kafka by another too");
+              + "if a message's lock expired in one task, another would write it again");
     }
     if (config.droppedRecords() != DroppedRecords.SETTLE) {
       problems.accept(
           SourceConfig.DROPPED_RECORDS.key(),
           "must be settle"
               + with
-              + "after a crash nobody knows which records of a transaction were dropped");
+              + "after a crash it is unknown which records of a transaction were dropped");
     }
     if ("interval".equalsIgnoreCase(config.originalsStrings().get(BOUNDARY))) {
       problems.accept(
           BOUNDARY,
           "must be connector or poll"
               + with
-              + "nothing more is received when "
+              + "the task stops receiving once "
               + SourceConfig.MAX_IN_FLIGHT_MESSAGES
               + " messages wait for the end of a transaction");
     }
@@ -51,13 +51,13 @@ public final class ExactlyOnce {
           "must be at most "
               + ExactlyOnceSettings.MOST_IN_FLIGHT
               + with
-              + "an offset names all of them");
+              + "each offset must list all messages in flight");
     }
     List<String> names = config.deliveryQueues();
     if (new HashSet<>(names).size() < names.size()) {
       problems.accept(
           config.queuesSetting(),
-          "must not hold two of the same name" + with + "offsets are kept by name");
+          "must not list two queues of the same name" + with + "offsets are stored by queue name");
     }
   }
 }

@@ -124,7 +124,7 @@ public record StoredOffset(
       }
     }
     throw ConnectErrors.fatal(
-        "an offset of a queue has the numbers start and since, the time written, and messages");
+        "an offset of a queue needs the fields start and since (numbers), written (a time) and messages (text)");
   }
 
   private static Evidence evidence(Map<String, ?> fields) {
@@ -135,7 +135,7 @@ public record StoredOffset(
       return new Evidence(withoutId.intValue(), followed, ids.intValue(), content);
     }
     throw ConnectErrors.fatal(
-        "an offset of version 2 has the numbers withoutId and idsUntilUnique, and true or false for"
+        "an offset of version 2 needs the numbers withoutId and idsUntilUnique, and true or false for"
             + " followed and contentRepeats");
   }
 
@@ -183,7 +183,7 @@ public record StoredOffset(
         || partition.size() != 1
         || !place.endsWith("/" + of(fields).start() % STARTS)) {
       throw ConnectErrors.fatal(
-          "the partition of an offset is the queue, a slash and the remainder of start by "
+          "the partition of an offset must be the queue, a slash and start modulo "
               + STARTS
               + ", as in {\"queue\": \"orders/7\"}");
     }

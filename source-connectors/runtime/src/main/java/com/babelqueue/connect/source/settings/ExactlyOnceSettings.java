@@ -23,10 +23,10 @@ public final class ExactlyOnceSettings {
       Setting.oneOf(Keys.IDENTICAL_MESSAGES, IdenticalMessages.MAY_LOSE)
           .low(
               "Identical messages",
-              "With exactly.once.support=required on RabbitMQ queues, Redis lists and Artemis: does"
-                  + " every message have an id of its own? If so, set may-lose: after a crash, a"
-                  + " redelivery that equals a message in Kafka is skipped, so of two equal messages"
-                  + " the second can be lost. If not, set may-duplicate: it is written again, and nothing is lost.");
+              "What exactly-once does after a crash with a redelivery that equals a message in Kafka,"
+                  + " on RabbitMQ queues, Redis lists and Artemis. may-lose skips it, which can lose the"
+                  + " second of two equal messages; use it if every message has a unique id."
+                  + " may-duplicate writes it again and loses nothing.");
 
   public static final String REQUIRED = "required";
 

@@ -9,15 +9,14 @@ public final class WildcardSettings {
       Setting.list("queues.exclude", List.of())
           .medium(
               "Excluded queues",
-              "Queues that a wildcard or pulsar.topics.pattern must not match, as names in which *"
-                  + " stands for any text, such as *_error,*.retry. A queue that is listed by name"
-                  + " is still read.");
+              "Queues that a wildcard or pulsar.topics.pattern skips, such as *_error,*.retry;"
+                  + " * matches any text. A queue listed by name is still read.");
 
   public static final Setting<Boolean> INCLUDE_DEAD_LETTERS =
       Setting.flag("queues.include.dead.letters", false)
           .low(
               "Include dead-letter queues",
-              "Whether a wildcard also reads the queues that the source takes for dead-letter"
+              "Whether a wildcard also reads queues that look like dead-letter"
                   + " queues, such as a work queue to which a retry queue returns messages. List the"
                   + " real ones in queues.exclude. Not allowed if the source rejects messages.");
 

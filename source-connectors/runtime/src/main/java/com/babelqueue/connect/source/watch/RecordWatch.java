@@ -185,7 +185,7 @@ public final class RecordWatch {
     if (record.progress().mayBeGarbled(size)) {
       stop(
           record,
-          "value.converter seems to write Java's text for its value, such as [B@7b4ceb or {a=1}. Use"
+          "value.converter seems to write the Java toString() of its value, such as [B@7b4ceb or {a=1}. Use"
               + " ByteArrayConverter or JsonConverter. If the values in the topic are right, end the"
               + " transforms with Cast$Value and spec=string");
       return false;

@@ -53,7 +53,7 @@ class ByteBudgetTest {
 
   @Test
   void onlyAnOverflowIsLogged() {
-    try (LogCapture log = LogCapture.of("went back to their queues")) {
+    try (LogCapture log = LogCapture.of("messages were requeued")) {
       admitted(1, MIB);
       budget.reset();
       admitted(100, MIB);
