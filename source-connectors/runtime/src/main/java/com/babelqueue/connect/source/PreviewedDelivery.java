@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -105,7 +104,10 @@ final class PreviewedDelivery {
                 header(transformed, DeadLetterHeaders.DETAIL));
       }
       written.add(Objects.requireNonNull(sent.get("record")));
-      Optional.ofNullable(record.nextPart()).ifPresent(open::addFirst);
+      MessageRecord nextPart = record.nextPart();
+      if (nextPart != null) {
+        open.addFirst(nextPart);
+      }
     }
     outcome.put("records", written);
     return outcome;

@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -86,9 +87,8 @@ final class QueueProbe {
   }
 
   private Stream<String> samples(List<String> queues) {
-    return Stream.iterate(0, i -> i + 1)
-        .limit(Math.min(SAMPLES, queues.size()))
-        .map(
+    return IntStream.range(0, Math.min(SAMPLES, queues.size()))
+        .mapToObj(
             i ->
                 queues.get(
                     Math.floorMod(

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.assignment;
 
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.source.QueueReader;
 import com.babelqueue.connect.source.SourceConfig;
 import java.util.ArrayList;
@@ -36,15 +37,13 @@ public final class QueueShares {
         }
       }
     }
-    List<Map<String, String>> configs = new ArrayList<>();
+    List<Map<String, String>> configs = TaskSettings.numbered(settings, tasks);
     for (int i = 0; i < tasks; i++) {
-      Map<String, String> task = new HashMap<>(settings);
+      Map<String, String> task = configs.get(i);
       String share = String.join(",", dealt.get(i));
       task.put(config.queuesSetting(), share);
       task.put(SourceConfig.TASK_SHARE + config.queuesSetting(), share);
-      task.put(SourceConfig.TASK_ID, Integer.toString(i));
       task.put(SourceConfig.TASK_READERS, readers(dealt, i));
-      configs.add(task);
     }
     return configs;
   }

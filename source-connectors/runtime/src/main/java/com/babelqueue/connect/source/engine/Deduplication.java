@@ -234,7 +234,7 @@ final class Deduplication {
     }
     undecided.removeIf(message -> !message.isOpen());
     deduplicator.removeWaiting(message -> !message.isOpen());
-    unseen.forEach(message -> failed(message));
+    unseen.forEach(this::failed);
   }
 
   /**

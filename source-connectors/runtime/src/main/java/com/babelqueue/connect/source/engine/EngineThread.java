@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.LogContext;
 import com.babelqueue.connect.broker.kafka.TopicStates;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
 import com.babelqueue.connect.broker.retry.Backoff;
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
@@ -83,18 +84,18 @@ public final class EngineThread implements Runnable {
       SourceMetrics metrics,
       StartFindings warnings,
       Clock clock) {
-    metrics.waiting(receiver::waiting);
-    metrics.unreadable(
+    metrics.waiting = receiver::waiting;
+    metrics.unreadable =
         () -> {
           Map<String, String> causes = new TreeMap<>(receiver.unreadable());
           causes.putAll(search == null ? Map.of() : search.unreadable());
           return causes;
-        });
-    metrics.skipped(search == null ? receiver::skippedMatches : search::skipped);
-    metrics.inDoubt(tracking::inDoubt);
+        };
+    metrics.skipped = search == null ? receiver::skippedMatches : search::skipped;
+    metrics.inDoubt = tracking::inDoubt;
 
     TopicStates topics = topicStates(config);
-    String name = "babelqueue-" + config.connectorName() + "-" + config.taskId();
+    String name = "babelqueue-" + TaskSettings.name(config);
     ExecutorService settlers =
         CallPool.of(Math.max(1, receiver.settlementThreads()), name + "-settle");
     SourceEngine engine =
@@ -126,10 +127,7 @@ public final class EngineThread implements Runnable {
 
   private static @Nullable TopicStates topicStates(SourceConfig config) {
     return config.kafka().isPresent()
-        ? TopicStates.open(
-            config.kafka(),
-            config.connectorName() + "-" + config.taskId() + "-topics",
-            System::nanoTime)
+        ? TopicStates.open(config.kafka(), TaskSettings.name(config) + "-topics", System::nanoTime)
         : null;
   }
 

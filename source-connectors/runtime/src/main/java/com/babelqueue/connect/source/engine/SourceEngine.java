@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.idempotency.Deduplicator;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.broker.retry.RepeatedWarnings;
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Receiver;
@@ -84,7 +85,7 @@ public final class SourceEngine {
       Executor settlers,
       SourceMetrics metrics,
       LongSupplier ticker) {
-    this.name = config.connectorName() + "-" + config.taskId();
+    this.name = TaskSettings.name(config);
     this.receiver = receiver;
     this.handoff = handoff;
     this.tracking = tracking;

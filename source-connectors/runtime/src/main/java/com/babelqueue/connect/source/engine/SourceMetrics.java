@@ -97,13 +97,13 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
    * Supplies the number of messages in doubt. This and the next three suppliers are set before JMX
    * registration.
    */
-  private volatile LongSupplier inDoubt = () -> 0;
+  volatile LongSupplier inDoubt = () -> 0;
 
-  private volatile LongSupplier waiting = () -> -1;
+  volatile LongSupplier waiting = () -> -1;
 
-  private volatile Supplier<Map<String, String>> unreadable = Map::of;
+  volatile Supplier<Map<String, String>> unreadable = Map::of;
 
-  private volatile Supplier<List<SkippedMatches>> skipped = List::of;
+  volatile Supplier<List<SkippedMatches>> skipped = List::of;
 
   /** The topic for {@link #getSilentTopic}. Written by the engine's thread. */
   private volatile String silentTopic = "";
@@ -374,15 +374,6 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
     return silentTopic;
   }
 
-  void inDoubt(LongSupplier count) {
-    inDoubt = count;
-  }
-
-  /** Sets the supplier of the receiver's own count of waiting messages. */
-  void waiting(LongSupplier count) {
-    waiting = count;
-  }
-
   /**
    * {@inheritDoc} Replaces the suppliers with constants, so that the metrics keep no reference to
    * the task.
@@ -406,11 +397,6 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
     return inDoubt.getAsLong();
   }
 
-  /** Sets the supplier of the skipped queues and their causes. */
-  void unreadable(Supplier<Map<String, String>> causes) {
-    unreadable = causes;
-  }
-
   Map<String, String> unreadable() {
     return unreadable.get();
   }
@@ -418,11 +404,6 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   @Override
   public long getUnreadableQueues() {
     return unreadable().size();
-  }
-
-  /** Sets the supplier of the matches that a wildcard skips on purpose. */
-  void skipped(Supplier<List<SkippedMatches>> matches) {
-    skipped = matches;
   }
 
   @Override

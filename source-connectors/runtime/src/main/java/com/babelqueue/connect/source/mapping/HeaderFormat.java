@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.rules.ConverterRules;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Date;
+import java.util.Map;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
@@ -31,6 +32,26 @@ public enum HeaderFormat {
    * Values keep the broker's types, as far as Connect has them; lists and tables become JSON text.
    */
   TYPED;
+
+  /** The schemas of the types that Connect takes unchanged. */
+  private static final Map<Class<?>, Schema> SCHEMAS =
+      Map.of(
+          Boolean.class,
+          Schema.BOOLEAN_SCHEMA,
+          Byte.class,
+          Schema.INT8_SCHEMA,
+          Short.class,
+          Schema.INT16_SCHEMA,
+          Integer.class,
+          Schema.INT32_SCHEMA,
+          Long.class,
+          Schema.INT64_SCHEMA,
+          Float.class,
+          Schema.FLOAT32_SCHEMA,
+          Double.class,
+          Schema.FLOAT64_SCHEMA,
+          byte[].class,
+          Schema.BYTES_SCHEMA);
 
   /**
    * Returns this format, or for {@link #AUTO} the one that suits the converter.
@@ -75,22 +96,9 @@ public enum HeaderFormat {
   }
 
   private static SchemaAndValue typed(Object value) {
-    if (value instanceof Boolean) {
-      return new SchemaAndValue(Schema.BOOLEAN_SCHEMA, value);
-    } else if (value instanceof Byte) {
-      return new SchemaAndValue(Schema.INT8_SCHEMA, value);
-    } else if (value instanceof Short) {
-      return new SchemaAndValue(Schema.INT16_SCHEMA, value);
-    } else if (value instanceof Integer) {
-      return new SchemaAndValue(Schema.INT32_SCHEMA, value);
-    } else if (value instanceof Long) {
-      return new SchemaAndValue(Schema.INT64_SCHEMA, value);
-    } else if (value instanceof Float) {
-      return new SchemaAndValue(Schema.FLOAT32_SCHEMA, value);
-    } else if (value instanceof Double) {
-      return new SchemaAndValue(Schema.FLOAT64_SCHEMA, value);
-    } else if (value instanceof byte[]) {
-      return new SchemaAndValue(Schema.BYTES_SCHEMA, value);
+    Schema schema = SCHEMAS.get(value.getClass());
+    if (schema != null) {
+      return new SchemaAndValue(schema, value);
     } else if (value instanceof BigDecimal decimal) {
       return new SchemaAndValue(Decimal.schema(decimal.scale()), decimal);
     } else if (value instanceof Instant instant) {

@@ -10,8 +10,6 @@ import java.util.function.BiConsumer;
 
 /** Checks that the settings allow exactly-once. Stateless. */
 public final class ExactlyOnce {
-  /** Connect's own setting: where a transaction ends. */
-  public static final String BOUNDARY = Keys.BOUNDARY;
 
   private ExactlyOnce() {}
 
@@ -36,9 +34,9 @@ public final class ExactlyOnce {
               + with
               + "after a crash it is unknown which records of a transaction were dropped");
     }
-    if ("interval".equalsIgnoreCase(config.originalsStrings().get(BOUNDARY))) {
+    if ("interval".equalsIgnoreCase(config.originalsStrings().get(Keys.BOUNDARY))) {
       problems.accept(
-          BOUNDARY,
+          Keys.BOUNDARY,
           "must be connector or poll"
               + with
               + "the task stops receiving once "

@@ -109,17 +109,15 @@ final class ExactlyOnceTracking implements DeliveryTracking {
       }
     }
     Map<Map<String, String>, Map<String, Object>> stored = reader.offsets(partitions);
-    for (int i = 0; i < names.size(); i++) {
+    for (String name : names) {
       List<StoredOffset> own = new ArrayList<>();
-      for (Map<String, String> partition :
-          partitions.subList(i * StoredOffset.STARTS, (i + 1) * StoredOffset.STARTS)) {
-        Map<String, Object> fields = stored.get(partition);
+      for (int start = 0; start < StoredOffset.STARTS; start++) {
+        Map<String, Object> fields = stored.get(StoredOffset.partition(name, start));
         if (fields != null) {
           own.add(StoredOffset.of(fields));
         }
       }
       own.sort(Comparator.comparingLong(StoredOffset::start));
-      String name = names.get(i);
       queues.put(
           name,
           new QueueOffset(

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.offsets;
 
+import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.settings.ExactlyOnceSettings;
 import com.babelqueue.connect.source.settings.ExactlyOnceSettings.IdenticalMessages;
@@ -41,6 +42,6 @@ record OffsetRules(
         config.mayLoseAcknowledgements(),
         ExactlyOnceSettings.IDENTICAL_MESSAGES.of(config) == IdenticalMessages.MAY_DUPLICATE,
         config.hasTransforms() || config.idempotency().enabled(),
-        settings.getOrDefault(ExactlyOnce.BOUNDARY, "").strip().equalsIgnoreCase("connector"));
+        settings.getOrDefault(Keys.BOUNDARY, "").strip().equalsIgnoreCase("connector"));
   }
 }

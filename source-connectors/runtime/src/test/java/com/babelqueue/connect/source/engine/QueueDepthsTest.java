@@ -66,8 +66,8 @@ class QueueDepthsTest {
 
   @Test
   void aTotalIsUnknownWhileAQueueIsSkipped() {
-    task.waiting(() -> 0);
-    task.unreadable(() -> Map.of("c", "forbidden"));
+    task.waiting = () -> 0;
+    task.unreadable = () -> Map.of("c", "forbidden");
 
     measureForMinutes(1);
 
@@ -85,7 +85,7 @@ class QueueDepthsTest {
 
   @Test
   void aReceiversOwnCountHoldsOnlyWhileItReceives() {
-    task.waiting(() -> 0);
+    task.waiting = () -> 0;
     measureForMinutes(1);
     assertThat(task.getWaitingMessages()).isZero();
 
