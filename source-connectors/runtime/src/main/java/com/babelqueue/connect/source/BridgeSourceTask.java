@@ -48,7 +48,7 @@ public abstract class BridgeSourceTask extends SourceTask {
   /** The longest that {@code poll} blocks, since {@code stop} cannot wake it. */
   private static final Duration POLL_WAIT = Duration.ofMillis(500);
 
-  private final long madeAt = System.nanoTime();
+  private final long createdNanos = System.nanoTime();
 
   /**
    * The engine's thread. Set by {@code start} on the task's thread; {@code commitRecord} reads it
@@ -161,7 +161,7 @@ public abstract class BridgeSourceTask extends SourceTask {
     engine =
         EngineThread.start(
             config, search, binding(config), receiver, handoff, tracking, metrics, warnings, clock);
-    showMetrics(connector, config);
+    publishMetrics(connector, config);
     LOG.info(
         "Task {} of {} started: reads {} into {}",
         config.taskId(),
@@ -170,7 +170,7 @@ public abstract class BridgeSourceTask extends SourceTask {
         SourceConfig.TOPIC.of(config));
   }
 
-  private void showMetrics(BridgeSourceConnector connector, SourceConfig config) {
+  private void publishMetrics(BridgeSourceConnector connector, SourceConfig config) {
     Supplier<@Nullable SourceConfig> reading = search == null ? () -> config : search::current;
     depths =
         new QueueDepths(
@@ -179,12 +179,12 @@ public abstract class BridgeSourceTask extends SourceTask {
             connector::depthCheck,
             metrics,
             context == null
-                ? any -> {}
+                ? ignored -> {}
                 : WorkerMetrics.add(context, SourceMetricsMXBean.class, metrics));
   }
 
   private void warnOfLongStart(SourceConfig config) {
-    Duration taken = Duration.ofNanos(System.nanoTime() - madeAt);
+    Duration taken = Duration.ofNanos(System.nanoTime() - createdNanos);
     if (taken.compareTo(LONG_START) > 0) {
       LOG.warn(
           "Task {} of {} waited {} s for the worker to read its offsets topic. After a crash that is"

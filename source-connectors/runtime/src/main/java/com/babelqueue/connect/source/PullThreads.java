@@ -29,10 +29,10 @@ final class PullThreads {
   private static final EscapingLogger LOG = EscapingLogger.of(PullThreads.class);
 
   /** How often the wait doubles after consecutive empty pulls, which gives about half a minute. */
-  private static final int MOST_DOUBLINGS = 5;
+  private static final int MAX_WAIT_DOUBLINGS = 5;
 
   /** How long closing waits for each thread pool. A slower thread is left to end by itself. */
-  private static final long END_SECONDS = 2;
+  private static final long SHUTDOWN_WAIT_SECONDS = 2;
 
   /** The pause between two polls of the idle queues; a thousand idle queues quadruple it. */
   private static final int PAUSE_MILLIS = 50;
@@ -42,13 +42,13 @@ final class PullThreads {
   private final PullCredit credit;
   private final String name;
   private final boolean takesTurns;
-  private final int mostExtra;
+  private final int maxExtra;
   private final int batch;
   private final PullReceiver.@Nullable LongPoll longPoll;
   private final ExecutorService threads;
 
   /** Starts the long polls, or polls all idle queues together. */
-  private final ExecutorService forIdle;
+  private final ExecutorService idleExecutor;
 
   /** How many pulls there are beyond one for each queue. */
   private final AtomicInteger extra = new AtomicInteger();
@@ -74,18 +74,18 @@ final class PullThreads {
     this.credit = credit;
     this.name = name;
     this.takesTurns = receiver.pullThreads() < queues.size();
-    this.mostExtra = receiver.extraPulls();
+    this.maxExtra = receiver.extraPulls();
     this.batch = receiver.pullBatch();
     this.longPoll = receiver.longPoll();
-    this.threads = CallPool.of(Math.max(1, receiver.pullThreads() + mostExtra), name);
-    this.forIdle = CallPool.of(1, name + "-idle");
+    this.threads = CallPool.of(Math.max(1, receiver.pullThreads() + maxExtra), name);
+    this.idleExecutor = CallPool.of(1, name + "-idle");
   }
 
   void start() {
     // Treat each queue as empty until a poll shows otherwise.
     if (watches()) {
       emptied.addAll(queues);
-      run(forIdle, this::watch);
+      run(idleExecutor, this::watch);
     } else {
       queues.forEach(queue -> begin(new QueuePulls(queue), 1));
     }
@@ -101,7 +101,7 @@ final class PullThreads {
   }
 
   /** Parks the pull if its queue is paused, and frees its credit. Returns whether it did. */
-  private boolean parks(QueuePulls pulls, int slots) {
+  private boolean parkIfPaused(QueuePulls pulls, int slots) {
     if (paused.isEmpty()) {
       return false;
     }
@@ -122,14 +122,14 @@ final class PullThreads {
   /**
    * Schedules a queue's next pull.
    *
-   * @param inVain the number of consecutive empty pulls
+   * @param emptyPulls the number of consecutive empty pulls
    */
-  private void begin(QueuePulls pulls, int inVain) {
+  private void begin(QueuePulls pulls, int emptyPulls) {
     PullReceiver.LongPoll poll = longPoll;
-    if (inVain > 0 && poll != null) {
-      run(forIdle, () -> await(poll, pulls, inVain));
+    if (emptyPulls > 0 && poll != null) {
+      run(idleExecutor, () -> await(poll, pulls, emptyPulls));
     } else {
-      run(threads, () -> pull(pulls, inVain));
+      run(threads, () -> pull(pulls, emptyPulls));
     }
   }
 
@@ -148,39 +148,39 @@ final class PullThreads {
   }
 
   private void pull(QueuePulls pulls, int first) throws BrokerException, InterruptedException {
-    for (int inVain = first; ; inVain = 0) {
-      int slots = inVain == 0 ? credit.acquire(batch) : credit.acquireForEmptyQueue(batch);
-      if (slots == PullCredit.CLOSED || parks(pulls, slots)) {
+    for (int emptyPulls = first; ; emptyPulls = 0) {
+      int slots = emptyPulls == 0 ? credit.acquire(batch) : credit.acquireForEmptyQueue(batch);
+      if (slots == PullCredit.CLOSED || parkIfPaused(pulls, slots)) {
         return;
       }
-      boolean othersWait = takesTurns || (inVain == 0 && credit.waiting() > 0);
-      Duration wait = othersWait ? Duration.ZERO : patience(inVain);
+      boolean othersWait = takesTurns || (emptyPulls == 0 && credit.waiting() > 0);
+      Duration wait = othersWait ? Duration.ZERO : pullWait(emptyPulls);
       List<Delivery> got = List.of();
       try {
         got = receiver.pull(pulls.queue(), Math.max(1, slots), wait);
       } finally {
         credit.complete(slots, got);
       }
-      if (!continues(pulls, slots, got.size())) {
+      if (!adaptParallelism(pulls, slots, got.size())) {
         return;
       }
       // A queue with messages keeps its thread unless others need it, since a switch costs a
       // wakeup.
       if (takesTurns || got.isEmpty()) {
-        beginNext(pulls, inVain, got.size());
+        beginNext(pulls, emptyPulls, got.size());
         return;
       }
     }
   }
 
-  private void await(PullReceiver.LongPoll poll, QueuePulls pulls, int inVain)
+  private void await(PullReceiver.LongPoll poll, QueuePulls pulls, int emptyPulls)
       throws InterruptedException {
     int slots = credit.acquireForEmptyQueue(batch);
-    if (slots == PullCredit.CLOSED || parks(pulls, slots)) {
+    if (slots == PullCredit.CLOSED || parkIfPaused(pulls, slots)) {
       return;
     }
     // Short waits only serve a clean stop; with many queues they would cost too many requests.
-    Duration wait = patience(takesTurns ? MOST_DOUBLINGS + 1 : inVain);
+    Duration wait = pullWait(takesTurns ? MAX_WAIT_DOUBLINGS + 1 : emptyPulls);
     Future<?> unused =
         poll.begin(pulls.queue(), Math.max(1, slots), wait)
             .whenComplete(
@@ -192,8 +192,8 @@ final class PullThreads {
                             throw Causes.find(failure, BrokerException.class)
                                 .orElseThrow(() -> new IllegalStateException(failure));
                           }
-                          if (continues(pulls, slots, got.size())) {
-                            beginNext(pulls, inVain, got.size());
+                          if (adaptParallelism(pulls, slots, got.size())) {
+                            beginNext(pulls, emptyPulls, got.size());
                           }
                         }));
   }
@@ -202,11 +202,11 @@ final class PullThreads {
    * Adapts the queue's number of parallel pulls: adds one after a full batch, and returns false if
    * this one is surplus.
    */
-  private boolean continues(QueuePulls pulls, int slots, int got) {
+  private boolean adaptParallelism(QueuePulls pulls, int slots, int got) {
     if (got >= batch) {
       // The queue has more messages, so with spare credit the number of calls is the bottleneck.
       if (credit.hasSpareCredit()
-          && extra.getAndUpdate(count -> Math.min(mostExtra, count + 1)) < mostExtra) {
+          && extra.getAndUpdate(count -> Math.min(maxExtra, count + 1)) < maxExtra) {
         pulls.count().incrementAndGet();
         begin(pulls, 0);
       }
@@ -218,11 +218,11 @@ final class PullThreads {
     return true;
   }
 
-  private void beginNext(QueuePulls pulls, int inVain, int got) {
+  private void beginNext(QueuePulls pulls, int emptyPulls, int got) {
     if (got == 0 && watches()) {
       emptied.add(pulls.queue());
     } else {
-      begin(pulls, got == 0 ? Math.min(inVain, MOST_DOUBLINGS) + 1 : 0);
+      begin(pulls, got == 0 ? Math.min(emptyPulls, MAX_WAIT_DOUBLINGS) + 1 : 0);
     }
   }
 
@@ -248,8 +248,8 @@ final class PullThreads {
     }
   }
 
-  private static Duration patience(int inVain) {
-    return SHORT_WAIT.multipliedBy(1L << Math.min(Math.max(0, inVain - 1), MOST_DOUBLINGS));
+  private static Duration pullWait(int emptyPulls) {
+    return SHORT_WAIT.multipliedBy(1L << Math.min(Math.max(0, emptyPulls - 1), MAX_WAIT_DOUBLINGS));
   }
 
   /**
@@ -259,11 +259,11 @@ final class PullThreads {
    */
   void end(Runnable disconnect) {
     threads.shutdownNow();
-    forIdle.shutdownNow();
+    idleExecutor.shutdownNow();
     disconnect.run();
     try {
-      if (!threads.awaitTermination(END_SECONDS, TimeUnit.SECONDS)
-          || !forIdle.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
+      if (!threads.awaitTermination(SHUTDOWN_WAIT_SECONDS, TimeUnit.SECONDS)
+          || !idleExecutor.awaitTermination(SHUTDOWN_WAIT_SECONDS, TimeUnit.SECONDS)) {
         LOG.warn("Pull threads {}-* did not stop in time; closing continues without them", name);
       }
     } catch (InterruptedException e) {

@@ -33,10 +33,10 @@ public record SampleMessage(
     List<NativeHeader> texts =
         headers.stream()
             .map(
-                one ->
-                    one.value() == null || one.value() instanceof byte[]
-                        ? one
-                        : new NativeHeader(one.name(), NativeText.of(one.value())))
+                header ->
+                    header.value() == null || header.value() instanceof byte[]
+                        ? header
+                        : new NativeHeader(header.name(), NativeText.of(header.value())))
             .toList();
     return new SampleMessage(queue, body, key, properties, texts);
   }

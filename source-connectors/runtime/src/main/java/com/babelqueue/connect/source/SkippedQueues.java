@@ -16,7 +16,7 @@ public final class SkippedQueues {
   private static final EscapingLogger LOG = EscapingLogger.of(SkippedQueues.class);
 
   /** How many vanished queues are remembered, since a Redis list vanishes whenever it is empty. */
-  private static final int MOST_GONE = 10_000;
+  private static final int MAX_VANISHED = 10_000;
 
   /** The reasons that are logged at INFO, since they seldom call for a change. */
   private static final Set<SkipReason> EXPECTED =
@@ -31,7 +31,7 @@ public final class SkippedQueues {
     current = SkippedMatches.of(queues);
     Map<String, SkipReason> fresh = new HashMap<>(queues);
     fresh.entrySet().removeIf(queue -> queue.getValue() == logged.get(queue.getKey()));
-    if (logged.size() > queues.size() + MOST_GONE) {
+    if (logged.size() > queues.size() + MAX_VANISHED) {
       logged.keySet().retainAll(queues.keySet());
     }
     logged.putAll(fresh);

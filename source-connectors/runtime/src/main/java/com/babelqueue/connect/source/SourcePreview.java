@@ -93,7 +93,8 @@ public class SourcePreview {
     }
     if (!regex
         && !config.deliveryQueues().contains(given)
-        && patterns.patterns().stream().noneMatch(one -> new WildcardPattern(one).matches(given))) {
+        && patterns.patterns().stream()
+            .noneMatch(pattern -> new WildcardPattern(pattern).matches(given))) {
       unknown.accept(
           config.queuesSetting()
               + " does not name the queue "

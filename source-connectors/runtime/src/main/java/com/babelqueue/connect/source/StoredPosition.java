@@ -24,7 +24,7 @@ public final class StoredPosition {
    * The key of the placeholder offset that records from an ordinary queue have; see
    * AtLeastOnceTracking.
    */
-  private static final String OF_A_QUEUE = "delivery";
+  private static final String ORDINARY_QUEUE_KEY = "delivery";
 
   private StoredPosition() {}
 
@@ -49,7 +49,7 @@ public final class StoredPosition {
               StoredOffset.requireKnownVersion(what, offset);
               if (offset.get(NEXT) instanceof Number number) {
                 next.put(partition.get(QUEUE), number.longValue());
-              } else if (!offset.containsKey(OF_A_QUEUE)) {
+              } else if (!offset.containsKey(ORDINARY_QUEUE_KEY)) {
                 throw ConnectErrors.fatal(
                     what
                         + " has no number under \"next\". Stop the connector and set its offset,"

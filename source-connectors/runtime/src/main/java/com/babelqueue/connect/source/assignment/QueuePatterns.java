@@ -177,7 +177,7 @@ public record QueuePatterns(
   private static Predicate<String> anyOf(
       List<String> entries, Function<String, Predicate<String>> matcher) {
     List<Predicate<String>> matchers = entries.stream().map(matcher).toList();
-    return queue -> matchers.stream().anyMatch(one -> one.test(queue));
+    return queue -> matchers.stream().anyMatch(predicate -> predicate.test(queue));
   }
 
   /** Returns the settings with example names in place of the wildcards. */

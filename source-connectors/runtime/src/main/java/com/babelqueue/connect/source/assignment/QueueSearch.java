@@ -40,7 +40,7 @@ public final class QueueSearch implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(QueueSearch.class);
 
   /** The number of listings after which dead-letter queues are checked again. */
-  private static final int LOOKS_OF_A_DEAD_LETTER_QUEUE = 15;
+  private static final int DEAD_LETTER_RECHECK_LISTINGS = 15;
 
   /** How often a task without wildcards probes a queue that it has left out. */
   private static final Duration RETRY = Duration.ofSeconds(10);
@@ -98,7 +98,7 @@ public final class QueueSearch implements AutoCloseable {
   /** The queues of {@link #found}; null before the first listing. */
   private @Nullable List<String> reading;
 
-  private int looks;
+  private int listings;
   private final OutageLog outage = new OutageLog(LOG, "Still cannot list the queues");
 
   /**
@@ -193,7 +193,7 @@ public final class QueueSearch implements AutoCloseable {
   private void run() {
     try {
       while (!closed) {
-        BrokerException unlisted = patterns.any() ? failureOf(this::look) : null;
+        BrokerException unlisted = patterns.any() ? failureOf(this::refreshMatches) : null;
         BrokerException unprobed = failureOf(this::select);
         // Without wildcards the engine connects anyway, and reports what fails for all queues.
         if (patterns.any()) {
@@ -265,8 +265,8 @@ public final class QueueSearch implements AutoCloseable {
   }
 
   /** Brings {@link #matches} up to date. */
-  private void look() throws BrokerException, InterruptedException {
-    if (++looks % LOOKS_OF_A_DEAD_LETTER_QUEUE == 0) {
+  private void refreshMatches() throws BrokerException, InterruptedException {
+    if (++listings % DEAD_LETTER_RECHECK_LISTINGS == 0) {
       deadLetterQueues.clear();
     }
     Map<String, SkipReason> reasons = new HashMap<>();

@@ -21,13 +21,13 @@ final class QueueSelection {
    * How many rounds a queue is skipped after a failure that names it; half as many after an outage.
    * A probe may not show such a failure, so each retry costs a reconnect.
    */
-  private static final int ROUNDS_OF_BLAME = 6;
+  private static final int BLAMED_SKIP_ROUNDS = 6;
 
   /**
    * How many rounds a refused match is skipped. A wildcard may match many queues that the task is
    * never meant to read.
    */
-  private static final int ROUNDS_OF_A_REFUSED_MATCH = 15;
+  private static final int REFUSED_MATCH_SKIP_ROUNDS = 15;
 
   private final Set<String> named;
   private final QueueProbe.Attempt attempt;
@@ -118,9 +118,9 @@ final class QueueSelection {
 
   private int roundsToSkip(String queue, BrokerException failure) {
     if (failure.queue() != null) {
-      return failure.isRetriable() ? ROUNDS_OF_BLAME / 2 : ROUNDS_OF_BLAME;
+      return failure.isRetriable() ? BLAMED_SKIP_ROUNDS / 2 : BLAMED_SKIP_ROUNDS;
     }
-    return failure.isRetriable() || named.contains(queue) ? 0 : ROUNDS_OF_A_REFUSED_MATCH;
+    return failure.isRetriable() || named.contains(queue) ? 0 : REFUSED_MATCH_SKIP_ROUNDS;
   }
 
   private void forget(String queue) {

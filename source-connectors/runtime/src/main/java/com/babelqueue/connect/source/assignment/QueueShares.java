@@ -23,15 +23,15 @@ public final class QueueShares {
       List<String> queues, int maxTasks, SourceConfig config, Map<String, String> settings) {
     int consumers = SourceConfig.CONSUMERS_PER_QUEUE.of(config);
     int tasks = Math.min(maxTasks, queues.size() * consumers);
-    List<List<String>> dealt = new ArrayList<>();
+    List<List<String>> shares = new ArrayList<>();
     for (int i = 0; i < tasks; i++) {
-      dealt.add(new ArrayList<>());
+      shares.add(new ArrayList<>());
     }
     int next = 0;
     for (String queue : queues) {
       // A queue's readers go to consecutive tasks, which differ as long as there are enough.
       for (int i = 0; i < consumers; i++) {
-        List<String> share = dealt.get(next++ % tasks);
+        List<String> share = shares.get(next++ % tasks);
         if (!share.contains(queue)) {
           share.add(queue);
         }
@@ -40,10 +40,10 @@ public final class QueueShares {
     List<Map<String, String>> configs = TaskSettings.numbered(settings, tasks);
     for (int i = 0; i < tasks; i++) {
       Map<String, String> task = configs.get(i);
-      String share = String.join(",", dealt.get(i));
+      String share = String.join(",", shares.get(i));
       task.put(config.queuesSetting(), share);
       task.put(SourceConfig.TASK_SHARE + config.queuesSetting(), share);
-      task.put(SourceConfig.TASK_READERS, readers(dealt, i));
+      task.put(SourceConfig.TASK_READERS, readers(shares, i));
     }
     return configs;
   }
@@ -64,14 +64,14 @@ public final class QueueShares {
     return settings;
   }
 
-  private static String readers(List<List<String>> dealt, int task) {
-    return dealt.get(task).stream()
-        .map(queue -> new QueueReader(count(dealt.subList(0, task), queue), count(dealt, queue)))
+  private static String readers(List<List<String>> shares, int task) {
+    return shares.get(task).stream()
+        .map(queue -> new QueueReader(count(shares.subList(0, task), queue), count(shares, queue)))
         .map(QueueReader::toString)
         .collect(Collectors.joining(","));
   }
 
-  private static int count(List<List<String>> dealt, String queue) {
-    return (int) dealt.stream().filter(share -> share.contains(queue)).count();
+  private static int count(List<List<String>> shares, String queue) {
+    return (int) shares.stream().filter(share -> share.contains(queue)).count();
   }
 }

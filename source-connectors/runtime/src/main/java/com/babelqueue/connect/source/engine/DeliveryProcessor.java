@@ -39,13 +39,13 @@ final class DeliveryProcessor {
    * The number of records per handoff, so that the task's thread sends some while the next are
    * mapped.
    */
-  private static final int RECORDS_AT_ONCE = 100;
+  private static final int RECORDS_PER_HANDOFF = 100;
 
   /**
    * The attempts after which a group's head is rejected. With their backoff they take about one
    * {@link #HOLD}.
    */
-  private static final int ATTEMPTS_IN_A_GROUP = 10;
+  private static final int MAX_GROUP_HEAD_ATTEMPTS = 10;
 
   private final String name;
   private final RecordMapper mapper;
@@ -139,7 +139,7 @@ final class DeliveryProcessor {
       stopped.received(delivery);
       redeliveries.offer(message, offer);
       // With deduplication, write all at once, so that the store gets only one lookup.
-      if (mapped.size() >= RECORDS_AT_ONCE && !deduplication.isOn()) {
+      if (mapped.size() >= RECORDS_PER_HANDOFF && !deduplication.isOn()) {
         write(mapped);
       }
     }
@@ -379,7 +379,7 @@ final class DeliveryProcessor {
     }
   }
 
-  private void writeLetterAgain(InFlightMessage message) {
+  private void retryDeadLetter(InFlightMessage message) {
     if (!message.wasStopped) {
       mapAgain(message, mapper::map);
     } else if (DeliveryBudget.allowsWait(message.delivery())) {
@@ -392,7 +392,7 @@ final class DeliveryProcessor {
   private void retryOrReject(InFlightMessage message, Fate fate) {
     if (message.isRefused() && !message.isRefusedAlone()) {
       message.alone = true;
-      writeLetterAgain(message);
+      retryDeadLetter(message);
     } else if (fate == Fate.REJECTED) {
       settlements.reject(message, "dropped");
     } else if (fate == Fate.HELD) {
@@ -442,7 +442,7 @@ final class DeliveryProcessor {
         if (held.endedCrowded() && DeliveryBudget.allowsRequeueOfRefused(message.delivery())) {
           settlements.requeue(message);
         } else {
-          writeLetterAgain(message);
+          retryDeadLetter(message);
         }
       }
     }
@@ -552,7 +552,7 @@ final class DeliveryProcessor {
     message.poison = poison;
     if (Fate.of(Cause.UNWRITABLE, drops, delivery.position() != null) == Fate.FAILED) {
       fail(message, poison, mapped);
-    } else if (hasHeldUpItsGroupEnough(message)) {
+    } else if (hasUsedUpGroupAttempts(message)) {
       process(message, new RecordMappingResult.Reject(poison), mapped);
     } else if (isOrdered(message) || DeliveryBudget.allowsRequeueOfUnwritable(delivery)) {
       warn(message, poison, describeRetry(message, retryLater(message)));
@@ -571,12 +571,12 @@ final class DeliveryProcessor {
    * Whether a group's head with an incomplete body has had all its attempts. It is never requeued,
    * so only a rejection makes the broker dead-letter it.
    */
-  private boolean hasHeldUpItsGroupEnough(InFlightMessage message) {
+  private boolean hasUsedUpGroupAttempts(InFlightMessage message) {
     Delivery delivery = message.delivery();
     return isOrdered(message)
         && !delivery.isWhole()
         && DeliveryBudget.endsInDeadLetterQueue(delivery)
-        && held.requeues(message) >= ATTEMPTS_IN_A_GROUP;
+        && held.requeues(message) >= MAX_GROUP_HEAD_ATTEMPTS;
   }
 
   private void fail(InFlightMessage message, Poison poison, List<InFlightMessage> before) {

@@ -204,9 +204,9 @@ final class GroupOrder {
         && ticker.getAsLong() - group.pausedAt >= TRANSIT.toNanos()
         && inFlight
             .select(
-                one ->
-                    one.state() != State.HELD
-                        && Objects.equals(name, one.delivery().orderedGroup()))
+                message ->
+                    message.state() != State.HELD
+                        && Objects.equals(name, message.delivery().orderedGroup()))
             .isEmpty();
   }
 

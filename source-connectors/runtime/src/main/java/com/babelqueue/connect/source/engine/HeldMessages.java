@@ -35,7 +35,7 @@ final class HeldMessages {
   static final Duration CROWDED_DELAY = Duration.ofSeconds(10);
 
   /** The most messages whose backoffs are counted; the least recently held is forgotten first. */
-  private static final int REMEMBERED = 10_000;
+  private static final int MAX_REMEMBERED = 10_000;
 
   private static final int MAX_DOUBLINGS = 20;
 
@@ -52,7 +52,7 @@ final class HeldMessages {
 
   private boolean crowded;
 
-  private final Map<Identity, Integer> backoffCounts = BoundedMap.byUse(REMEMBERED);
+  private final Map<Identity, Integer> backoffCounts = BoundedMap.byUse(MAX_REMEMBERED);
 
   HeldMessages(InFlightMessages inFlight, LongSupplier ticker) {
     this.inFlight = inFlight;
@@ -133,11 +133,11 @@ final class HeldMessages {
     long now = ticker.getAsLong();
     List<InFlightMessage> over = new ArrayList<>();
     int staying = 0;
-    for (var one : held.entrySet()) {
-      if (one.getKey().state() != State.HELD || one.getValue().end(crowded) - now <= 0) {
-        over.add(one.getKey());
+    for (var entry : held.entrySet()) {
+      if (entry.getKey().state() != State.HELD || entry.getValue().end(crowded) - now <= 0) {
+        over.add(entry.getKey());
       } else {
-        updateDue(one.getValue(), staying++ == 0);
+        updateDue(entry.getValue(), staying++ == 0);
       }
     }
     return over;

@@ -18,7 +18,7 @@ final class InFlightMessages {
 
   private final Set<InFlightMessage> open = new LinkedHashSet<>();
 
-  /** The size of all messages, including the {@link #unanswered} ones. */
+  /** The size of all messages, including the {@link #awaitingResponse} ones. */
   private long bytes;
 
   private int received;
@@ -32,7 +32,7 @@ final class InFlightMessages {
   private long now;
 
   /** How many messages wait for the broker's response to their settlement. */
-  private int unanswered;
+  private int awaitingResponse;
 
   InFlightMessages(int maxMessages, long maxBytes, SourceMetrics metrics) {
     this.maxMessages = maxMessages;
@@ -73,14 +73,14 @@ final class InFlightMessages {
   void settling(InFlightMessage message) {
     if (open.remove(message)) {
       message.settling();
-      unanswered++;
+      awaitingResponse++;
     }
   }
 
   /** Reopens a message that was {@link #settling}, as the newest. */
   void reopen(InFlightMessage message) {
     message.resumed();
-    unanswered--;
+    awaitingResponse--;
     open.add(message);
   }
 
@@ -92,7 +92,7 @@ final class InFlightMessages {
     for (InFlightMessage message : messages) {
       if (message.state() == State.SETTLING) {
         message.closed();
-        unanswered--;
+        awaitingResponse--;
         bytes -= message.delivery().size();
       }
     }
@@ -105,7 +105,7 @@ final class InFlightMessages {
 
   /** How many messages are in flight, including those being settled. */
   int count() {
-    return open.size() + unanswered;
+    return open.size() + awaitingResponse;
   }
 
   boolean isIdle() {

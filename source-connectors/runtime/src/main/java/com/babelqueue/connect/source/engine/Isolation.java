@@ -19,15 +19,15 @@ final class Isolation {
    * Isolation starts after this many lost connections in a row without a new message. Fewer are
    * usual while a broker restarts.
    */
-  private static final int FRUITLESS_LOSSES = 3;
+  private static final int MAX_EMPTY_LOSSES = 3;
 
   /**
    * Isolation starts after this many short-lived connections in a row even with new messages, since
    * other queues may deliver while one is stuck.
    */
-  private static final int LOSSES = 5;
+  private static final int MAX_LOSSES = 5;
 
-  private static final int MOST_DOUBLINGS = 4;
+  private static final int MAX_DOUBLINGS = 4;
   private static final EscapingLogger LOG = EscapingLogger.of(Isolation.class);
 
   private final String task;
@@ -39,7 +39,7 @@ final class Isolation {
   private int losses;
 
   /** How many consecutive lost connections brought no first delivery. */
-  private int fruitless;
+  private int emptyLosses;
 
   /** How often isolation has ended since a connection last stayed up without it. */
   private int rounds;
@@ -75,12 +75,12 @@ final class Isolation {
     if (on) {
       // The culprit may still be ahead; then the next loss isolates again, for twice as long.
       on = false;
-      rounds = Math.min(rounds + 1, MOST_DOUBLINGS);
+      rounds = Math.min(rounds + 1, MAX_DOUBLINGS);
       since = ticker.getAsLong();
       receiver.isolate(false);
     } else {
       losses = 0;
-      fruitless = 0;
+      emptyLosses = 0;
       rounds = 0;
     }
   }
@@ -88,8 +88,8 @@ final class Isolation {
   /** Counts a lost connection, and starts isolation after too many. */
   void lost(BrokerException cause) {
     losses++;
-    fruitless = metrics.firstDeliveries() == firstDeliveries ? fruitless + 1 : 0;
-    if (!on && (rounds > 0 || losses >= LOSSES || fruitless >= FRUITLESS_LOSSES)) {
+    emptyLosses = metrics.firstDeliveries() == firstDeliveries ? emptyLosses + 1 : 0;
+    if (!on && (rounds > 0 || losses >= MAX_LOSSES || emptyLosses >= MAX_EMPTY_LOSSES)) {
       on = true;
       receiver.isolate(true);
       // Only INFO, since the outage was logged as a warning.

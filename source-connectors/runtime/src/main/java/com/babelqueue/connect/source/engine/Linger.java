@@ -15,42 +15,42 @@ final class Linger {
    * The spacing in transaction durations: within the limits below, a task spends a tenth of its
    * time in transactions.
    */
-  private static final int DURATIONS_APART = 10;
+  private static final int SPACING_FACTOR = 10;
 
-  private static final Duration MOST_APART = Duration.ofMillis(30);
+  private static final Duration MAX_SPACING = Duration.ofMillis(30);
 
   /**
    * The longest spacing under a backlog, where throughput counts and each offset names thousands of
    * messages.
    */
-  private static final Duration MOST_APART_WHEN_BUSY = Duration.ofMillis(100);
+  private static final Duration MAX_SPACING_WHEN_BUSY = Duration.ofMillis(100);
 
   private static final int BUSY_RECORDS_PER_SECOND = 3_000;
 
   private final int maxInFlight;
   private final LongSupplier ticker;
 
-  private long beganAt;
+  private long startNanos;
 
-  private Duration mostApart = Duration.ZERO;
+  private Duration maxSpacing = Duration.ZERO;
 
   Linger(int maxInFlight, LongSupplier ticker) {
     this.maxInFlight = maxInFlight;
     this.ticker = ticker;
-    this.beganAt = ticker.getAsLong();
+    this.startNanos = ticker.getAsLong();
   }
 
   /** Notes that Connect has taken the records of a transaction. */
   void transactionBegins(int records) {
     long now = ticker.getAsLong();
-    boolean busy = TimeUnit.SECONDS.toNanos(records) / BUSY_RECORDS_PER_SECOND >= now - beganAt;
+    boolean busy = TimeUnit.SECONDS.toNanos(records) / BUSY_RECORDS_PER_SECOND >= now - startNanos;
     if (2L * records >= maxInFlight) {
       // The limit sets the size of the batches, so a wait would only lower the rate.
-      mostApart = Duration.ZERO;
+      maxSpacing = Duration.ZERO;
     } else {
-      mostApart = busy ? MOST_APART_WHEN_BUSY : MOST_APART;
+      maxSpacing = busy ? MAX_SPACING_WHEN_BUSY : MAX_SPACING;
     }
-    beganAt = now;
+    startNanos = now;
   }
 
   /**
@@ -58,8 +58,8 @@ final class Linger {
    * soon as it has committed, so the time since the transaction began is its duration.
    */
   Duration remaining() {
-    long duration = ticker.getAsLong() - beganAt;
-    long apart = Math.min(DURATIONS_APART * duration, mostApart.toNanos());
-    return Duration.ofNanos(Math.max(0, apart - duration));
+    long duration = ticker.getAsLong() - startNanos;
+    long spacing = Math.min(SPACING_FACTOR * duration, maxSpacing.toNanos());
+    return Duration.ofNanos(Math.max(0, spacing - duration));
   }
 }

@@ -126,7 +126,7 @@ final class LockRenewal {
 
   private void findNext(long now) {
     next = now + receiver.lockDuration().toNanos() / RENEW_AT_FRACTION;
-    for (InFlightMessage message : inFlight.select(one -> one.renewAt - next < 0)) {
+    for (InFlightMessage message : inFlight.select(candidate -> candidate.renewAt - next < 0)) {
       next = message.renewAt - next < 0 ? message.renewAt : next;
     }
   }

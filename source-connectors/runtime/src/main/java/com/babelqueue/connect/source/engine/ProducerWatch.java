@@ -22,7 +22,7 @@ final class ProducerWatch {
    * The time without a report after which Kafka counts as silent; longer than a default transaction
    * of an exactly-once worker.
    */
-  static final Duration PATIENCE = Duration.ofSeconds(90);
+  static final Duration SILENCE_THRESHOLD = Duration.ofSeconds(90);
 
   /** How long the producer must limit the task before the log says so. */
   static final Duration SLOW_PERIOD = Duration.ofMinutes(2);
@@ -164,10 +164,10 @@ final class ProducerWatch {
     busy |= waiting > 0;
     checkSpeed(now);
     checkSplits(now);
-    if (now - since >= TaskStalls.KAFKA_PATIENCE.toNanos()) {
+    if (now - since >= TaskStalls.KAFKA_GRACE_PERIOD.toNanos()) {
       metrics.awaitedTopic = handoff.oldestTopic();
     }
-    if (silent || now - since < PATIENCE.toNanos()) {
+    if (silent || now - since < SILENCE_THRESHOLD.toNanos()) {
       return;
     }
     silent = true;

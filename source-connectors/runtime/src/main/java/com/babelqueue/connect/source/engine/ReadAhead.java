@@ -14,7 +14,7 @@ import java.util.function.DoubleSupplier;
  */
 final class ReadAhead {
   /** The measuring period, which covers several round trips to a distant broker. */
-  private static final long MOMENT = Duration.ofMillis(200).toNanos();
+  private static final long PERIOD = Duration.ofMillis(200).toNanos();
 
   /**
    * The message age at which the read-ahead widens, so that a held message does not block others.
@@ -25,15 +25,15 @@ final class ReadAhead {
   private static final long QUIET = Duration.ofSeconds(10).toNanos();
 
   /** The smallest read-ahead: eight full requests of Connect's producer. */
-  private static final long LEAST_BYTES = 8L << 20;
+  private static final long MIN_BYTES = 8L << 20;
 
   /**
-   * The initial read-ahead is the byte limit divided by this, if that exceeds {@link #LEAST_BYTES}.
+   * The initial read-ahead is the byte limit divided by this, if that exceeds {@link #MIN_BYTES}.
    */
-  private static final int PARTS = 8;
+  private static final int INITIAL_DIVISOR = 8;
 
   private final int batch;
-  private final long leastBytes;
+  private final long minBytes;
   private final long maxBytes;
 
   /** The round-trip time of Connect's producer; NaN if unknown. */
@@ -44,14 +44,14 @@ final class ReadAhead {
 
   private long counted;
 
-  /** How many records Connect took in the previous {@link #MOMENT}. */
-  private long lately;
+  /** How many records Connect took in the previous {@link #PERIOD}. */
+  private long takenLastPeriod;
 
   private long bytes;
 
   /**
    * The ticker value at which this round began. A round lasts until {@link #bytes} have arrived,
-   * and at least one {@link #MOMENT}.
+   * and at least one {@link #PERIOD}.
    */
   private long roundStart;
 
@@ -73,8 +73,8 @@ final class ReadAhead {
     this.requestNanos = requestNanos;
     this.batch = batch;
     this.maxBytes = maxBytes;
-    this.leastBytes = exactlyOnce ? maxBytes : Math.max(LEAST_BYTES, maxBytes / PARTS);
-    this.bytes = leastBytes;
+    this.minBytes = exactlyOnce ? maxBytes : Math.max(MIN_BYTES, maxBytes / INITIAL_DIVISOR);
+    this.bytes = minBytes;
     this.countedAt = now;
     this.roundStart = now;
     this.observedAt = now;
@@ -82,20 +82,20 @@ final class ReadAhead {
 
   /**
    * Returns how many records may wait for Connect or be requested: as many as it takes in one
-   * {@link #MOMENT}. A single batch would cap what each round trip brings; with all free capacity,
+   * {@link #PERIOD}. A single batch would cap what each round trip brings; with all free capacity,
    * a pause would keep that many messages from other consumers.
    *
    * @param taken how many records Connect has taken since the start
    */
   int records(long taken, long now) {
     long passed = now - countedAt;
-    if (passed >= MOMENT) {
-      lately = (taken - counted) * MOMENT / passed;
+    if (passed >= PERIOD) {
+      takenLastPeriod = (taken - counted) * PERIOD / passed;
       counted = taken;
       countedAt = now;
     }
     // Counting the current period lets it double with each round trip after a quiet time.
-    return (int) Math.max(batch, Math.max(lately, taken - counted));
+    return (int) Math.max(batch, Math.max(takenLastPeriod, taken - counted));
   }
 
   /** How many bytes should be in flight; {@link Long#MAX_VALUE} for all that the limit allows. */
@@ -117,12 +117,12 @@ final class ReadAhead {
     long round = now - roundStart;
     if (Math.min(round, oldestNanos) >= OVERDUE) {
       widen();
-    } else if (round >= MOMENT && arrived - arrivedBefore >= bytes) {
+    } else if (round >= PERIOD && arrived - arrivedBefore >= bytes) {
       // A record waits for the request before its own, and then for its own.
       double needed = 2 * requestNanos.getAsDouble() * (arrived - arrivedBefore);
       double share = Double.isNaN(needed) ? 0 : (waited - needed) / round / bytes;
       if (share > 0.5 && oldestNanos < OVERDUE) {
-        bytes = Math.max(leastBytes, bytes - bytes / 4);
+        bytes = Math.max(minBytes, bytes - bytes / 4);
       } else if (share < 0.25) {
         widen();
       }

@@ -391,7 +391,7 @@ public final class RecordHandoff {
 
   private List<InFlightMessage> unreportedUpTo(long count) {
     return unreportedMessages()
-        .takeWhile(one -> one.isWithConnect() && one.takenAs() <= count)
+        .takeWhile(message -> message.isWithConnect() && message.takenAs() <= count)
         .toList();
   }
 

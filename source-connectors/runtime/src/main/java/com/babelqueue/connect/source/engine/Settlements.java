@@ -81,7 +81,7 @@ final class Settlements {
   private final Map<SettlementBatch, FutureTask<?>> calls = new LinkedHashMap<>();
 
   /** The batches whose call has ended. Filled by whichever thread made the call. */
-  private final BlockingQueue<SettlementBatch> answered = new LinkedBlockingQueue<>();
+  private final BlockingQueue<SettlementBatch> completed = new LinkedBlockingQueue<>();
 
   /**
    * Creates the settlements. They use {@code threads} only if {@link Receiver#settlementThreads()}
@@ -271,7 +271,7 @@ final class Settlements {
       return false;
     }
     call.run();
-    return takeAnswers();
+    return applyResponses();
   }
 
   private void call(SettlementBatch batch, Thread engine) {
@@ -279,7 +279,7 @@ final class Settlements {
       return;
     }
     batch.settle(receiver);
-    answered.add(batch);
+    completed.add(batch);
     if (Thread.currentThread() != engine) {
       LockSupport.unpark(engine);
       receiver.wakeup();
@@ -292,9 +292,9 @@ final class Settlements {
    * @return whether the broker confirmed any acknowledgement
    * @throws BrokerException when a call failed as a whole
    */
-  boolean takeAnswers() throws BrokerException {
+  boolean applyResponses() throws BrokerException {
     boolean done = false;
-    for (SettlementBatch batch = answered.poll(); batch != null; batch = answered.poll()) {
+    for (SettlementBatch batch = completed.poll(); batch != null; batch = completed.poll()) {
       // Ignore the late response to a call that was given up.
       if (calls.remove(batch) != null) {
         done |= finish(batch, batch.failure()) && batch.kind() == Kind.ACCEPT;
@@ -309,10 +309,10 @@ final class Settlements {
   /**
    * Waits for all responses, and gives up the calls that get none. Failures are logged, not thrown.
    */
-  void awaitAnswers(Duration limit) throws InterruptedException {
+  void awaitResponses(Duration limit) throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
     while (!calls.isEmpty()) {
-      SettlementBatch batch = answered.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+      SettlementBatch batch = completed.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
       if (batch == null) {
         calls.forEach(this::giveUp);
         calls.clear();
@@ -352,7 +352,9 @@ final class Settlements {
         failure == null ? batch.unsettled() : unsettled(batch, failure.getMessage());
     Set<Delivery> refused = unsettled.stream().map(Unsettled::delivery).collect(Collectors.toSet());
     if (batch.kind() == Kind.REJECT && receiver.keepsUnrejected()) {
-      messages.stream().filter(one -> refused.contains(one.delivery())).forEach(this::holdAgain);
+      messages.stream()
+          .filter(message -> refused.contains(message.delivery()))
+          .forEach(this::holdAgain);
     }
     inFlight.settled(messages);
     counter(batch.kind()).add(messages.size() - (long) unsettled.size());
@@ -371,7 +373,9 @@ final class Settlements {
   }
 
   private static List<Unsettled> unsettled(SettlementBatch batch, String reason) {
-    return batch.messages().stream().map(one -> new Unsettled(one.delivery(), reason)).toList();
+    return batch.messages().stream()
+        .map(message -> new Unsettled(message.delivery(), reason))
+        .toList();
   }
 
   private void report(SettlementBatch batch, List<Unsettled> unsettled) {

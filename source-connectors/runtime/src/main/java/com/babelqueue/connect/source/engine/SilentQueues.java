@@ -92,7 +92,7 @@ final class SilentQueues {
             });
     List<String> overdue = new ArrayList<>();
     for (String queue : waiting) {
-      Silence silence = silences.computeIfAbsent(queue, any -> new Silence());
+      Silence silence = silences.computeIfAbsent(queue, ignored -> new Silence());
       silence.nanos += passed;
       if (silence.nanos > silence.limit) {
         silence.nanos = 0;

@@ -34,7 +34,7 @@ public final class SourceEngine {
   static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
   /** How long a stop or a reconnect waits for the responses to settlements. */
-  private static final Duration ANSWER_WAIT = Duration.ofSeconds(2);
+  private static final Duration RESPONSE_WAIT = Duration.ofSeconds(2);
 
   /** How long a stop waits for a receive call that is in progress at the broker. */
   private static final Duration DRAIN_WAIT = Duration.ofMillis(1_500);
@@ -266,13 +266,14 @@ public final class SourceEngine {
     // Closing the connection flags messages as redelivered, which a requeue may not do.
     List<InFlightMessage> open =
         inFlight.select(
-            one -> connection.isCurrent(one.delivery()) && !tracking.needsRedeliveryFlag(one));
+            message ->
+                connection.isCurrent(message.delivery()) && !tracking.needsRedeliveryFlag(message));
     if (!open.isEmpty()) {
       LOG.info("Task {} requeues {} unsettled messages", name, open.size());
       open.forEach(settlements::requeue);
       settlements.settleAll();
     }
-    settlements.awaitAnswers(ANSWER_WAIT);
+    settlements.awaitResponses(RESPONSE_WAIT);
   }
 
   /** Closes the connection and the store without requeuing anything; never throws. */
@@ -324,7 +325,7 @@ public final class SourceEngine {
   }
 
   private void settle() throws BrokerException {
-    boolean done = settlements.takeAnswers();
+    boolean done = settlements.applyResponses();
     if (settlements.isDue()) {
       // Store the ids first, so that a crash in between leaves redeliveries that are skipped.
       deduplication.remember();
@@ -355,7 +356,8 @@ public final class SourceEngine {
    * Closes the messages of a lost connection, which cannot be settled; the broker redelivers them.
    */
   private void dropOldEpoch() {
-    List<InFlightMessage> stale = inFlight.select(one -> !connection.isCurrent(one.delivery()));
+    List<InFlightMessage> stale =
+        inFlight.select(message -> !connection.isCurrent(message.delivery()));
     if (stale.isEmpty()) {
       return;
     }
@@ -374,7 +376,7 @@ public final class SourceEngine {
       // Only a stop interrupts this thread, so the client's exception is not an outage.
       throw new InterruptedException(failure.getMessage());
     }
-    settlements.awaitAnswers(ANSWER_WAIT);
+    settlements.awaitResponses(RESPONSE_WAIT);
     tracking.connectionLost();
     BrokerException cause = connection.lost(failure);
     if (!cause.isRetriable()) {

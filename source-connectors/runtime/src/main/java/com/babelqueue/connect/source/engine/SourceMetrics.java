@@ -177,7 +177,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
 
   private @Nullable Drops currentDrops() {
     Drops current = drops;
-    return current == null || now() - current.due() > TaskStalls.KAFKA_PATIENCE.toNanos()
+    return current == null || now() - current.due() > TaskStalls.KAFKA_GRACE_PERIOD.toNanos()
         ? null
         : current;
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoppedQueue {
   /** How often the 1 s backoff between rounds doubles, which gives 32 s at most. */
-  private static final int DOUBLINGS = 5;
+  private static final int MAX_BACKOFF_DOUBLINGS = 5;
 
   /** How long a round may keep probing with untried messages. */
   private static final long SEARCH = Duration.ofSeconds(2).toNanos();
@@ -184,7 +184,7 @@ final class StoppedQueue {
       phase = Phase.NEW_HEAD;
       return;
     }
-    List<InFlightMessage> batch = messages.stream().takeWhile(one -> !one.alone).toList();
+    List<InFlightMessage> batch = messages.stream().takeWhile(message -> !message.alone).toList();
     if (batch.size() == messages.size()) {
       messages.clear();
     }
@@ -243,7 +243,8 @@ final class StoppedQueue {
 
   private void backOff(DeliveryProcessor processor, InFlightMessage first, long now) {
     Duration delay =
-        HeldMessages.FIRST_DELAY.multipliedBy(1L << Math.min(first.retries++, DOUBLINGS));
+        HeldMessages.FIRST_DELAY.multipliedBy(
+            1L << Math.min(first.retries++, MAX_BACKOFF_DOUBLINGS));
     phase = Phase.BACKOFF;
     backingOff = true;
     roundAt = now + delay.toNanos();
@@ -261,13 +262,17 @@ final class StoppedQueue {
    * ends just before it, so in a short outage each round after the first has only one.
    */
   private void sendProbe(DeliveryProcessor processor, InFlightMessage first, long now) {
-    boolean searches = (!backingOff || first.retries > DOUBLINGS) && now - roundAt < SEARCH;
+    boolean searches =
+        (!backingOff || first.retries > MAX_BACKOFF_DOUBLINGS) && now - roundAt < SEARCH;
     NavigableSet<InFlightMessage> later = messages.tailSet(first, false);
     Optional<InFlightMessage> untried =
         later.stream()
-            .takeWhile(one -> searches)
+            .takeWhile(ignored -> searches)
             .filter(
-                one -> one.refusals == 0 && !isWrittenInOrder(one) && one.sharesTopicWith(first))
+                message ->
+                    message.refusals == 0
+                        && !isWrittenInOrder(message)
+                        && message.sharesTopicWith(first))
             .findFirst();
     phase = untried.isPresent() ? Phase.PROBE_SENT : Phase.LAST_PROBE_SENT;
     // The newest is the likeliest to lie beyond a run of bad records.
@@ -276,7 +281,7 @@ final class StoppedQueue {
             () ->
                 later.descendingSet().stream()
                     .filter(first::sharesTopicWith)
-                    .min(Comparator.comparingInt(one -> one.refusals)))
+                    .min(Comparator.comparingInt(message -> message.refusals)))
         .ifPresent(probe -> processor.writeAgain(List.of(probe)));
   }
 }

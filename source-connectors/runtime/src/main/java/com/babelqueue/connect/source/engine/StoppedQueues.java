@@ -110,7 +110,8 @@ final class StoppedQueues {
   }
 
   private StoppedQueue stop(Scope scope) {
-    Predicate<InFlightMessage> affected = one -> !one.deadLetter && scopeOf(one).equals(scope);
+    Predicate<InFlightMessage> affected =
+        message -> !message.deadLetter && scopeOf(message).equals(scope);
     StoppedQueue queue = new StoppedQueue(ticker.getAsLong());
     handoff.unreportedMessages().filter(affected).forEach(queue::add);
     handoff.takeBack(affected).forEach(InFlightMessage::stopped);
@@ -127,8 +128,8 @@ final class StoppedQueues {
   /** Removes the messages that Kafka now has in order, and passes them to {@code done}. */
   void drainWritten(Consumer<InFlightMessage> done) {
     for (StoppedQueue queue : stopped.values()) {
-      for (InFlightMessage one = queue.pollWritten(); one != null; one = queue.pollWritten()) {
-        done.accept(one);
+      for (InFlightMessage next = queue.pollWritten(); next != null; next = queue.pollWritten()) {
+        done.accept(next);
       }
     }
     stopped.values().removeIf(queue -> queue.isOver(ticker.getAsLong()));
@@ -138,7 +139,7 @@ final class StoppedQueues {
   void advance(DeliveryProcessor processor) {
     for (StoppedQueue queue : stopped.values()) {
       queue.messages.stream()
-          .filter(one -> (!one.isOpen() || one.lockLost) && !handoff.has(one))
+          .filter(message -> (!message.isOpen() || message.lockLost) && !handoff.has(message))
           .toList()
           .forEach(processor::lost);
       // One head at a time, since the next may only have to be acknowledged.
@@ -164,7 +165,7 @@ final class StoppedQueues {
         handoff.isPolled()
             && !handoff.hasFailed()
             && !queue.messages.isEmpty()
-            && queue.messages.stream().allMatch(one -> one.state() == State.STOPPED);
+            && queue.messages.stream().allMatch(message -> message.state() == State.STOPPED);
     return ready ? queue.nanosToDue(ticker.getAsLong()) : Long.MAX_VALUE;
   }
 
@@ -182,7 +183,7 @@ final class StoppedQueues {
         (scope, queue) -> {
           if (queue.backingOff) {
             var ofQueue = sizes.computeIfAbsent(scope.queue(), name -> new LongSummaryStatistics());
-            queue.messages.forEach(one -> ofQueue.accept(one.delivery().size()));
+            queue.messages.forEach(message -> ofQueue.accept(message.delivery().size()));
           }
         });
     // A lone head needs the queue's next message as a probe.

@@ -20,19 +20,19 @@ import org.apache.kafka.common.config.Config;
  */
 public final class TaskStalls {
   /** The wait for Kafka that counts as a stall; long enough to elect another leader. */
-  static final Duration KAFKA_PATIENCE = Duration.ofSeconds(20);
+  static final Duration KAFKA_GRACE_PERIOD = Duration.ofSeconds(20);
 
   /**
    * The time after which drops and holds count as a stall; a message reaches it with its third
    * attempt.
    */
-  private static final Duration DROP_PATIENCE = Duration.ofSeconds(2);
+  private static final Duration DROP_GRACE_PERIOD = Duration.ofSeconds(2);
 
   /**
    * The time after which a backlog without deliveries counts as a stall; SQS' count may lag by a
    * minute.
    */
-  private static final Duration DEPTH_PATIENCE = Duration.ofMinutes(1);
+  private static final Duration DEPTH_GRACE_PERIOD = Duration.ofMinutes(1);
 
   private TaskStalls() {}
 
@@ -78,7 +78,7 @@ public final class TaskStalls {
   /** Finds the stalls that only a source can have. */
   static Stall find(SourceMetrics task) {
     String head = PrintableText.of(task.stoppedAt);
-    if (!head.isEmpty() && task.getOldestInFlightSeconds() >= DROP_PATIENCE.toSeconds()) {
+    if (!head.isEmpty() && task.getOldestInFlightSeconds() >= DROP_GRACE_PERIOD.toSeconds()) {
       return new Stall(
           Code.DROPPING,
           "waits at "
@@ -88,7 +88,7 @@ public final class TaskStalls {
               + task.refusalAdvice);
     }
     String holds = PrintableText.of(task.holds);
-    if (task.dropping().compareTo(DROP_PATIENCE) >= 0) {
+    if (task.dropping().compareTo(DROP_GRACE_PERIOD) >= 0) {
       return new Stall(
           Code.DROPPING,
           "writes nothing, since Connect drops its records, and retries their messages; check the"
@@ -115,14 +115,14 @@ public final class TaskStalls {
               + unreadable.values().iterator().next());
     }
     if (task.intake() == Intake.STORE_AWAY
-        && task.getOldestInFlightSeconds() >= KAFKA_PATIENCE.toSeconds()) {
+        && task.getOldestInFlightSeconds() >= KAFKA_GRACE_PERIOD.toSeconds()) {
       return new Stall(Code.BLOCKED, "is waiting for its idempotency store; see the worker's log");
     }
-    if (!holds.isEmpty() && task.getOldestInFlightSeconds() >= DROP_PATIENCE.toSeconds()) {
+    if (!holds.isEmpty() && task.getOldestInFlightSeconds() >= DROP_GRACE_PERIOD.toSeconds()) {
       return new Stall(
           Code.HELD, "holds messages that it cannot write " + holds + "; see the worker's log");
     }
-    if (task.intake() != Intake.PAUSED && task.starved().compareTo(DEPTH_PATIENCE) >= 0) {
+    if (task.intake() != Intake.PAUSED && task.starved().compareTo(DEPTH_GRACE_PERIOD) >= 0) {
       return new Stall(
           Code.NOT_RECEIVING,
           "has received nothing for "

@@ -32,7 +32,7 @@ final class AdjustableWindows<Q> extends WindowSharing<Q> {
   }
 
   @Override
-  boolean skipsToMost(long next, int most) {
+  boolean skipsToMax(long next, int max) {
     return false;
   }
 

@@ -205,9 +205,9 @@ public final class ByteBudget {
     }
   }
 
-  /** How many messages of the usual size fit into {@code free} bytes, up to {@code most}. */
-  synchronized int fitting(long free, int most) {
-    return usual.fitting(free, most);
+  /** How many messages of the usual size fit into {@code free} bytes, up to {@code max}. */
+  synchronized int fitting(long free, int max) {
+    return usual.fitting(free, max);
   }
 
   long maxInFlightBytes() {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FixedWindows<Q> extends WindowSharing<Q> {
   /** The most queues that count as busy, since each change of a window costs round trips. */
-  private static final int MOST_BUSY = 64;
+  private static final int MAX_BUSY_QUEUES = 64;
 
   /**
    * The longest that the next consumer waits for the previous consumer's messages to be settled.
@@ -31,14 +31,14 @@ final class FixedWindows<Q> extends WindowSharing<Q> {
    */
   @Override
   int share(int held) {
-    long alike = Math.min(activeQueues, 3 * arrivals / 2 / Math.max(1, mostArrivals));
+    long alike = Math.min(activeQueues, 3 * arrivals / 2 / Math.max(1, maxArrivals));
     return evenShare(windows.total(), Math.max(busy.size(), alike));
   }
 
   @Override
   boolean isWorthAChange(Window<Q> window) {
-    return (activeQueues <= MOST_BUSY && busy.size() < MOST_BUSY)
-        || (long) window.arrivals * MOST_BUSY >= arrivals;
+    return (activeQueues <= MAX_BUSY_QUEUES && busy.size() < MAX_BUSY_QUEUES)
+        || (long) window.arrivals * MAX_BUSY_QUEUES >= arrivals;
   }
 
   @Override
@@ -57,8 +57,8 @@ final class FixedWindows<Q> extends WindowSharing<Q> {
    * which then need not be drained.
    */
   @Override
-  boolean skipsToMost(long next, int most) {
-    return 2 * GROWTH * next > most;
+  boolean skipsToMax(long next, int max) {
+    return 2 * GROWTH * next > max;
   }
 
   @Override

@@ -25,13 +25,13 @@ public final class PullCredit {
   public static final int CLOSED = -1;
 
   /** Pulls of empty queues together hold at most the credit divided by this number. */
-  private static final int FOR_EMPTY_QUEUES = 4;
+  private static final int EMPTY_QUEUES_DIVISOR = 4;
 
   /**
    * A pull gets at least this much of the available credit, since a call for fewer messages costs
    * almost as much.
    */
-  private static final int WORTH_A_CALL = 10;
+  private static final int MIN_CREDIT_PER_PULL = 10;
 
   /**
    * Limits each wait of a pull thread, after which the thread waits again. Only a safeguard: every
@@ -51,7 +51,7 @@ public final class PullCredit {
    * The other pulls that wait, oldest first; only the first is woken. This field and all that
    * follow are guarded by {@link #lock}.
    */
-  private final Deque<Condition> line = new ArrayDeque<>();
+  private final Deque<Condition> waiters = new ArrayDeque<>();
 
   /** The unused credit; negative when empty queues have brought messages without credit. */
   private int credit;
@@ -150,7 +150,7 @@ public final class PullCredit {
     try {
       closed = true;
       buffer.close();
-      line.forEach(Condition::signal);
+      waiters.forEach(Condition::signal);
       resumed.signalAll();
     } finally {
       lock.unlock();
@@ -168,15 +168,15 @@ public final class PullCredit {
     lock.lock();
     Condition turn = lock.newCondition();
     try {
-      line.addLast(turn);
-      while (!closed && (!hasCredit() || line.peekFirst() != turn)) {
+      waiters.addLast(turn);
+      while (!closed && (!hasCredit() || waiters.peekFirst() != turn)) {
         turn.awaitNanos(RECHECK_NANOS);
       }
-      int share = Math.max(WORTH_A_CALL, credit / line.size());
+      int share = Math.max(MIN_CREDIT_PER_PULL, credit / waiters.size());
       return closed ? CLOSED : begin(Math.min(Math.min(share, credit), batch));
     } finally {
       // Wake the next pull in line even after an interrupt, since nothing else would wake it.
-      line.remove(turn);
+      waiters.remove(turn);
       wakeFirst();
       lock.unlock();
     }
@@ -197,7 +197,7 @@ public final class PullCredit {
       }
       return closed
           ? CLOSED
-          : begin(Math.min(Math.max(0, credit / FOR_EMPTY_QUEUES / queues), batch));
+          : begin(Math.min(Math.max(0, credit / EMPTY_QUEUES_DIVISOR / queues), batch));
     } finally {
       lock.unlock();
     }
@@ -230,8 +230,8 @@ public final class PullCredit {
   }
 
   private void wakeFirst() {
-    if (hasCredit() && !line.isEmpty()) {
-      line.peekFirst().signal();
+    if (hasCredit() && !waiters.isEmpty()) {
+      waiters.peekFirst().signal();
     }
   }
 
@@ -243,7 +243,7 @@ public final class PullCredit {
   public boolean hasSpareCredit() {
     lock.lock();
     try {
-      return !closed && hasCredit() && line.isEmpty();
+      return !closed && hasCredit() && waiters.isEmpty();
     } finally {
       lock.unlock();
     }
@@ -253,7 +253,7 @@ public final class PullCredit {
   public int waiting() {
     lock.lock();
     try {
-      return line.size();
+      return waiters.size();
     } finally {
       lock.unlock();
     }

@@ -12,7 +12,7 @@ final class UsualSize {
   private static final int ASSUMED_BYTES = 2 * 1024 * 1024;
 
   /** Weight of the newest message in the moving mean of sizes. */
-  private static final double NEWEST = 1.0 / 16;
+  private static final double NEWEST_WEIGHT = 1.0 / 16;
 
   /** Only this part of the bytes is planned for, since messages can be larger than the mean. */
   static final double USED_PART = 0.75;
@@ -21,7 +21,7 @@ final class UsualSize {
 
   /** Learns the size of a message. */
   void seen(int bytes) {
-    meanBytes = meanBytes == 0 ? bytes : meanBytes + (bytes - meanBytes) * NEWEST;
+    meanBytes = meanBytes == 0 ? bytes : meanBytes + (bytes - meanBytes) * NEWEST_WEIGHT;
   }
 
   /** Raises the mean to at least this size. Later messages can lower it again. */
@@ -37,11 +37,11 @@ final class UsualSize {
   /**
    * Estimates how many messages fit into this many bytes.
    *
-   * @param most the upper limit of the result
+   * @param max the upper limit of the result
    */
-  int fitting(long bytes, int most) {
+  int fitting(long bytes, int max) {
     double fitting =
         meanBytes == 0 ? (double) bytes / ASSUMED_BYTES : bytes * USED_PART / meanBytes;
-    return (int) Math.min(most, fitting);
+    return (int) Math.min(max, fitting);
   }
 }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** The prefetch window of one queue, and how the queue uses it. Owned by the engine's thread. */
 final class Window<Q> {
   /** A queue with fewer messages than this in a period is not busy, however small its window is. */
-  private static final int LEAST_BUSY = 4;
+  private static final int MIN_BUSY_MESSAGES = 4;
 
   /**
    * The read-ahead uses the mean size of this many messages, so that one large message does not
@@ -58,10 +58,10 @@ final class Window<Q> {
   }
 
   /**
-   * How many of this queue's messages fit into a read-ahead of this many bytes, up to {@code most}.
+   * How many of this queue's messages fit into a read-ahead of this many bytes, up to {@code max}.
    */
-  int ahead(long bytes, int most) {
-    return (int) Math.min(most, bytes * UsualSize.USED_PART / Math.max(1, steadyBytes));
+  int ahead(long bytes, int max) {
+    return (int) Math.min(max, bytes * UsualSize.USED_PART / Math.max(1, steadyBytes));
   }
 
   /**
@@ -69,11 +69,11 @@ final class Window<Q> {
    * limits its rate.
    */
   boolean isSaturated() {
-    return used >= Math.max(LEAST_BUSY, 2 * size);
+    return used >= Math.max(MIN_BUSY_MESSAGES, 2 * size);
   }
 
   void saturate() {
-    used = Math.max(LEAST_BUSY, 2 * size);
+    used = Math.max(MIN_BUSY_MESSAGES, 2 * size);
   }
 
   boolean drainedWithin(long nanos, long now) {

@@ -49,7 +49,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
   long arrivals;
 
   int activeQueues;
-  int mostArrivals;
+  int maxArrivals;
 
   /**
    * This clock advances only when a message arrives, and by at most one {@link #TICK} each time. So
@@ -76,8 +76,8 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
   /** Whether a queue waits for settlements instead of starting with a smaller window. */
   abstract boolean awaitsSettlements(Window<Q> window, int held, long now);
 
-  /** Whether a window that would grow to {@code next} gets its full size, {@code most}, at once. */
-  abstract boolean skipsToMost(long next, int most);
+  /** Whether a window that would grow to {@code next} gets its full size, {@code max}, at once. */
+  abstract boolean skipsToMax(long next, int max);
 
   /**
    * Proposes a busy queue's next window, if a change is due.
@@ -112,7 +112,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
   final void count(Window<Q> window, int bytes) {
     arrivals++;
     activeQueues += window.arrivals++ == 0 ? 1 : 0;
-    mostArrivals = Math.max(mostArrivals, window.arrivals);
+    maxArrivals = Math.max(maxArrivals, window.arrivals);
     window.used++;
     window.seen(bytes);
   }
@@ -141,7 +141,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
       if (count-- <= 0) {
         break;
       }
-      int wanted = Math.min(largest(window), isBusy(window) ? share : modest(window));
+      int wanted = Math.min(largest(window), isBusy(window) ? share : quietWindow(window));
       int size = Math.max(1, Math.min(wanted, free - count));
       if (size >= wanted || !awaitsSettlements(window, held, now)) {
         grants.add(window.grant(size));
@@ -172,9 +172,9 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
     return Math.min(wanted, free + window.credit);
   }
 
-  private int grown(Window<Q> window, int most) {
+  private int grown(Window<Q> window, int max) {
     long next = (long) GROWTH * window.size;
-    return windows.count() == 1 || skipsToMost(next, most) ? most : (int) Math.min(most, next);
+    return windows.count() == 1 || skipsToMax(next, max) ? max : (int) Math.min(max, next);
   }
 
   /** Shrinks windows that are larger than their share or their use, and ends one idle consumer. */
@@ -182,7 +182,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
     int share = share(held);
     boolean all = clock - lastReclaim >= TICK;
     for (Window<Q> window : all ? windows.all() : busy) {
-      int enough = isBusy(window) ? share : Math.min(share, modest(window));
+      int enough = isBusy(window) ? share : Math.min(share, quietWindow(window));
       Grant<Q> smaller = window.isIdle() ? null : shrink(window, enough);
       if (smaller != null) {
         grants.removeIf(grant -> grant.queue().equals(window.queue));
@@ -210,7 +210,7 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
     periodStart = clock;
     arrivals = 0;
     activeQueues = 0;
-    mostArrivals = 0;
+    maxArrivals = 0;
   }
 
   /**
@@ -230,13 +230,13 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
     CreditTerms terms = windows.terms;
     int part = Math.min(windows.total(), windows.capacity() / terms.parts());
     long ahead = windows.readAhead / Math.max(terms.parts(), busy.size());
-    int most = window.ahead(ahead, Math.min(terms.largestWindow(), part));
+    int max = window.ahead(ahead, Math.min(terms.largestWindow(), part));
     long bytes = windows.budget.maxInFlightBytes() / Math.max(1, busy.size());
-    return Math.max(1, window.usual.bytes() == 0 ? most : window.usual.fitting(bytes, most));
+    return Math.max(1, window.usual.bytes() == 0 ? max : window.usual.fitting(bytes, max));
   }
 
   /** The window that is enough for a queue that is not busy. */
-  private int modest(Window<Q> window) {
+  private int quietWindow(Window<Q> window) {
     int even = (windows.total() + windows.count() - 1) / windows.count();
     int use = window.lastArrivals < 0 ? FIRST_CREDIT / windows.count() : window.lastArrivals;
     return Math.max(1, Math.min(even, Math.max(use, window.arrivals)));

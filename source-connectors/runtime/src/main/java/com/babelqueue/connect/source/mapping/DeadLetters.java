@@ -251,7 +251,7 @@ final class DeadLetters {
   private final class Parts {
     private final InboundMessage message;
     private final Poison reason;
-    private final String meantFor;
+    private final String originalTopic;
     private final String topic;
     private final @Nullable String id;
     private final String sharedKey = "delivery-" + sequence.getAndIncrement();
@@ -262,10 +262,11 @@ final class DeadLetters {
     private SchemaAndValue ownKey;
     private List<NativeHeader> carried;
 
-    Parts(InboundMessage message, Poison reason, String meantFor, String topic, boolean withId) {
+    Parts(
+        InboundMessage message, Poison reason, String originalTopic, String topic, boolean withId) {
       this.message = message;
       this.reason = reason;
-      this.meantFor = meantFor;
+      this.originalTopic = originalTopic;
       this.topic = topic;
       this.id = withId ? UUID.randomUUID().toString() : null;
       this.ownKey = keyOf(message);
@@ -319,7 +320,7 @@ final class DeadLetters {
     private SourceRecord empty(int part, int count, byte[] content, int from, int to) {
       List<NativeHeader> own = values.areLettersText() ? with(carried, BASE64) : carried;
       ConnectHeaders explained = headers.ofPart(message.delivery(), own, reason, part, count);
-      describeBody(explained, meantFor, content, from, to);
+      describeBody(explained, originalTopic, content, from, to);
       headers.set(explained, DeadLetterHeaders.ID, id);
       return RecordValues.record(
           topic,

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the time at which a message was sent, according to its broker or its producer. Stateless.
  */
 final class MessageTime {
-  private static final Set<String> OF_BROKER =
+  private static final Set<String> BROKER_TIME_HEADERS =
       Set.of(
           "sqs.sent.timestamp",
           "servicebus.enqueued.time",
@@ -31,7 +31,7 @@ final class MessageTime {
   /** Returns the broker's time of the message in epoch ms; null if it has none. */
   static @Nullable Long sent(Delivery delivery) {
     for (NativeHeader header : delivery.metadata()) {
-      if (OF_BROKER.contains(header.name())) {
+      if (BROKER_TIME_HEADERS.contains(header.name())) {
         return millis(header.value());
       }
     }

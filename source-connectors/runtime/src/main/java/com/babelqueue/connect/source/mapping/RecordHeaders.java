@@ -64,7 +64,7 @@ final class RecordHeaders {
   private final Set<String> aboutBody;
 
   /** The headers and metadata that choose a topic or key, which every dead letter keeps. */
-  private final Set<String> choosing = new HashSet<>();
+  private final Set<String> routingNames = new HashSet<>();
 
   /** The header names reserved for the source's or Kafka's own projection (HDR-3, HDR-6). */
   private final Set<String> owned;
@@ -85,14 +85,14 @@ final class RecordHeaders {
         Stream.of("content.type", "content.encoding", "correlation.id", "type", "user.id")
             .map(name -> broker + "." + name)
             .collect(Collectors.toUnmodifiableSet());
-    choosing.addAll(KeySource.headersOf(SourceConfig.KEY.of(config)));
-    choosing.addAll(KeySource.headersOf(SourceConfig.KEY_FALLBACK.of(config)));
+    routingNames.addAll(KeySource.headersOf(SourceConfig.KEY.of(config)));
+    routingNames.addAll(KeySource.headersOf(SourceConfig.KEY_FALLBACK.of(config)));
     config
         .topic()
         .render(
             variable -> {
               if (variable.startsWith(SourceConfig.VARIABLE_HEADER)) {
-                choosing.add(variable.substring(SourceConfig.VARIABLE_HEADER.length()));
+                routingNames.add(variable.substring(SourceConfig.VARIABLE_HEADER.length()));
               }
               return variable;
             });
@@ -137,7 +137,8 @@ final class RecordHeaders {
                       : message.delivery().headers()));
       for (NativeHeader header : message.delivery().metadata()) {
         // The message's own header of that name has precedence in a template.
-        if (choosing.contains(header.name()) && CarrierHeaders.last(all, header.name()) == null) {
+        if (routingNames.contains(header.name())
+            && CarrierHeaders.last(all, header.name()) == null) {
           all.add(header);
         }
       }
@@ -169,7 +170,7 @@ final class RecordHeaders {
     addOrigin(headers, delivery);
     for (NativeHeader header : delivery.metadata()) {
       String name = header.name();
-      if (!choosing.contains(name)
+      if (!routingNames.contains(name)
           && ((metadata && notExcluded.carries(name)) || aboutBody.contains(name))) {
         add(headers, name, header.value());
       }
@@ -199,7 +200,7 @@ final class RecordHeaders {
   ConnectHeaders ofRouted(InboundMessage message, Headers routed) {
     ConnectHeaders headers = new PutAsideHeaders(routed);
     for (NativeHeader header : all(message)) {
-      if (choosing.contains(header.name()) && routed.lastWithName(header.name()) == null) {
+      if (routingNames.contains(header.name()) && routed.lastWithName(header.name()) == null) {
         add(headers, header.name(), header.value());
       }
     }
@@ -254,7 +255,7 @@ final class RecordHeaders {
     List<NativeHeader> own = typed ? message.head().headers() : delivery.headers();
     List<NativeHeader> carried = new ArrayList<>(own.size());
     for (NativeHeader header : own) {
-      if (travels(header, message.isRaw())) {
+      if (isCopied(header, message.isRaw())) {
         carried.add(header);
       }
     }
@@ -282,7 +283,7 @@ final class RecordHeaders {
    * Whether a header is copied to the record. For an envelope, blank values (HDR-2) and the
    * contract's names are not.
    */
-  private boolean travels(NativeHeader header, boolean raw) {
+  private boolean isCopied(NativeHeader header, boolean raw) {
     return !AsciiWhitespace.isBlank(header.name())
         && (raw || (!header.isBlank() && !owned.contains(header.name())))
         && filter.carries(header.name());

@@ -49,7 +49,7 @@ public final class RecordMapper implements RecordOrigin {
 
   private final BrokerBinding binding;
   private final Clock clock;
-  private final Clock stamps;
+  private final Clock timestampClock;
   private final MessageFormat format;
   private final EnvelopeScanner scanner;
   private final RecordValues values;
@@ -83,15 +83,15 @@ public final class RecordMapper implements RecordOrigin {
    * Creates a mapper with separate clocks.
    *
    * @param clock the clock against which messages' times are checked
-   * @param stamps the clock for records' timestamps; a preview fixes it
+   * @param timestampClock the clock for records' timestamps; a preview fixes it
    */
   public RecordMapper(
       SourceConfig config,
       BrokerBinding binding,
       @Nullable TopicStates states,
       Clock clock,
-      Clock stamps) {
-    this.stamps = stamps;
+      Clock timestampClock) {
+    this.timestampClock = timestampClock;
     this.binding = binding;
     this.clock = clock;
     this.headers = new RecordHeaders(config, binding);
@@ -112,7 +112,7 @@ public final class RecordMapper implements RecordOrigin {
     this.chain = ConnectorSettings.of(config).transforms();
 
     this.values = new RecordValues(config);
-    this.deadLetters = new DeadLetters(config, headers, topics, values, stamps);
+    this.deadLetters = new DeadLetters(config, headers, topics, values, timestampClock);
   }
 
   /** Maps any delivery; an exception caused by the message becomes a poison result. */
@@ -478,6 +478,6 @@ public final class RecordMapper implements RecordOrigin {
       return own;
     }
     // A transform may need a timestamp, as InsertField and TimestampRouter do.
-    return hasTransforms ? stamps.millis() : null;
+    return hasTransforms ? timestampClock.millis() : null;
   }
 }

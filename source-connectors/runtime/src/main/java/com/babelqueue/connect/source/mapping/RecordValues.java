@@ -97,14 +97,14 @@ final class RecordValues {
    * #NO_TEXT}).
    */
   @Nullable SchemaAndValue of(byte @Nullable [] body) {
-    return value(mayWriteToString && body != null ? unlikeItsAddress(body) : body, textRecords);
+    return value(mayWriteToString && body != null ? distinctFromToString(body) : body, textRecords);
   }
 
   /**
    * Returns the body, copied until its {@code toString()} differs from it in length, so that {@link
    * RecordProgress#mayBeGarbled} can distinguish them.
    */
-  private static byte[] unlikeItsAddress(byte[] body) {
+  private static byte[] distinctFromToString(byte[] body) {
     byte[] copy = body;
     for (int tries = 0;
         tries < 200

@@ -155,7 +155,8 @@ public final class SourceTopicRules {
     ProducerSettings rule = ProducerSettings.of(settings, config.deliveryQueues(), limits);
     Optional<Finding> fault = rule.aboveLimit();
     if (WorkerVersion.isBefore42(worker)
-        && limits.stream().anyMatch(one -> certain.contains(one.topic()) && rule.exceeds(one))) {
+        && limits.stream()
+            .anyMatch(limit -> certain.contains(limit.topic()) && rule.exceeds(limit))) {
       throw BrokerException.misconfigured(
           ProducerSettings.BATCH_SIZE, fault.orElseThrow().line(), null);
     }

@@ -24,7 +24,7 @@ public final class StartFindings {
    * The most queues that are checked, since each lookup delays the first message. The command line
    * checks all.
    */
-  private static final int MOST_QUEUES = 10;
+  private static final int MAX_QUEUES = 10;
 
   private final SourceConfig config;
   private final ConnectorSettings settings;
@@ -34,7 +34,7 @@ public final class StartFindings {
   public StartFindings(SourceConfig config, List<String> queues) {
     this.config = config;
     this.settings = ConnectorSettings.of(config);
-    this.queues = queues.stream().limit(MOST_QUEUES).toList();
+    this.queues = queues.stream().limit(MAX_QUEUES).toList();
   }
 
   /** Logs the findings that need no request to Kafka. */

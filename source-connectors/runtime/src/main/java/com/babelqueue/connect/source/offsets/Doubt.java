@@ -217,7 +217,11 @@ final class Doubt {
     Entry own = find(delivery, MessageIdentity.of(delivery));
     return own == null
         ? null
-        : entries.values().stream().dropWhile(one -> one != own).skip(1).findFirst().orElse(null);
+        : entries.values().stream()
+            .dropWhile(entry -> entry != own)
+            .skip(1)
+            .findFirst()
+            .orElse(null);
   }
 
   private @Nullable Entry find(Delivery delivery, String identity) {
@@ -261,7 +265,10 @@ final class Doubt {
    * messages, only the first is returned.
    */
   List<RecordedMessage> unsettled() {
-    return entries.values().stream().map(one -> one.message).filter(one -> !one.settled).toList();
+    return entries.values().stream()
+        .map(entry -> entry.message)
+        .filter(message -> !message.settled)
+        .toList();
   }
 
   boolean isEmpty() {

@@ -43,11 +43,11 @@ public final class ExactlyOnce {
               + SourceConfig.MAX_IN_FLIGHT_MESSAGES
               + " messages wait for the end of a transaction");
     }
-    if (SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config) > ExactlyOnceSettings.MOST_IN_FLIGHT) {
+    if (SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config) > ExactlyOnceSettings.MAX_IN_FLIGHT) {
       problems.accept(
           SourceConfig.MAX_IN_FLIGHT_MESSAGES.key(),
           "must be at most "
-              + ExactlyOnceSettings.MOST_IN_FLIGHT
+              + ExactlyOnceSettings.MAX_IN_FLIGHT
               + with
               + "each offset must list all messages in flight");
     }

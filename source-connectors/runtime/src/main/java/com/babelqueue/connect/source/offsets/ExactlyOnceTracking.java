@@ -72,7 +72,7 @@ final class ExactlyOnceTracking implements DeliveryTracking {
   // The connector's name and the limit of remembered settled messages; both are set before the
   // first message.
   private volatile String connector = "";
-  private volatile int mostUnsaved;
+  private volatile int maxUnsaved;
 
   /**
    * Whether the user has set {@code identical.messages}, or the engine's thread has already logged
@@ -99,7 +99,7 @@ final class ExactlyOnceTracking implements DeliveryTracking {
     if (config.originals().containsKey(ExactlyOnceSettings.IDENTICAL_MESSAGES.key())) {
       asked = true;
     }
-    mostUnsaved = rules.brokerForgets() ? UNSAVED : 0;
+    maxUnsaved = rules.brokerForgets() ? UNSAVED : 0;
     List<String> names = new ArrayList<>(config.deliveryQueues());
     names.removeAll(queues.keySet());
     List<Map<String, String>> partitions = new ArrayList<>();
@@ -123,7 +123,7 @@ final class ExactlyOnceTracking implements DeliveryTracking {
           new QueueOffset(
               name,
               own,
-              one -> CleanStops.contains(connector, name, one),
+              offset -> CleanStops.contains(connector, name, offset),
               rules,
               forgotten,
               clock));
@@ -200,7 +200,7 @@ final class ExactlyOnceTracking implements DeliveryTracking {
     queue.settled(recorded(message), message, forGood);
 
     unsaved.add(queue);
-    if (unsaved.size() > mostUnsaved) {
+    if (unsaved.size() > maxUnsaved) {
       unsaved.remove().forgetOldestSettled();
     }
   }
@@ -244,10 +244,10 @@ final class ExactlyOnceTracking implements DeliveryTracking {
             .map(QueueOffset::update)
             .filter(Objects::nonNull)
             .map(
-                place ->
+                entry ->
                     new SourceRecord(
-                        place.getKey(),
-                        place.getValue(),
+                        entry.getKey(),
+                        entry.getValue(),
                         like.topic(),
                         null,
                         like.keySchema(),
@@ -291,7 +291,7 @@ final class ExactlyOnceTracking implements DeliveryTracking {
 
   @Override
   public void mayDeliver(Predicate<String> queue) {
-    sampling.forEach(one -> one.mayDeliver(queue));
+    sampling.forEach(offset -> offset.mayDeliver(queue));
   }
 
   @Override

@@ -29,7 +29,7 @@ final class MessageContent {
    * Headers and metadata that can differ between deliveries of one message, and are left out. If a
    * name is missing from this list, a crash causes duplicates, but never a loss.
    */
-  private static final Set<String> OF_THE_DELIVERY =
+  private static final Set<String> PER_DELIVERY_HEADERS =
       Set.of(
           "x-delivery-count",
           "x-acquired-count",
@@ -45,7 +45,7 @@ final class MessageContent {
    * Properties that are added separately, because some broker reports them in neither headers nor
    * metadata. They are the same in every delivery.
    */
-  private static final List<MessageProperty> IN_NO_METADATA =
+  private static final List<MessageProperty> SEPARATE_PROPERTIES =
       List.of(
           MessageProperty.BODY_KIND,
           MessageProperty.BODY_TYPES,
@@ -72,7 +72,7 @@ final class MessageContent {
                 delivery.hasNullBody() ? null : delivery.body(),
                 namesAndValues(delivery.headers()),
                 namesAndValues(delivery.metadata())));
-    for (MessageProperty property : IN_NO_METADATA) {
+    for (MessageProperty property : SEPARATE_PROPERTIES) {
       Object value = delivery.properties().get(property);
       if (value != null) {
         parts.add(List.of(property.key(), value));
@@ -97,7 +97,7 @@ final class MessageContent {
   private static List<@Nullable Object> namesAndValues(List<NativeHeader> headers) {
     List<@Nullable Object> items = new ArrayList<>(2 * headers.size());
     for (NativeHeader header : headers) {
-      if (!OF_THE_DELIVERY.contains(header.name())) {
+      if (!PER_DELIVERY_HEADERS.contains(header.name())) {
         items.add(header.name());
         items.add(header.value());
       }

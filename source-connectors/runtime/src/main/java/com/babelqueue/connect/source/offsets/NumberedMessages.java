@@ -111,10 +111,10 @@ final class NumberedMessages {
   /**
    * Called when a session has ended, so that the broker will redeliver its unsettled messages.
    *
-   * @param most how many messages an offset may name
+   * @param max how many messages an offset may name
    * @return how many messages had to be forgotten to stay within that limit
    */
-  int sessionOver(long now, int most) {
+  int sessionOver(long now, int max) {
     for (RecordedMessage message : List.copyOf(known.values())) {
       if (message.latest != null && !message.isOpen()) {
         message.latest = null;
@@ -127,7 +127,7 @@ final class NumberedMessages {
     unsettled.removeIf(message -> message.forgotten);
     int forgotten = 0;
     for (RecordedMessage message : unsettled) {
-      if (unsettled.size() - forgotten > most && isInDoubt(message) && message.isDecided()) {
+      if (unsettled.size() - forgotten > max && isInDoubt(message) && message.isDecided()) {
         forget(message);
         forgotten++;
       }
@@ -138,8 +138,8 @@ final class NumberedMessages {
   /** Forgets the messages that are older than any broker's retention. */
   void forgetOld(long now) {
     known.values().stream()
-        .filter(one -> isInDoubt(one) && one.isDecided())
-        .filter(one -> now - one.since >= REMEMBERED.toMillis())
+        .filter(message -> isInDoubt(message) && message.isDecided())
+        .filter(message -> now - message.since >= REMEMBERED.toMillis())
         .toList()
         .forEach(this::forget);
   }

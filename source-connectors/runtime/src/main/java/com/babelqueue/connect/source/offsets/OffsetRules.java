@@ -9,9 +9,9 @@ import java.util.Map;
 /**
  * The rules for each queue's offset, derived from the task's settings.
  *
- * @param mostNamed the most unsettled messages that an offset names
- * @param leastSettled the fewest settled messages that are remembered, since a redelivery can
- *     arrive after its message was settled
+ * @param maxNamed the most unsettled messages that an offset names
+ * @param minSettled the fewest settled messages that are remembered, since a redelivery can arrive
+ *     after its message was settled
  * @param brokerForgets see {@link SourceConfig#mayLoseAcknowledgements}
  * @param mayDuplicate see {@link ExactlyOnceSettings#IDENTICAL_MESSAGES}
  * @param mayDrop whether a message with a record may be acknowledged although Connect stores no
@@ -19,8 +19,8 @@ import java.util.Map;
  * @param corrects whether the task can store an offset without a record
  */
 record OffsetRules(
-    int mostNamed,
-    int leastSettled,
+    int maxNamed,
+    int minSettled,
     boolean brokerForgets,
     boolean mayDuplicate,
     boolean mayDrop,
@@ -29,7 +29,7 @@ record OffsetRules(
    * How many messages an offset names in addition to those in flight. A lost connection leaves
    * messages whose acknowledgement was never confirmed.
    */
-  private static final int MOST_IN_DOUBT = 2_000;
+  private static final int MAX_IN_DOUBT = 2_000;
 
   private static final int SETTLED = 100;
 
@@ -37,7 +37,7 @@ record OffsetRules(
     int inFlight = SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
     Map<String, String> settings = config.originalsStrings();
     return new OffsetRules(
-        inFlight + MOST_IN_DOUBT,
+        inFlight + MAX_IN_DOUBT,
         SETTLED + inFlight / config.deliveryQueues().size(),
         config.mayLoseAcknowledgements(),
         ExactlyOnceSettings.IDENTICAL_MESSAGES.of(config) == IdenticalMessages.MAY_DUPLICATE,

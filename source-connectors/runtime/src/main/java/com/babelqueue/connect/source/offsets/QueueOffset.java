@@ -40,7 +40,7 @@ final class QueueOffset {
   /**
    * The most identities in an offset: this many of the greatest length fit into a record of 1 MiB.
    */
-  private static final int MOST_IDENTITIES = 15_000;
+  private static final int MAX_IDENTITIES = 15_000;
 
   private static final Duration BETWEEN_SWEEPS = Duration.ofMinutes(1);
 
@@ -106,9 +106,9 @@ final class QueueOffset {
       return;
     }
     unnumbered.repeats().load(last.evidence());
-    for (StoredOffset one : earlier) {
-      if (one.start() >= last.since() && !isSettled.test(one)) {
-        load(one);
+    for (StoredOffset offset : earlier) {
+      if (offset.start() >= last.since() && !isSettled.test(offset)) {
+        load(offset);
       }
     }
   }
@@ -270,7 +270,7 @@ final class QueueOffset {
     message.latest = null;
     message.since = clock.millis();
     if (!forGood) {
-      batches.computeIfAbsent(by.delivery().batch(), any -> new ArrayList<>()).add(message);
+      batches.computeIfAbsent(by.delivery().batch(), ignored -> new ArrayList<>()).add(message);
       return;
     }
     List<RecordedMessage> others = batches.isEmpty() ? null : batches.remove(by.delivery().batch());
@@ -297,7 +297,7 @@ final class QueueOffset {
    * messages.
    */
   synchronized void forgetOldestSettled() {
-    RecordedMessage oldest = settled.removeBeyond(rules.leastSettled());
+    RecordedMessage oldest = settled.removeBeyond(rules.minSettled());
     if (oldest != null && oldest.isNumbered()) {
       numbered.forget(oldest);
     } else if (oldest != null) {
@@ -344,7 +344,7 @@ final class QueueOffset {
    */
   synchronized void sessionOver(boolean rolledBack) {
     long now = clock.millis();
-    forgotten.add(numbered.sessionOver(now, rules.mostNamed()));
+    forgotten.add(numbered.sessionOver(now, rules.maxNamed()));
     List<RecordedMessage> unsaved = only(settled.reconnected(now, rolledBack), false);
     forgotten.add(unnumbered.sessionOver(now, unsaved, rolledBack));
   }
@@ -386,7 +386,7 @@ final class QueueOffset {
         numbered.named(position).stream().filter(message -> !message.unnamed).toList();
     List<String> messages = new ArrayList<>();
     only(unsaved, true).stream()
-        .skip(Math.max(0, unsaved.size() + unsettled.size() - MOST_IDENTITIES))
+        .skip(Math.max(0, unsaved.size() + unsettled.size() - MAX_IDENTITIES))
         .forEach(message -> messages.add(message.identity));
     unsettled.forEach(message -> messages.add(message.identity));
     int numbers = messages.size();

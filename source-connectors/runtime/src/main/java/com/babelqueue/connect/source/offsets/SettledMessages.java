@@ -22,7 +22,7 @@ final class SettledMessages {
    * The most settled messages that an offset names. A RabbitMQ classic queue writes its
    * acknowledgements to disk after 4,096.
    */
-  static final int MOST_NAMED = 5_000;
+  static final int MAX_NAMED = 5_000;
 
   /**
    * The messages per second from which offsets name settled messages. Below this rate a transaction
@@ -75,7 +75,7 @@ final class SettledMessages {
   private long unsavedFrom(long alive) {
     long first = alive;
     Iterator<RecordedMessage> all = messages.descendingIterator();
-    for (int count = 0; count < MOST_NAMED && all.hasNext(); count++) {
+    for (int count = 0; count < MAX_NAMED && all.hasNext(); count++) {
       long since = all.next().since;
       if (first - since > UNTIL_DURABLE.toMillis()) {
         break;
@@ -111,17 +111,17 @@ final class SettledMessages {
   /** Returns the settled messages that an offset should name, oldest first. */
   List<RecordedMessage> named(long now) {
     if (areDoubtful(now)) {
-      return latest(doubtfulFrom, MOST_NAMED);
+      return latest(doubtfulFrom, MAX_NAMED);
     }
     return latest(now - 1_000, BUSY).size() == BUSY
-        ? latest(now - UNTIL_DURABLE.toMillis(), MOST_NAMED)
+        ? latest(now - UNTIL_DURABLE.toMillis(), MAX_NAMED)
         : List.of();
   }
 
-  private List<RecordedMessage> latest(long from, int most) {
+  private List<RecordedMessage> latest(long from, int max) {
     List<RecordedMessage> latest = new ArrayList<>();
     Iterator<RecordedMessage> all = messages.descendingIterator();
-    while (latest.size() < most && all.hasNext()) {
+    while (latest.size() < max && all.hasNext()) {
       RecordedMessage message = all.next();
       if (message.since < from) {
         break;

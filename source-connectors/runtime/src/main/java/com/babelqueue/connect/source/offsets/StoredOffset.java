@@ -179,9 +179,9 @@ public record StoredOffset(
    */
   public static void check(Map<String, ?> partition, Map<String, ?> fields) {
     if (partition == null
-        || !(partition.get(QUEUE) instanceof String place)
+        || !(partition.get(QUEUE) instanceof String key)
         || partition.size() != 1
-        || !place.endsWith("/" + of(fields).start() % STARTS)) {
+        || !key.endsWith("/" + of(fields).start() % STARTS)) {
       throw ConnectErrors.fatal(
           "the partition of an offset must be the queue, a slash and start modulo "
               + STARTS

@@ -96,7 +96,7 @@ final class UnnumberedMessages {
     tracked.recorded = message;
     tracked.skippedOnAssumption = match != null && !match.certain();
     received.add(message);
-    if (received.size() > 2 * rules.mostNamed()) {
+    if (received.size() > 2 * rules.maxNamed()) {
       dropUnwritten();
     }
     return match != null;
@@ -146,7 +146,8 @@ final class UnnumberedMessages {
    * removal.
    */
   private void dropUnwritten() {
-    received.removeIf(one -> one.position == 0 && !one.isDecided() && !one.isOpen());
+    received.removeIf(
+        candidate -> candidate.position == 0 && !candidate.isDecided() && !candidate.isOpen());
   }
 
   /**
@@ -157,7 +158,7 @@ final class UnnumberedMessages {
    * @return how many messages had to be forgotten, since an offset cannot name them all
    */
   int sessionOver(long now, List<RecordedMessage> unsaved, boolean rolledBack) {
-    List<RecordedMessage> closed = received.stream().filter(one -> !one.isOpen()).toList();
+    List<RecordedMessage> closed = received.stream().filter(message -> !message.isOpen()).toList();
 
     Doubt doubt = Doubt.ofConnection(start, now, rolledBack);
     Set<String> unwritten = following(closed, RecordedMessage::isWithConnect).first();
@@ -186,8 +187,9 @@ final class UnnumberedMessages {
 
   private int forgetExcess() {
     int forgotten = 0;
-    for (int excess = ofThisStart().size() - rules.mostNamed(); excess > forgotten; ) {
-      Doubt oldest = doubts.stream().filter(one -> one.start == start).findFirst().orElseThrow();
+    for (int excess = ofThisStart().size() - rules.maxNamed(); excess > forgotten; ) {
+      Doubt oldest =
+          doubts.stream().filter(doubt -> doubt.start == start).findFirst().orElseThrow();
       forgotten += oldest.unsettled().size();
       doubts.remove(oldest);
     }
@@ -225,7 +227,7 @@ final class UnnumberedMessages {
    */
   Named named(long position, List<RecordedMessage> settled) {
     dropUnwritten();
-    Following following = following(received, one -> one.isWrittenBy(position));
+    Following following = following(received, message -> message.isWrittenBy(position));
     // Name a message without an id only if this offset will soon be replaced. Otherwise an equal
     // message could be skipped, however much later it comes.
     boolean soonReplaced = rules.corrects() || (following.any() && !rules.mayDrop());

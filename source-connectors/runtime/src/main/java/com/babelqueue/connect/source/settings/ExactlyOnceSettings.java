@@ -17,7 +17,7 @@ public final class ExactlyOnceSettings {
    * The highest {@code max.in.flight.messages} with exactly-once. An offset names all messages in
    * flight, and more after lost connections, in one record of at most 1 MiB.
    */
-  public static final int MOST_IN_FLIGHT = 10_000;
+  public static final int MAX_IN_FLIGHT = 10_000;
 
   public static final Setting<IdenticalMessages> IDENTICAL_MESSAGES =
       Setting.oneOf(Keys.IDENTICAL_MESSAGES, IdenticalMessages.MAY_LOSE)
@@ -53,8 +53,8 @@ public final class ExactlyOnceSettings {
       Map<String, ?> settings, Setting<Integer> inFlight, Setting<Integer> batch) {
     Map<String, Object> defaults = new HashMap<>();
     if (isAskedFor(settings)) {
-      defaults.put(inFlight.key(), MOST_IN_FLIGHT);
-      defaults.put(batch.key(), MOST_IN_FLIGHT / 2);
+      defaults.put(inFlight.key(), MAX_IN_FLIGHT);
+      defaults.put(batch.key(), MAX_IN_FLIGHT / 2);
       defaults.keySet().removeAll(settings.keySet());
     }
     return defaults;

@@ -94,7 +94,7 @@ public final class BridgeSourceRecord extends SourceRecord {
    */
   @Override
   public Map<String, ?> sourceOffset() {
-    SplitLetter split = progress().split;
+    SplitDeadLetter split = progress().split;
     return log != null && split != null && split.hasNext()
         ? log.offsetOf(message, false).getValue()
         : super.sourceOffset();

@@ -77,13 +77,13 @@ public final class MessageRecord extends SourceRecord {
   }
 
   private MessageRecord firstOf(List<SourceRecord> records, RecordProgress shared) {
-    shared.split = records.size() > 1 ? new SplitLetter(records) : null;
+    shared.split = records.size() > 1 ? new SplitDeadLetter(records) : null;
     return new MessageRecord(records.get(0), delivery, mapper, shared);
   }
 
   /** Returns the next part of a split dead letter; null if there is none. */
   public @Nullable MessageRecord nextPart() {
-    SplitLetter split = progress.split;
+    SplitDeadLetter split = progress.split;
     return split != null && split.hasNext() ? ofSameLetter(split.next(progress.topic)) : null;
   }
 

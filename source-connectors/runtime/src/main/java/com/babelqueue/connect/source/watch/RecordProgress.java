@@ -50,7 +50,7 @@ public final class RecordProgress {
   boolean keylessLetter;
 
   /** The split dead letter of which the record is a part, if any. */
-  @Nullable SplitLetter split;
+  @Nullable SplitDeadLetter split;
 
   /** Whether the value converter has read the value. */
   boolean converted;

@@ -139,12 +139,12 @@ public final class RecordWatch {
    * has only some parts.
    */
   public static boolean isTorn(SourceRecord record) {
-    SplitLetter split = record instanceof BridgeSourceRecord own ? own.progress().split : null;
+    SplitDeadLetter split = record instanceof BridgeSourceRecord own ? own.progress().split : null;
     return split != null && split.isTorn();
   }
 
   private boolean isLastReport(BridgeSourceRecord record, boolean inKafka) {
-    SplitLetter split = record.progress().split;
+    SplitDeadLetter split = record.progress().split;
     if (split == null || record.isReplaced()) {
       return true;
     }

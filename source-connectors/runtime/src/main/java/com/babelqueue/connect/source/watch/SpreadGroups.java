@@ -13,12 +13,12 @@ import org.apache.kafka.clients.producer.RecordMetadata;
  */
 final class SpreadGroups {
   private static final EscapingLogger LOG = EscapingLogger.of(SpreadGroups.class);
-  private static final int MOST_GROUPS = 1_000;
+  private static final int MAX_GROUPS = 1_000;
 
   private final String task;
 
   /** The metadata of each recent group's last record. Guarded by this. */
-  private final Map<String, RecordMetadata> last = BoundedMap.byInsertion(MOST_GROUPS);
+  private final Map<String, RecordMetadata> last = BoundedMap.byInsertion(MAX_GROUPS);
 
   /** Whether the warning was logged. Guarded by this. */
   private boolean warned;

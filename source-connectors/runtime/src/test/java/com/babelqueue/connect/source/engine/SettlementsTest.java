@@ -68,7 +68,7 @@ class SettlementsTest {
   void aRequeueThatHadNotBegunIsMadeOnceOverTheNextConnection() throws Exception {
     settlements.requeue(message);
     settlements.settleAll();
-    settlements.awaitAnswers(Duration.ZERO);
+    settlements.awaitResponses(Duration.ZERO);
     settlements.dropClosed();
     finishCalls();
 
@@ -90,6 +90,6 @@ class SettlementsTest {
   private void finishCalls() throws Exception {
     settlements.settleAll();
     calls.forEach(Runnable::run);
-    settlements.awaitAnswers(Duration.ZERO);
+    settlements.awaitResponses(Duration.ZERO);
   }
 }

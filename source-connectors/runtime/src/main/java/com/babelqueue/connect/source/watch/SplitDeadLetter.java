@@ -10,7 +10,7 @@ import org.apache.kafka.connect.source.SourceRecord;
  * only that record, so it gets one report for all. The task's thread sends, and the producer's may
  * report.
  */
-final class SplitLetter {
+final class SplitDeadLetter {
   private final int count;
   private final Iterator<SourceRecord> unsent;
   private final AtomicInteger reported = new AtomicInteger();
@@ -18,7 +18,7 @@ final class SplitLetter {
   private boolean pastFirst;
 
   /** Takes all parts; the caller sends the first one itself. */
-  SplitLetter(List<SourceRecord> parts) {
+  SplitDeadLetter(List<SourceRecord> parts) {
     this.count = parts.size();
     this.unsent = parts.listIterator(1);
   }
