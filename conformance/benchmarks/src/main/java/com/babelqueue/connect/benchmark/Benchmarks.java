@@ -1,7 +1,10 @@
 package com.babelqueue.connect.benchmark;
 
+import com.babelqueue.connect.benchmark.bridge.BenchmarkOptions;
 import com.babelqueue.connect.benchmark.bridge.BridgeBenchmark;
 import com.babelqueue.connect.benchmark.bridge.PacketDelay;
+import com.babelqueue.connect.benchmark.results.Failures;
+import com.babelqueue.connect.benchmark.results.ResultsFolder;
 import com.babelqueue.connect.benchmark.transforms.TransformBenchmarks;
 import java.io.BufferedReader;
 import java.io.File;
@@ -24,25 +27,7 @@ public final class Benchmarks {
   static final List<String> ALL =
       List.of("transforms", "sqs", "rabbitmq", "servicebus", "pulsar", "redis", "artemis");
 
-  /**
-   * Brings each JVM sooner to where it would be after an hour. A virtual machine may take seconds
-   * for each GiB that is touched for the first time, and between two runs the compiler would forget
-   * what it has not got round to. It would also put off what runs once for ten messages, such as a
-   * call of the AWS SDK, for minutes, and the longer, the more code a JVM has.
-   */
-  public static final List<String> SOON_WARM =
-      List.of(
-          "-XX:+AlwaysPreTouch",
-          "-XX:TieredCompileTaskTimeout=600000",
-          "-XX:CompileThresholdScaling=0.25",
-          "-XX:Tier3LoadFeedback=1000",
-          "-XX:Tier4LoadFeedback=1000",
-          "-XX:-UseDynamicNumberOfCompilerThreads");
-
-  /** Asks for the whole page, in place of names; as a part, for one broker's rows of it. */
-  public static final String PAGE = "page";
-
-  static final String ROOT = "babelqueue.root";
+  private static final String ROOT = "babelqueue.root";
   private static final int REASON_LINES = 6;
 
   private Benchmarks() {}
@@ -50,17 +35,17 @@ public final class Benchmarks {
   /**
    * Measures what is named, or everything.
    *
-   * @param args the folder to write to; then names, with commas between them, or {@link #PAGE};
-   *     then options, which are JMH's for the transforms
+   * @param args the folder to write to; then names, with commas between them, or {@code page}; then
+   *     options, which are JMH's for the transforms
    */
   public static void main(String[] args) throws Exception {
     List<String> words = List.of(args);
     List<String> names = words.size() < 2 ? ALL : List.of(words.get(1).split(",", -1));
     List<String> options = new ArrayList<>(words.subList(Math.min(2, words.size()), words.size()));
     Path folder = Path.of(words.get(0));
-    if (names.equals(List.of(PAGE))) {
+    if (names.equals(List.of(BenchmarkOptions.PAGE))) {
       names = ALL.subList(1, ALL.size());
-      options.add(0, "parts=" + PAGE);
+      options.add(0, "parts=" + BenchmarkOptions.PAGE);
       new ResultsFolder(folder).clear();
     }
     for (String name : names) {

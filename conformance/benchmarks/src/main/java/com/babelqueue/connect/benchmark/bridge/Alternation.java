@@ -1,8 +1,8 @@
 package com.babelqueue.connect.benchmark.bridge;
 
-import com.babelqueue.connect.benchmark.Bound;
-import com.babelqueue.connect.benchmark.Question;
-import com.babelqueue.connect.benchmark.Result;
+import com.babelqueue.connect.benchmark.results.Bound;
+import com.babelqueue.connect.benchmark.results.Question;
+import com.babelqueue.connect.benchmark.results.Result;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;

@@ -1,6 +1,5 @@
 package com.babelqueue.connect.benchmark.bridge;
 
-import com.babelqueue.connect.benchmark.Benchmarks;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** What a run was asked for, by words of the form {@code name=value}. Immutable. */
-final class BenchmarkOptions {
+public final class BenchmarkOptions {
   private static final Map<String, String> DEFAULTS = new LinkedHashMap<>();
 
   static {
@@ -52,6 +51,24 @@ final class BenchmarkOptions {
 
   private static final List<String> CIRCLES = List.of("sizes", "other-sizes");
 
+  /**
+   * Brings each JVM sooner to where it would be after an hour. A virtual machine may take seconds
+   * for each GiB that is touched for the first time, and between two runs the compiler would forget
+   * what it has not got round to. It would also put off what runs once for ten messages, such as a
+   * call of the AWS SDK, for minutes, and the longer, the more code a JVM has.
+   */
+  static final List<String> SOON_WARM =
+      List.of(
+          "-XX:+AlwaysPreTouch",
+          "-XX:TieredCompileTaskTimeout=600000",
+          "-XX:CompileThresholdScaling=0.25",
+          "-XX:Tier3LoadFeedback=1000",
+          "-XX:Tier4LoadFeedback=1000",
+          "-XX:-UseDynamicNumberOfCompilerThreads");
+
+  /** Asks for the whole page, in place of names; as a part, for one broker's rows of it. */
+  public static final String PAGE = "page";
+
   /** What Kafka's connect-distributed.sh starts a worker with. */
   private static final List<String> STOCK_JVM =
       List.of(
@@ -86,7 +103,7 @@ final class BenchmarkOptions {
    * when the worker is warmest.
    */
   BenchmarkOptions of(String broker) {
-    if (!text("parts").equals(Benchmarks.PAGE)) {
+    if (!text("parts").equals(PAGE)) {
       return this;
     }
     BenchmarkOptions page =
@@ -362,7 +379,7 @@ final class BenchmarkOptions {
       return Stream.concat(Stream.of("-Xmx" + heap()), STOCK_JVM.stream()).toList();
     }
     List<String> options = new ArrayList<>(List.of("-Xmx" + heap(), "-Xms" + heap()));
-    options.addAll(Benchmarks.SOON_WARM);
+    options.addAll(SOON_WARM);
     return options;
   }
 

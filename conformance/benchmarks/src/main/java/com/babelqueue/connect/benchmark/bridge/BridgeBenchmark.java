@@ -1,12 +1,11 @@
 package com.babelqueue.connect.benchmark.bridge;
 
 import com.babelqueue.connect.bareloop.BareLoops;
-import com.babelqueue.connect.benchmark.Benchmarks;
-import com.babelqueue.connect.benchmark.Bound;
-import com.babelqueue.connect.benchmark.Failures;
-import com.babelqueue.connect.benchmark.Question;
-import com.babelqueue.connect.benchmark.Result;
-import com.babelqueue.connect.benchmark.ResultsFolder;
+import com.babelqueue.connect.benchmark.results.Bound;
+import com.babelqueue.connect.benchmark.results.Failures;
+import com.babelqueue.connect.benchmark.results.Question;
+import com.babelqueue.connect.benchmark.results.Result;
+import com.babelqueue.connect.benchmark.results.ResultsFolder;
 import com.babelqueue.connect.harness.TestBroker;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -81,7 +80,7 @@ public final class BridgeBenchmark {
   public static List<String> jvmOptions(List<String> options) {
     return new BenchmarkOptions(options).hasOnlyCircles()
         ? List.of("-XX:+AlwaysPreTouch")
-        : Benchmarks.SOON_WARM;
+        : BenchmarkOptions.SOON_WARM;
   }
 
   /**

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.benchmark.bridge;
 
-import com.babelqueue.connect.benchmark.Failures;
-import com.babelqueue.connect.benchmark.Question;
-import com.babelqueue.connect.benchmark.Result;
+import com.babelqueue.connect.benchmark.results.Failures;
+import com.babelqueue.connect.benchmark.results.Question;
+import com.babelqueue.connect.benchmark.results.Result;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.benchmark.bridge;
 
-import com.babelqueue.connect.benchmark.Question;
+import com.babelqueue.connect.benchmark.results.Question;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.benchmark.bridge;
 
-import com.babelqueue.connect.benchmark.Question;
-import com.babelqueue.connect.benchmark.Result;
+import com.babelqueue.connect.benchmark.results.Question;
+import com.babelqueue.connect.benchmark.results.Result;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package com.babelqueue.connect.benchmark.bridge;
 
 import static java.util.stream.Collectors.joining;
 
-import com.babelqueue.connect.benchmark.Bound;
-import com.babelqueue.connect.benchmark.Result;
+import com.babelqueue.connect.benchmark.results.Bound;
+import com.babelqueue.connect.benchmark.results.Result;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.TestBroker;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package com.babelqueue.connect.benchmark.bridge;
 
-import com.babelqueue.connect.benchmark.Bound;
-import com.babelqueue.connect.benchmark.Question;
-import com.babelqueue.connect.benchmark.Result;
 import com.babelqueue.connect.benchmark.bridge.TimedPath.Timing;
+import com.babelqueue.connect.benchmark.results.Bound;
+import com.babelqueue.connect.benchmark.results.Question;
+import com.babelqueue.connect.benchmark.results.Result;
 import com.babelqueue.connect.harness.WorkerSettings;
 import java.util.ArrayList;
 import java.util.Collections;

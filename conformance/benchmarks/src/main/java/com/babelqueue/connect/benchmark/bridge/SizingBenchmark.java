@@ -2,8 +2,8 @@ package com.babelqueue.connect.benchmark.bridge;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.babelqueue.connect.benchmark.Question;
-import com.babelqueue.connect.benchmark.Result;
+import com.babelqueue.connect.benchmark.results.Question;
+import com.babelqueue.connect.benchmark.results.Result;
 import com.babelqueue.connect.harness.TestBroker;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package com.babelqueue.connect.benchmark.transforms;
 
-import com.babelqueue.connect.benchmark.Bound;
-import com.babelqueue.connect.benchmark.Question;
-import com.babelqueue.connect.benchmark.Result;
-import com.babelqueue.connect.benchmark.ResultsFolder;
+import com.babelqueue.connect.benchmark.results.Bound;
+import com.babelqueue.connect.benchmark.results.Question;
+import com.babelqueue.connect.benchmark.results.Result;
+import com.babelqueue.connect.benchmark.results.ResultsFolder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;

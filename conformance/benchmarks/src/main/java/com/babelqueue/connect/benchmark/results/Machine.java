@@ -1,4 +1,4 @@
-package com.babelqueue.connect.benchmark;
+package com.babelqueue.connect.benchmark.results;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -32,7 +32,7 @@ final class Machine {
   }
 
   private static String commit() {
-    String root = System.getProperty(Benchmarks.ROOT, ".");
+    String root = System.getProperty("babelqueue.root", ".");
     String changed = output("git", "-C", root, "status", "--porcelain", "--", "*.java", "*pom.xml");
     return output("git", "-C", root, "rev-parse", "--short=8", "HEAD")
         + (changed.isEmpty() ? "" : " with local changes");

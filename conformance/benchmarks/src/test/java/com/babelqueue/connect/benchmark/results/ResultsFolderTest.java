@@ -1,4 +1,4 @@
-package com.babelqueue.connect.benchmark;
+package com.babelqueue.connect.benchmark.results;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

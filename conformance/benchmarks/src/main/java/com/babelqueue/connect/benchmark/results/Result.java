@@ -1,4 +1,4 @@
-package com.babelqueue.connect.benchmark;
+package com.babelqueue.connect.benchmark.results;
 
 import java.util.Map;
 

@@ -1,4 +1,4 @@
-package com.babelqueue.connect.benchmark;
+package com.babelqueue.connect.benchmark.results;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.SerializationFeature;
@@ -41,7 +41,7 @@ public final class ResultsFolder {
    * Writes the rows of a run anew and renders all.
    *
    * @param run what tells it from other runs that answer the same question, such as the broker
-   * @param words what {@link Benchmarks} was asked for
+   * @param words what {@code Benchmarks} was asked for
    * @param results in the order to show them in
    * @return the files that were written
    */
@@ -66,7 +66,7 @@ public final class ResultsFolder {
   }
 
   /** Forgets all rows, so that the next page has none of an earlier run. */
-  void clear() throws IOException {
+  public void clear() throws IOException {
     Files.deleteIfExists(folder.resolve("benchmarks.json"));
   }
 

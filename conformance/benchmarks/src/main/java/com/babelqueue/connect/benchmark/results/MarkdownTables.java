@@ -1,6 +1,6 @@
-package com.babelqueue.connect.benchmark;
+package com.babelqueue.connect.benchmark.results;
 
-import com.babelqueue.connect.benchmark.Question.Column;
+import com.babelqueue.connect.benchmark.results.Question.Column;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigDecimal;
 import java.math.MathContext;
