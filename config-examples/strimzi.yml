@@ -30,8 +30,16 @@ spec:
   jvmOptions:
     -Xms: 2g
     -Xmx: 2g
-    # A fixed young generation spares the collector copying messages in flight.
-    -XX: {NewSize: 1g, MaxNewSize: 1g}
+    -XX:
+      # A fixed young generation spares the collector copying messages in flight.
+      NewSize: 1g
+      MaxNewSize: 1g
+      # Any -XX option replaces Kafka's own flags, so they are repeated here.
+      UseG1GC: "true"
+      MaxGCPauseMillis: "20"
+      InitiatingHeapOccupancyPercent: "35"
+      ExplicitGCInvokesConcurrent: "true"
+      MaxInlineLevel: "15"
   # kubectl create configmap babelqueue-metrics --from-file=monitoring/jmx-exporter.yml
   metricsConfig:
     type: jmxPrometheusExporter

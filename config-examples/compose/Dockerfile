@@ -1,6 +1,6 @@
 # A Connect worker with the plugins. This file has not been run. See docs/install.md.
 # Unpack your connectors' archives into ./plugins first, and give worker.properties the address of your Kafka.
-FROM apache/kafka:4.1.1
+FROM apache/kafka:4.2.2
 COPY plugins/ /opt/kafka-plugins/
 COPY worker.properties /opt/kafka/config/worker.properties
 # A fixed young generation spares the collector copying messages in flight. It takes 2 GiB: see docs/tuning.md.

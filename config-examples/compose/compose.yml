@@ -2,7 +2,7 @@
 name: babelqueue
 services:
   kafka:
-    image: apache/kafka:4.1.1
+    image: apache/kafka:4.2.2
     environment:
       KAFKA_NODE_ID: 1
       KAFKA_PROCESS_ROLES: broker,controller
@@ -17,7 +17,7 @@ services:
       KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 1
     ports: ["127.0.0.1:9092:9092"]
   worker:
-    image: apache/kafka:4.1.1
+    image: apache/kafka:4.2.2
     command: [/opt/kafka/bin/connect-distributed.sh, /mnt/worker.properties]
     volumes:
       - ./worker.properties:/mnt/worker.properties:ro
