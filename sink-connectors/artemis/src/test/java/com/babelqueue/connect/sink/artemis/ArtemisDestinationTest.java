@@ -65,7 +65,6 @@ class ArtemisDestinationTest extends SenderFixture {
   void aTopicWithSubscriptionsIsNoQueue() throws Exception {
     String topic = queue + "-topic";
     broker.createTopic(topic);
-    broker.configure(topic, Map.of("autoCreateQueues", true, "autoCreateAddresses", true));
     try (MessageConsumer subscriber = subscribe(topic)) {
       assertThatThrownBy(() -> open(Map.of("artemis.queue", topic)))
           .isInstanceOfSatisfying(
@@ -85,6 +84,7 @@ class ArtemisDestinationTest extends SenderFixture {
 
   @Test
   void aMissingQueueIsRejectedByTemplateAndItsNeighboursGoOn() throws Exception {
+    broker.neverCreateByUse("nowhere");
     open(Map.of("artemis.queue", "${meta.queue}"));
     SendProbe lost = SendProbe.of("nowhere", Envelopes.of(1).getBytes(UTF_8), List.of());
     SendProbe blank = SendProbe.of(" ", Envelopes.of(2).getBytes(UTF_8), List.of());

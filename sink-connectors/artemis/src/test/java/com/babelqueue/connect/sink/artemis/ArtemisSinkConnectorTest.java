@@ -21,6 +21,7 @@ class ArtemisSinkConnectorTest {
   static void start() throws Exception {
     broker = ArtemisTestBroker.start();
     broker.createQueue("orders");
+    broker.neverCreateByUse("nowhere");
   }
 
   @AfterAll

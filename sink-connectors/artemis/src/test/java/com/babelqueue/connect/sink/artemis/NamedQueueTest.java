@@ -58,7 +58,6 @@ class NamedQueueTest {
   @BeforeAll
   static void start() throws Exception {
     broker = ArtemisTestBroker.startEmbedded();
-    broker.createByUse();
     prefixed = broker.listen("anycastPrefix=jms.queue.,queue://;multicastPrefix=jms.topic.");
   }
 

@@ -65,6 +65,8 @@ class OldArtemisSinkTest {
   /** An acceptor may have that prefix. */
   @Test
   void aNameThatSeemsMissingIsLeftToTheBroker() throws Exception {
+    broker.neverCreateByUse("jms.queue.orders");
+
     assertThat(routes.find("jms.queue.orders", 0).route().name()).isEqualTo("jms.queue.orders");
     assertThat(findings).isEmpty();
   }

@@ -405,7 +405,7 @@ class ArtemisReceiverTest extends ReceiverFixture {
         broker.createQueue(other);
         broker.configure(other, Map.of("deadLetterAddress", "nowhere"));
       }
-      default -> {}
+      default -> broker.neverCreateByUse(other);
     }
 
     assertThatThrownBy(

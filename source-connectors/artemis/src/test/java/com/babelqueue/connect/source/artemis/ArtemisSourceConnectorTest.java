@@ -24,6 +24,7 @@ class ArtemisSourceConnectorTest {
   static void start() throws Exception {
     broker = ArtemisTestBroker.start();
     broker.createQueue("orders");
+    broker.neverCreateByUse("nowhere");
   }
 
   @AfterAll

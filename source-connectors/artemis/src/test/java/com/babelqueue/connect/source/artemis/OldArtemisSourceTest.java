@@ -42,12 +42,12 @@ class OldArtemisSourceTest {
   @Test
   void aWildcardFindsQueuesButNotTheBrokersOwn() throws Exception {
     assertThat(new ArtemisQueueListing().list(config(broker, "any"), "*"))
-        .containsExactlyInAnyOrder("orders", "orders-dead", "DLQ");
+        .containsExactlyInAnyOrder("orders", "orders-dead", "DLQ", "ExpiryQueue");
   }
 
   @Test
   void aWildcardSkipsDeadLetterQueues() throws Exception {
-    List<String> found = List.of("orders", "orders-dead", "DLQ");
+    List<String> found = List.of("orders", "orders-dead", "DLQ", "ExpiryQueue");
 
     assertThat(new ArtemisQueueListing().withoutDeadLetters(config(broker, "any"), found))
         .containsExactly("orders");
@@ -76,6 +76,7 @@ class OldArtemisSourceTest {
 
   @Test
   void aNameWithAnAcceptorsPrefixIsAccepted() throws Exception {
+    broker.neverCreateByUse("jms.queue.orders");
     String uri = broker.connection(broker.listen("anycastPrefix=jms.queue.")).get("artemis.uri");
     ArtemisSourceConfig config = config(broker, "jms.queue.orders", "artemis.uri", uri);
 

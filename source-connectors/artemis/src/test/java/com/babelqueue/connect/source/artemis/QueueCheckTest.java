@@ -16,7 +16,6 @@ import jakarta.jms.MessageProducer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,11 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @SystemTest
 class QueueCheckTest extends ReceiverFixture {
-  @BeforeAll
-  static void createByUse() throws Exception {
-    broker.createByUse();
-  }
-
   @BeforeEach
   void createQueues() throws Exception {
     broker.createQueue(named("@-billing"), named("@-billing.in"), "ANYCAST", Map.of());
@@ -172,7 +166,6 @@ class QueueCheckTest extends ReceiverFixture {
   @Test
   void aSubscriptionThroughAnAcceptorsPrefixKeepsItsName() throws Exception {
     try (ArtemisTestBroker other = ArtemisTestBroker.startEmbedded()) {
-      other.createByUse();
       other.createQueue("prices", "readers.topic://prices:global", "MULTICAST", Map.of());
       List<String> before = other.inventory("prices");
       Map<String, String> settings = reading("topic://prices", "readers");

@@ -34,7 +34,7 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
  *
  * <p>The broker is chosen as {@link BrokerChoice} says; the container is the official image. One
  * that is given by {@link #ADDRESS_PROPERTY} is for tests alone: they change the settings of all
- * its addresses, so that no queue is made by use and a missing one is noticed.
+ * its addresses, to those that {@code artemis create} writes.
  */
 public final class ArtemisTestBroker extends AmqpTestBroker {
   /**
@@ -46,6 +46,7 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
   /** Where rejected messages, and those delivered ten times in vain, go. */
   public static final String DEAD_LETTER_QUEUE = "DLQ";
 
+  private static final String EXPIRY_QUEUE = "ExpiryQueue";
   private static final String SUBSCRIPTION = "readers";
 
   private ArtemisManagement management;
@@ -61,14 +62,9 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
     super(server);
     management = new ArtemisManagement(connection);
     version = management.attribute("broker", "version").textValue();
-    configure(
-        "#",
-        Map.of(
-            "autoCreateQueues", false,
-            "autoDeleteQueues", false,
-            "autoDeleteAddresses", false,
-            "deadLetterAddress", DEAD_LETTER_QUEUE));
+    createByUse();
     createQueue(DEAD_LETTER_QUEUE);
+    createQueue(EXPIRY_QUEUE);
     canaryUser =
         new ArtemisAdministrator(this, management)
             .createUser(CANARY, List.of("consume #", "send #"));
@@ -182,7 +178,7 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
     management.call("createQueue", json(queue), false);
   }
 
-  /** Has the broker create queues by use too, as it does by default. */
+  /** Gives all addresses the settings that {@code artemis create} writes. Done at the start. */
   public void createByUse() throws JMSException {
     configure(
         "#",
@@ -190,7 +186,13 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
             "autoCreateQueues", true,
             "autoDeleteQueues", false,
             "autoDeleteAddresses", false,
-            "deadLetterAddress", DEAD_LETTER_QUEUE));
+            "deadLetterAddress", DEAD_LETTER_QUEUE,
+            "expiryAddress", EXPIRY_QUEUE));
+  }
+
+  /** Turns {@code auto-create-queues} off for one address, so that a missing queue is an error. */
+  public void neverCreateByUse(String address) throws JMSException {
+    configure(address, Map.of("autoCreateQueues", false));
   }
 
   /** The addresses, with their routing types, and the queues whose names contain this text. */
@@ -307,8 +309,9 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
     management.call("updateQueue", json(Map.of("name", queue(name), "exclusive", true)));
   }
 
-  /** Deletes a queue, whoever consumes from it. */
+  /** Deletes a queue, whoever consumes from it. No client creates it again by use. */
   public void deleteQueue(String name) throws JMSException {
+    neverCreateByUse(name);
     management.call("destroyQueue", name, true);
   }
 
@@ -387,10 +390,8 @@ public final class ArtemisTestBroker extends AmqpTestBroker {
 
   @Override
   public boolean breakQueue(String name) throws Exception {
-    if (topics) {
-      // A source would create the topic and its subscription again.
-      configure(name, Map.of("autoCreateAddresses", false));
-    }
+    // A source would create the queue, or the topic and its subscription, again.
+    configure(name, Map.of("autoCreateQueues", false, "autoCreateAddresses", !topics));
     management.call("destroyQueue", queue(name), true, true);
     return true;
   }

@@ -23,6 +23,14 @@ final class EmbeddedArtemis {
   private static final String PASSWORD = "bridge-secret";
   private static final String ROLE = "all";
 
+  static {
+    // Tests run with assertions, and a real broker without. With them, Artemis never confirms or
+    // refuses a message to an address with a wildcard character.
+    EmbeddedArtemis.class
+        .getClassLoader()
+        .setPackageAssertionStatus("org.apache.activemq.artemis", false);
+  }
+
   private EmbeddedArtemis() {}
 
   static ArtemisServer start(TlsListener listener) {

@@ -60,9 +60,21 @@ class ArtemisTestBrokerTest extends BrokerKinds {
   }
 
   @Test
-  void aBrokenTopicIsNotCreatedAgainByUse() throws Exception {
+  void aQueueIsCreatedByUse() throws Exception {
     choose("embedded");
-    try (ArtemisTestBroker broker = ArtemisTestBroker.startWithTopics()) {
+    try (ArtemisTestBroker broker = ArtemisTestBroker.start()) {
+      broker.send("unheard-of", List.of("first"));
+
+      assertThat(broker.ready("unheard-of")).isOne();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBrokenQueueOrTopicIsNotCreatedAgainByUse(boolean topics) throws Exception {
+    choose("embedded");
+    try (ArtemisTestBroker broker =
+        topics ? ArtemisTestBroker.startWithTopics() : ArtemisTestBroker.start()) {
       broker.createQueue("prices");
 
       broker.breakQueue("prices");
