@@ -43,6 +43,24 @@ class PulsarTestBrokerTest extends BrokerKinds {
         .isInstanceOf(ConnectException.class);
   }
 
+  /** A topic loads only after the system topic with its policies has been recovered. */
+  @Test
+  void aTopicOutlastsARestartAndACrash() throws Exception {
+    choose("embedded");
+    try (PulsarTestBroker broker = PulsarTestBroker.start()) {
+      broker.createQueue("orders");
+      broker.send("orders", List.of("first"));
+      assertThat(broker.administrator().restart("orders")).isTrue();
+      broker.send("orders", List.of("second"));
+
+      broker.administrator().crash().orElseThrow().strike(false, () -> {});
+
+      assertThat(broker.take("orders", 2, LIMIT))
+          .extracting(NativeMessage::text)
+          .containsExactly("first", "second");
+    }
+  }
+
   @Test
   void aGivenAddressComesFirstAndIsLeftAlone() throws Exception {
     try (PulsarTestBroker running = PulsarTestBroker.shared()) {
