@@ -53,7 +53,7 @@ public final class SqsTestBroker implements TestBroker {
    */
   private static final String MAX_MESSAGE_BYTES = "262144";
 
-  private static final int VISIBILITY_SECONDS = 60;
+  private static final int VISIBILITY_SECONDS = 30;
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
   private final SqsServer server;
